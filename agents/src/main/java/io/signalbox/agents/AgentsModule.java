@@ -3,6 +3,7 @@ package io.signalbox.agents;
 import io.signalbox.agents.builtin.SharedServiceExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.call.AgentCallLogger;
+import io.signalbox.agents.model.call.ConfiguredModelDirectory;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.ModelCallExecutor;
 import io.signalbox.agents.model.provider.ModelDispatcher;
@@ -42,8 +43,10 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -107,7 +110,8 @@ public final class AgentsModule {
       ToolHealth.Source tools,
       FairConcurrencyLimiter permits,
       Predicate<String> secrets,
-      DetectorCatalog detectors) {
+      DetectorCatalog detectors,
+      ModelDirectory models) {
     public Services {
       builtins = List.copyOf(builtins);
       processes = Set.copyOf(processes);
@@ -198,7 +202,13 @@ public final class AgentsModule {
                         builtinOrConnector(
                             new SharedServiceExecutor(sharedServices),
                             new ConnectorExecutor(system, blobs)),
-                        new ModelCallExecutor(models, modelAccounts, guardrails, runs)::execute,
+                        new ModelCallExecutor(
+                                models,
+                                modelAccounts,
+                                guardrails,
+                                sharedServices.threads(),
+                                LiveExchanges.of(system))
+                            ::execute,
                         runs,
                         accounts,
                         guardrails,
@@ -219,7 +229,8 @@ public final class AgentsModule {
         circuitBreakers,
         permits,
         secrets::has,
-        guardrails.detectors());
+        guardrails.detectors(),
+        new ConfiguredModelDirectory(models, settings.models(), limits));
   }
 
   /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */

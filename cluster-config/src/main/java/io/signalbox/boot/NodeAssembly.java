@@ -16,6 +16,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
@@ -170,7 +171,7 @@ final class NodeAssembly implements AutoCloseable {
    */
   private CompletionStage<Done> awaitCallsInFlight(FairConcurrencyLimiter limiter) {
     return Cluster.get(system).state().members().size() > 1
-        ? limiter.whenIdle()
+        ? limiter.whenIdle().thenCompose(_ -> LiveExchanges.of(system).whenIdle())
         : CompletableFuture.completedStage(Done.getInstance());
   }
 
@@ -199,7 +200,7 @@ final class NodeAssembly implements AutoCloseable {
         sharedServices,
         agents.tools(),
         resourceKinds,
-        settings.agents().models().prices().byModel().keySet(),
+        agents.models(),
         metrics,
         health::latest,
         JournalLatency.of(system)::delay);

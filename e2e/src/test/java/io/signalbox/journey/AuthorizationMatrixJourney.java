@@ -65,6 +65,13 @@ class AuthorizationMatrixJourney {
           "POST /v1/chat/completions",
           "POST /v1/responses",
           "POST /v1/embeddings",
+          "GET /v1/responses",
+          "POST /v1/messages",
+          "POST /v1/messages/count_tokens",
+          "GET /v1/models/{model}",
+          "GET /v1beta/models",
+          "GET /v1beta/models/{model}",
+          "POST /v1beta/models/{model}",
           "POST /mcp",
           "GET /mcp",
           "DELETE /mcp");

@@ -112,8 +112,7 @@ class ModelEndpointJourney {
     ask(team, "team", "a").expect(200);
     JsonNode denied = ask(team, "openai/m", "a").expect(403).json().path("error");
     assertThat(denied.path("code").asText()).isEqualTo("permission_denied");
-    assertThat(denied.path("message").asText())
-        .contains("Create a model route", "model:ROUTE:call");
+    assertThat(denied.path("message").asText()).contains("model:openai/m:call");
     assertThat(team.get("/v1/models").json().findValuesAsText("id")).containsExactly("team");
     String run =
         team.post(

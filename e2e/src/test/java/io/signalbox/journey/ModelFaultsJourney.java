@@ -112,20 +112,20 @@ class ModelFaultsJourney {
   }
 
   /**
-   * A token costs a cent; where the provider does not count, the request's 20 to 40 are estimated.
+   * A token costs a cent; where the provider does not count, the request's 15 to 40 are estimated.
    */
   @ParameterizedTest
   @CsvSource({
     "closed/m, 503, cannot be reached, 0, 0",
-    "bad/reset, 503, was interrupted, 20, 40",
-    "bad/slow, 504, did not answer, 20, 40",
-    "bad/silent, 504, stopped sending tokens, 20, 40",
-    "bad/cut, 502, stream ended, 20, 40",
+    "bad/reset, 503, was interrupted, 15, 40",
+    "bad/slow, 504, did not answer, 15, 40",
+    "bad/silent, 504, stopped sending tokens, 15, 40",
+    "bad/cut, 502, stream ended, 15, 40",
     "bad/429, 429, rate_limit_exceeded, 0, 0",
     "bad/500, 502, answered 500, 0, 0",
     "bad/529, 502, answered 529, 0, 0",
     "bad/error, 502, no machine, 0, 0",
-    "bad/broken, 502, cannot be parsed, 20, 40",
+    "bad/broken, 502, cannot be parsed, 15, 40",
     "bad/empty, 502, without a message, 7, 7",
     "bad/content_filter, 200, half, 8, 8",
     "bad/length, 200, half, 8, 8",

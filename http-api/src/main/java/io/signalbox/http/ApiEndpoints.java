@@ -4,7 +4,7 @@ import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
-import io.signalbox.http.llm.openai.OpenAiEndpoint;
+import io.signalbox.http.llm.ModelEndpoints;
 import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
@@ -65,7 +65,14 @@ final class ApiEndpoints {
             rest.endpoints(modules, starter, decisions, streamLimiter),
             mcp.endpoints(modules, starter, decisions, streamLimiter),
             jobs.endpoints(),
-            new OpenAiEndpoint(jobs, streamLimiter, dependencies.models(), clock).endpoints(),
+            new ModelEndpoints(
+                    system,
+                    jobs,
+                    streamLimiter,
+                    dependencies.models(),
+                    dependencies.sharedServices().threads(),
+                    clock)
+                .endpoints(),
             new A2aEndpoint(
                     modules,
                     starter,

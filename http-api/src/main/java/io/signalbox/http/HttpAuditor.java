@@ -42,6 +42,8 @@ final class HttpAuditor {
           "/v1/chat",
           "/v1/responses",
           "/v1/embeddings",
+          "/v1beta",
+          "/v1/messages",
           "/jobs");
 
   private final AuditTrail auditTrail;

@@ -14,6 +14,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.mcp.McpDirectRequest;
+import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolHealth;
@@ -21,7 +22,6 @@ import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -53,7 +53,7 @@ public record HttpDependencies(
     SharedAgentServices sharedServices,
     ToolHealth.Source toolHealth,
     ResourceKindRegistry resourceKinds,
-    Set<String> models,
+    ModelDirectory models,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,
     Supplier<Duration> journalLatency) {

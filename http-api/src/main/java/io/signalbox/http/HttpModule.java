@@ -269,7 +269,7 @@ public final class HttpModule {
                     request,
                     request + 30,
                     settings.connections(),
-                    settings.bodyLimit(),
+                    settings.modelBodyLimit(),
                     settings.targetLimit(),
                     MalformedRequestHandler.class.getName()));
     return ServerSettings.create(overrides.withFallback(system.settings().config()));

@@ -195,4 +195,9 @@ public record HttpSettings(
       throw new IllegalArgumentException(PATH + ": host " + host + " cannot be resolved.", e);
     }
   }
+
+  /** Returns the size limit of a request to a model endpoint. */
+  public long modelBodyLimit() {
+    return Math.min(2 * bodyLimit, bodyBudget);
+  }
 }

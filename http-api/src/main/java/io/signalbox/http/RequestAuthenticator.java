@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Principal;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +23,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 final class RequestAuthenticator {
   private static final String SCHEME = "bearer ";
   private static final String INVALID_TOKEN_PARAMETER = ", error=\"invalid_token\"";
+  private static final List<String> MODEL_KEY_HEADERS =
+      List.of("x-api-key", "x-goog-api-key", "api-key");
   private static final int MAX_CREDENTIAL_LENGTH = 8192;
 
   private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
@@ -49,7 +53,11 @@ final class RequestAuthenticator {
   }
 
   private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
-    Optional<String> header = request.getHeader("Authorization").map(HttpHeader::value);
+    Optional<String> header =
+        request
+            .getHeader("Authorization")
+            .map(HttpHeader::value)
+            .or(() -> modelApiKey(request).map(SCHEME::concat));
     Optional<String> session =
         header.isPresent() ? Optional.empty() : ConsoleSessionCookie.read(request);
     if (session.isPresent()) {
@@ -74,6 +82,15 @@ final class RequestAuthenticator {
                       new RequestCaller.Remote(tenant);
                   default -> throw rejection(reply);
                 });
+  }
+
+  /** Returns the key in the header that Anthropic's, Gemini's or Azure's clients use. */
+  private static Optional<String> modelApiKey(HttpRequest request) {
+    return MODEL_KEY_HEADERS.stream()
+        .flatMap(name -> request.getHeader(name).stream())
+        .map(HttpHeader::value)
+        .findFirst()
+        .filter(_ -> ModelErrors.apiOf(request).isPresent());
   }
 
   private static String parseBearerToken(String header) {

@@ -10,7 +10,7 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.homecluster.HomeClusterProxy;
-import io.signalbox.http.llm.openai.OpenAiErrors;
+import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.NamespaceScopeGuard;
@@ -125,7 +125,7 @@ final class RequestPipeline {
     return drained.thenApply(
         _ ->
             ResponseRenderer.render(
-                OpenAiErrors.adapt(
+                ModelErrors.adapt(
                     request,
                     ProblemException.notReady(reason, RETRY_AFTER)
                         .toResponse(ApiCall.instance(request)))));
@@ -158,8 +158,9 @@ final class RequestPipeline {
         .thenCompose(
             _ ->
                 budget.withReservation(
-                    reservedBodySize(request), () -> execute(request, match, caller)))
-        .thenApply(response -> ResponseRenderer.render(OpenAiErrors.adapt(request, response)));
+                    reservedBodySize(request),
+                    reservation -> execute(request, match, caller, reservation)))
+        .thenApply(response -> ResponseRenderer.render(ModelErrors.adapt(request, response)));
   }
 
   /**
@@ -174,11 +175,18 @@ final class RequestPipeline {
   }
 
   private CompletionStage<ApiResponse> execute(
-      HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
+      HttpRequest request,
+      RequestRouter.Match match,
+      Optional<Principal> principal,
+      RequestBodyBudget.Reservation reservation) {
     return CompletableFuture.completedStage(principal)
         .thenAccept(caller -> RequestAuthenticator.authorize(caller, match))
         .thenCompose(_ -> readCall(request, match, principal))
-        .thenCompose(call -> scopeGuard.check(call).thenApply(_ -> call))
+        .thenCompose(
+            call -> {
+              reservation.shrinkTo(call.body().size());
+              return scopeGuard.check(call).thenApply(_ -> call);
+            })
         .thenCompose(call -> idempotency.handle(call, blobInliner.wrap(match.endpoint().handler())))
         .whenComplete(
             (response, failure) ->
@@ -187,8 +195,16 @@ final class RequestPipeline {
 
   /** Returns the declared content length, or the body limit if no length is declared. */
   private long reservedBodySize(HttpRequest request) {
-    long maxBytes = settings.bodyLimit();
+    long maxBytes = bodyLimit(request);
     return Math.min(maxBytes, request.entity().getContentLengthOption().orElse(maxBytes));
+  }
+
+  private long bodyLimit(HttpRequest request) {
+    boolean isSmall =
+        request.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= settings.bodyLimit();
+    return isSmall || ModelErrors.apiOf(request).isEmpty()
+        ? settings.bodyLimit()
+        : settings.modelBodyLimit();
   }
 
   private CompletionStage<ApiCall> readCall(
@@ -202,7 +218,7 @@ final class RequestPipeline {
               throw ProblemException.unsupported(
                   "Content-Encoding " + encoding + " is not supported. Send the body without it.");
             });
-    return RequestBodyReader.read(request, settings.bodyLimit(), settings.bodyTimeout(), system)
+    return RequestBodyReader.read(request, bodyLimit(request), settings.bodyTimeout(), system)
         .thenApply(
             body ->
                 new ApiCall(
@@ -213,8 +229,8 @@ final class RequestPipeline {
     ApiResponse.JsonResponse response =
         challenge.withResourceMetadata(
             request, ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)));
-    return drain(request, settings.bodyLimit(), system)
-        .thenApply(_ -> ResponseRenderer.render(OpenAiErrors.adapt(request, response)));
+    return drain(request, bodyLimit(request), system)
+        .thenApply(_ -> ResponseRenderer.render(ModelErrors.adapt(request, response)));
   }
 
   /**

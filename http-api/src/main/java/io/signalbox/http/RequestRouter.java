@@ -92,6 +92,12 @@ final class RequestRouter {
 
   private static Optional<Map<String, String>> matchPattern(
       List<String> pattern, List<String> segments) {
+    // The name of a model may contain slashes, so it takes the rest of the path.
+    if (segments.size() > pattern.size() && pattern.getLast().equals("{model}")) {
+      List<String> joined = new ArrayList<>(segments.subList(0, pattern.size() - 1));
+      joined.add(String.join("/", segments.subList(pattern.size() - 1, segments.size())));
+      return matchPattern(pattern, joined);
+    }
     if (pattern.size() != segments.size()) {
       return Optional.empty();
     }

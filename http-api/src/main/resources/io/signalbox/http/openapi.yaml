@@ -1918,6 +1918,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/chat/completions:
     post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createChatCompletion
       summary: Create a chat completion
       description: Compatible with OpenAI's Chat Completions API, including streaming.
@@ -1928,6 +1929,7 @@ paths:
         default: {$ref: "#/components/responses/ModelError"}
   /v1/responses:
     post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createResponse
       summary: Create a model response
       description: Compatible with OpenAI's Responses API, including streaming.
@@ -1936,8 +1938,17 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
+    get:
+      operationId: refuseResponsesWebSocket
+      summary: Refuse a WebSocket for responses
+      description: Always answers 426, on which clients such as Codex switch to HTTP.
+      tags: [models]
+      responses:
+        "426": {$ref: "#/components/responses/ModelError"}
+        default: {$ref: "#/components/responses/ModelError"}
   /v1/embeddings:
     post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createEmbeddings
       summary: Create embeddings
       description: Compatible with OpenAI's Embeddings API.
@@ -1946,6 +1957,66 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
+  /v1/messages:
+    post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
+      operationId: createAnthropicMessage
+      summary: Create an Anthropic message
+      description: Compatible with Anthropic's Messages API, including streaming. The key may be sent in `x-api-key`.
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: The response in Anthropic's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/AnthropicError"}
+  /v1/messages/count_tokens:
+    post:
+      operationId: countAnthropicTokens
+      summary: Count the tokens of an Anthropic message
+      description: The count is estimated if the provider does not speak this API.
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: The response in Anthropic's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/AnthropicError"}
+  /v1/models/{model}:
+    parameters: [{$ref: "#/components/parameters/ModelName"}]
+    get:
+      operationId: getModel
+      summary: Get a model
+      description: Returns one of the listed models.
+      tags: [models]
+      responses:
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /v1beta/models:
+    get:
+      operationId: listGeminiModels
+      summary: List models for Gemini clients
+      description: Lists the routes, agents and priced models that the caller may use.
+      tags: [models]
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
+  /v1beta/models/{model}:
+    parameters: [{$ref: "#/components/parameters/ModelName"}]
+    get:
+      operationId: getGeminiModel
+      summary: Get a model for Gemini clients
+      description: Returns one of the listed models.
+      tags: [models]
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
+    post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      operationId: generateGeminiContent
+      summary: Generate Gemini content
+      description: Compatible with Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
   /v1/models:
     get:
       operationId: listModels
@@ -1958,7 +2029,7 @@ paths:
   /jobs/{job}/v1/chat/completions:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobChatCompletion
       summary: Create a chat completion in a job
       description: If the job has already made this request, the response is replayed from the journal.
@@ -1970,7 +2041,7 @@ paths:
   /jobs/{job}/v1/responses:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobResponse
       summary: Create a model response in a job
       description: If the job has already made this request, the response is replayed from the journal.
@@ -1979,10 +2050,18 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/ModelError"}
+    get:
+      operationId: refuseJobResponsesWebSocket
+      summary: Refuse a WebSocket for responses in a job
+      description: Always answers 426, on which clients such as Codex switch to HTTP.
+      tags: [jobs]
+      responses:
+        "426": {$ref: "#/components/responses/ModelError"}
+        default: {$ref: "#/components/responses/ModelError"}
   /jobs/{job}/v1/embeddings:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobEmbeddings
       summary: Create embeddings in a job
       description: If the job has already made this request, the response is replayed from the journal.
@@ -1991,6 +2070,69 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1/messages:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
+      operationId: createJobAnthropicMessage
+      summary: Create an Anthropic message in a job
+      description: Compatible with Anthropic's Messages API, including streaming. The key may be sent in `x-api-key`.
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: The response in Anthropic's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/AnthropicError"}
+  /jobs/{job}/v1/messages/count_tokens:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    post:
+      operationId: countJobAnthropicTokens
+      summary: Count the tokens of an Anthropic message in a job
+      description: The count is estimated if the provider does not speak this API.
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRequest"}}}}
+      responses:
+        "200": {description: The response in Anthropic's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/AnthropicError"}
+  /jobs/{job}/v1/models/{model}:
+    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/ModelName"}]
+    get:
+      operationId: getJobModel
+      summary: Get a model in a job
+      description: Returns one of the listed models.
+      tags: [jobs]
+      responses:
+        "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/ModelError"}
+  /jobs/{job}/v1beta/models:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    get:
+      operationId: listJobGeminiModels
+      summary: List models for Gemini clients in a job
+      description: Lists the routes, agents and priced models that the caller may use.
+      tags: [jobs]
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
+  /jobs/{job}/v1beta/models/{model}:
+    parameters: [{$ref: "#/components/parameters/Job"}, {$ref: "#/components/parameters/ModelName"}]
+    get:
+      operationId: getJobGeminiModel
+      summary: Get a model for Gemini clients in a job
+      description: Returns one of the listed models.
+      tags: [jobs]
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
+    post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      operationId: generateJobGeminiContent
+      summary: Generate Gemini content in a job
+      description: Compatible with Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
   /jobs/{job}/v1/models:
     parameters: [{$ref: "#/components/parameters/Job"}]
     get:
@@ -2108,6 +2250,9 @@ components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: An API key.}
   parameters:
+    ModelName: {name: model, in: path, required: true, description: The name of a model or route. It may contain slashes., schema: {type: string}}
+    ModelThread: {name: Signalbox-Thread, in: header, description: The name of the conversation that the call belongs to., schema: {type: string, maxLength: 200}}
+    ModelTags: {name: Signalbox-Tags, in: header, description: "Up to ten tags for usage reports, such as `team=support,env=prod`.", schema: {type: string}}
     Job: {name: job, in: path, required: true, description: A job name chosen by the caller., schema: {type: string, minLength: 1, maxLength: 200}}
     Idle: {name: idle, in: query, description: "The idle timeout of a job that this request opens, in seconds or as a duration. The job ends after this time without requests. The `Signalbox-Idle` header has the same effect.", schema: {type: string, default: PT24H}}
     Process: {name: Signalbox-Process, in: header, description: An identifier that the client process generates each time it starts., schema: {type: string}}
@@ -2122,6 +2267,8 @@ components:
   requestBodies:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
+    AnthropicError: {description: An error in Anthropic's format., content: {application/json: {schema: {type: object, required: [error], properties: {type: {type: string}, error: {type: object}}}}}}
+    GeminiError: {description: An error in Google's format., content: {application/json: {schema: {type: object, required: [error], properties: {error: {type: object}}}}}}
     ModelError:
       description: An error in OpenAI's format.
       content:
@@ -2162,11 +2309,11 @@ components:
   schemas:
     ModelRequest:
       type: object
-      description: A request in OpenAI's format.
+      description: A request in the format of the endpoint's API.
       required: [model]
       additionalProperties: true
       properties:
-        model: {type: string, description: "`PROVIDER/MODEL`, the name of a route, or `agent:NAME`. Any other name is treated as a model of the `openai` provider."}
+        model: {type: string, description: "`PROVIDER/MODEL`, the name of a route, or `agent:NAME`. A name without a provider is resolved by its prefix and by the endpoint."}
     ModelRoute:
       type: object
       required: [models]

@@ -12,8 +12,8 @@ class RequestBodyBudgetTest {
   void whatIsSetAsideComesBackWhenTheWorkIsDone() {
     RequestBodyBudget budget = new RequestBodyBudget(100);
     CompletableFuture<String> first = new CompletableFuture<>();
-    var one = budget.withReservation(60, () -> first);
-    assertThatThrownBy(() -> budget.withReservation(60, CompletableFuture::new))
+    var one = budget.withReservation(60, _ -> first);
+    assertThatThrownBy(() -> budget.withReservation(60, _ -> new CompletableFuture<>()))
         .isInstanceOfSatisfying(
             ProblemException.class, it -> assertThat(it.status()).isEqualTo(503));
     first.complete("done");
@@ -22,14 +22,30 @@ class RequestBodyBudgetTest {
             () ->
                 budget.withReservation(
                     100,
-                    () -> {
+                    _ -> {
                       throw new IllegalStateException("broken");
                     }))
         .hasMessage("broken");
     assertThat(
             budget
-                .withReservation(100, () -> CompletableFuture.completedStage("all"))
+                .withReservation(100, _ -> CompletableFuture.completedStage("all"))
                 .toCompletableFuture())
         .isCompletedWithValue("all");
+  }
+
+  @Test
+  void aBodyOfUndeclaredLengthHoldsOnlyItsRealSizeOnceItIsRead() {
+    RequestBodyBudget budget = new RequestBodyBudget(100);
+    var _ =
+        budget.withReservation(
+            100,
+            it -> {
+              it.shrinkTo(10);
+              return new CompletableFuture<>();
+            });
+    assertThat(budget.withReservation(90, _ -> CompletableFuture.completedStage("fits")))
+        .isCompletedWithValue("fits");
+    assertThatThrownBy(() -> budget.withReservation(91, _ -> new CompletableFuture<>()))
+        .isInstanceOf(ProblemException.class);
   }
 }

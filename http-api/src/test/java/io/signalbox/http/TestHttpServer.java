@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -98,7 +98,7 @@ final class TestHttpServer {
         UnavailableAgentServices.ONE,
         (_, _) -> Optional.empty(),
         ResourceKindRegistry.builtIn(() -> Map.of("ticket", new TicketDetectorSpec())),
-        Set.of(),
+        ModelDirectory.EMPTY,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),
         () -> Duration.ZERO);

@@ -299,6 +299,10 @@ public enum ErrorCode {
       Category.CALLS,
       "The account at the model provider has no credit or quota left.",
       "Add credit at the provider, or use another model."),
+  CLIENT_DISCONNECTED(
+      Category.CALLS,
+      "The model call was cancelled, because its client disconnected.",
+      "Send an `Idempotency-Key` or use a job if the call is to continue without its client."),
   STREAM_INTERRUPTED(
       Category.CALLS,
       "The model's response stream broke off after part of it was sent.",

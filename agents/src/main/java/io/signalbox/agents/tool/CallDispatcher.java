@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -39,7 +40,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   private final ToolExecutorRegistry executors;
   private final InlineExecutor inlineExecutor;
   private final RunCommandSender runs;
-  private final Function<Perform, RunCommand.Performed> models;
+  private final BiConsumer<Perform, Consumer<RunCommand.Performed>> models;
   private final QuotaAccounting accounts;
   private final GuardedCallExecutor guardedCalls;
   private final ToolCircuitBreakers circuitBreakers;
@@ -50,7 +51,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
       ToolSettings settings,
       McpConnectionPool servers,
       ToolExecutor clusterExecutor,
-      Function<Perform, RunCommand.Performed> models,
+      BiConsumer<Perform, Consumer<RunCommand.Performed>> models,
       RunCommandSender runs,
       QuotaAccounting accounts,
       GuardrailEnforcer guardrails,
@@ -83,11 +84,12 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
         settings,
         McpConnectionPool.none(),
         clusterExecutor,
-        it ->
-            new RunCommand.Performed(
-                it.key(),
-                it.attempt(),
-                new Outcome.Unknown("Models are not available on this node.")),
+        (it, report) ->
+            report.accept(
+                new RunCommand.Performed(
+                    it.key(),
+                    it.attempt(),
+                    new Outcome.Unknown("Models are not available on this node."))),
         runs,
         accounts,
         guardrails,
@@ -101,7 +103,8 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
    *
    * @param clusterExecutor the executor for tools that need the cluster: the gateway's own tools
    *     and connector tools
-   * @param models executes model calls, applying its own guardrails and budgets
+   * @param models executes model calls, applying its own guardrails, budgets and concurrency limit,
+   *     and reports their outcomes
    * @param inlineExecutor may use this dispatcher's executors until the dispatcher stops
    * @param permits holds one permit for each call in flight
    */
@@ -109,7 +112,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
       ToolSettings settings,
       McpConnectionPool servers,
       ToolExecutor clusterExecutor,
-      Function<Perform, RunCommand.Performed> models,
+      BiConsumer<Perform, Consumer<RunCommand.Performed>> models,
       RunCommandSender runs,
       QuotaAccounting accounts,
       GuardrailEnforcer guardrails,
@@ -149,6 +152,10 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   }
 
   private Behavior<Perform> dispatch(Perform call) {
+    if (call.kind() == CallKind.MODEL) {
+      threads.execute(() -> models.accept(call, performed -> reportOutcome(call, performed)));
+      return this;
+    }
     Optional<Outcome> inlineOutcome = inlineExecutor.apply(call);
     if (inlineOutcome.isPresent()) {
       reportOutcome(call, inlineOutcome.get());
@@ -157,11 +164,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     Runnable task =
         () -> {
           try {
-            reportOutcome(
-                call,
-                call.kind() == CallKind.MODEL
-                    ? models.apply(call)
-                    : guardedCalls.execute(call, this::executeWithinBudget));
+            reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
           } finally {
             permits.release().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);
           }

@@ -76,11 +76,16 @@ public record ApiCall(
 
   /** Parses the JSON body. */
   public JsonNode json() {
+    return RequestBodyReader.parse(jsonBytes());
+  }
+
+  /** Returns the bytes of a body that is declared to be JSON. They must not be changed. */
+  public byte[] jsonBytes() {
     if (body.isEmpty()) {
       throw ProblemException.malformed("A JSON body is required.");
     }
     RequestBodyReader.requireJson(mediaType());
-    return RequestBodyReader.parse(body.toArrayUnsafe());
+    return body.toArrayUnsafe();
   }
 
   /** Parses the JSON body, or returns an empty object if the request has no body. */

@@ -47,7 +47,12 @@ public sealed interface ApiResponse {
   }
 
   /** Any other response, such as a stream, a page or plain text. */
-  record RawResponse(HttpResponse response) implements ApiResponse {}
+  record RawResponse(HttpResponse response) implements ApiResponse {
+    /** Returns a copy with further headers. */
+    public RawResponse withHeaders(Map<String, String> headers) {
+      return new RawResponse(response.addHeaders(ResponseRenderer.toHeaders(headers)));
+    }
+  }
 
   static JsonResponse ok(Object value) {
     return new JsonResponse(200, Json.tree(value));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
@@ -28,27 +29,44 @@ public final class ResponseRenderer {
   private static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
   private static final List<HttpHeader> DEFAULT_HEADERS = List.of(NO_SNIFF, NO_STORE);
 
+  /** Tells nginx to pass a stream on at once. */
+  private static final HttpHeader NO_BUFFERING = RawHeader.create("X-Accel-Buffering", "no");
+
   private ResponseRenderer() {}
 
   public static HttpResponse render(ApiResponse answer) {
     return switch (answer) {
-      case ApiResponse.RawResponse(HttpResponse response) ->
-          response.getHeader("Cache-Control").isPresent()
-              ? response.addHeader(NO_SNIFF)
-              : response.addHeaders(DEFAULT_HEADERS);
+      case ApiResponse.RawResponse(HttpResponse response) -> renderRaw(response);
       case ApiResponse.JsonResponse document -> renderJson(document);
     };
   }
 
+  /** Converts names and values to HTTP headers. */
+  public static List<HttpHeader> toHeaders(Map<String, String> headers) {
+    return headers.entrySet().stream()
+        .<HttpHeader>map(it -> RawHeader.create(it.getKey(), it.getValue()))
+        .toList();
+  }
+
+  private static HttpResponse renderRaw(HttpResponse response) {
+    HttpResponse secured =
+        response.getHeader("Cache-Control").isPresent()
+            ? response.addHeader(NO_SNIFF)
+            : response.addHeaders(DEFAULT_HEADERS);
+    boolean isStream =
+        response.entity().isChunked()
+            || response.entity().getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM);
+    return isStream && response.getHeader(NO_BUFFERING.name()).isEmpty()
+        ? secured.addHeader(NO_BUFFERING)
+        : secured;
+  }
+
   private static HttpResponse renderJson(ApiResponse.JsonResponse document) {
-    List<HttpHeader> headers =
-        document.headers().entrySet().stream()
-            .<HttpHeader>map(e -> RawHeader.create(e.getKey(), e.getValue()))
-            .toList();
+
     HttpResponse response =
         HttpResponse.create()
             .withStatus(document.status())
-            .addHeaders(headers)
+            .addHeaders(toHeaders(document.headers()))
             .addHeaders(DEFAULT_HEADERS);
     return document
         .body()

@@ -29,16 +29,30 @@ public final class StreamingResponses {
     return chunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), next);
   }
 
-  /** Streams chunks of any content type in the same way. */
-  public static ApiResponse.RawResponse chunked(ContentType type, Supplier<Optional<String>> next) {
+  /** Streams Server-Sent Events from a source of bytes. */
+  public static ApiResponse.RawResponse sse(Source<ByteString, ?> events) {
+    return chunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), events);
+  }
+
+  /** Sends Server-Sent Events that are already complete. */
+  public static ApiResponse.RawResponse sse(ByteString events) {
     return new ApiResponse.RawResponse(
-        HttpResponse.create()
-            .withEntity(
-                HttpEntities.createChunked(
-                    type,
-                    Source.repeat(next)
-                        .mapAsync(1, Blocking::runOnVirtualThread)
-                        .takeWhile(Optional::isPresent)
-                        .map(it -> ByteString.fromString(it.orElseThrow())))));
+        HttpResponse.create().withEntity(MediaTypes.TEXT_EVENT_STREAM.toContentType(), events));
+  }
+
+  /** Streams chunks of any content type from a supplier, as {@link #sse(Supplier)} does. */
+  public static ApiResponse.RawResponse chunked(ContentType type, Supplier<Optional<String>> next) {
+    return chunked(
+        type,
+        Source.repeat(next)
+            .mapAsync(1, Blocking::runOnVirtualThread)
+            .takeWhile(Optional::isPresent)
+            .map(it -> ByteString.fromString(it.orElseThrow())));
+  }
+
+  /** Streams chunks of any content type from a source of bytes. */
+  public static ApiResponse.RawResponse chunked(ContentType type, Source<ByteString, ?> chunks) {
+    return new ApiResponse.RawResponse(
+        HttpResponse.create().withEntity(HttpEntities.createChunked(type, chunks)));
   }
 }

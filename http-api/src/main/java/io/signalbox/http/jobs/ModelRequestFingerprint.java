@@ -6,8 +6,11 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.llm.codec.ClientRequests;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -52,6 +55,19 @@ public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptC
 
   public ModelRequestFingerprint {
     recentCalls = List.copyOf(recentCalls);
+  }
+
+  /** Computes the fingerprint of a request in any API, made at the given time. */
+  public static ModelRequestFingerprint of(ClientRequest request, Instant now) {
+    try {
+      ObjectNode chat = ClientRequests.asChat(request).without("encoding_format");
+      return of(chat, now);
+    } catch (RefusalException _) {
+      // Only a provider of the same API understands this request, so it is taken as it is.
+      return new ModelRequestFingerprint(
+          JsonDigest.of(request.body().tree().remove(IGNORED_FIELDS).put("model", request.model())),
+          List.of());
+    }
   }
 
   /** Computes the fingerprint of a chat completion or embeddings request made at the given time. */

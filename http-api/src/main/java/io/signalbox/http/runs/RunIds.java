@@ -4,12 +4,11 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.RunId;
-import java.security.SecureRandom;
+import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import java.util.UUID;
 
 /** Reads run IDs from requests and generates new ones. */
 public final class RunIds {
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   private RunIds() {}
 
@@ -25,8 +24,7 @@ public final class RunIds {
 
   /** Generates a version 7 UUID, which sorts by time. */
   public static String generate(long millis) {
-    long high = (millis << 16) | 0x7000L | (RANDOM.nextLong() & 0xfffL);
-    return uuid(high, RANDOM.nextLong());
+    return TimeOrderedIds.generate(millis);
   }
 
   /** Derives a version 8 UUID from the seed's hash, so the same seed always gives the same ID. */

@@ -92,6 +92,20 @@ public final class RunStarter {
   /** Starts a run for a caller that already counts its connection as long-lived. */
   public CompletionStage<RunView> startWithoutLimiter(
       ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {
+    RunId run =
+        startRequest
+            .id()
+            .map(id -> new RunId(call.tenant(), id))
+            .orElseGet(() -> newRunId(call.tenant(), call.seed(), maxWait.isPresent()));
+    return startAs(call, run, startRequest, maxWait);
+  }
+
+  /**
+   * Starts a run under an ID that the caller needed in advance (see {@link #newRunId}). The caller
+   * counts its connection as long-lived.
+   */
+  public CompletionStage<RunView> startAs(
+      ApiCall call, RunId run, StartRequest startRequest, Optional<Duration> maxWait) {
     return modules
         .catalog()
         .ask(
@@ -103,11 +117,12 @@ public final class RunStarter {
                     startRequest.name(),
                     startRequest.version(),
                     replyTo))
-        .thenCompose(found -> startRun(call, startRequest, found, maxWait));
+        .thenCompose(found -> startRun(call, run, startRequest, found, maxWait));
   }
 
   private CompletionStage<RunView> startRun(
       ApiCall call,
+      RunId run,
       StartRequest startRequest,
       CatalogReply.Found found,
       Optional<Duration> maxWait) {
@@ -124,23 +139,14 @@ public final class RunStarter {
             Optional.of(call.caller().caller()),
             found.catalog(),
             call.request().getAttribute(ApiCall.SPAN));
-    // With an Idempotency-Key the ID is derived from the key, so a retry after a crash cannot start
-    // a second run.
-    Optional<String> idempotencySeed =
-        startRequest.id().isPresent() ? Optional.empty() : call.seed();
-    RunId run =
-        startRequest
-            .id()
-            .or(() -> idempotencySeed.map(RunIds::derive))
-            .map(id -> new RunId(call.tenant(), id))
-            .orElseGet(() -> newRunId(call.tenant(), maxWait.isPresent()));
+    boolean isRepeatable = startRequest.id().isEmpty() && call.seed().isPresent();
     return maxWait
         .map(it -> modules.runs().awaitSettled(run, command, it))
         .orElseGet(() -> modules.runs().ask(run, command, RunCommand.Start::new))
         .exceptionallyCompose(
             failure -> {
               ProblemException problem = ProblemMapper.toProblem(failure);
-              return idempotencySeed.isPresent() && problem.status() == 409
+              return isRepeatable && problem.status() == 409
                   ? maxWait
                       .map(it -> modules.runs().awaitSettled(run, it))
                       .orElseGet(() -> modules.runs().get(run))
@@ -149,10 +155,14 @@ public final class RunStarter {
   }
 
   /**
-   * Places an awaited run on this node. Such runs are usually short, and the hop to another node
-   * would be half of their cost.
+   * Chooses the ID of a new run. With an Idempotency-Key it is derived from the key's seed, so a
+   * retry after a crash cannot start a second run. Otherwise an awaited run is placed on this node.
+   * Such runs are usually short, and the hop to another node would be half of their cost.
    */
-  private RunId newRunId(String tenant, boolean awaited) {
+  public RunId newRunId(String tenant, Optional<String> seed, boolean awaited) {
+    if (seed.isPresent()) {
+      return new RunId(tenant, RunIds.derive(seed.get()));
+    }
     return modules
         .runs()
         .newRunId(() -> new RunId(tenant, RunIds.generate(clock.millis())), awaited);

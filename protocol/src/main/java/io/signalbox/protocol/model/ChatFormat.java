@@ -20,7 +20,7 @@ public final class ChatFormat {
   public static final String MESSAGE_POINTER = "/choices/0/message";
 
   /** The maximum duration of a model call, including all retries and fallbacks of its route. */
-  public static final Duration MAX_CALL_DURATION = Duration.ofMinutes(10);
+  public static final Duration MAX_CALL_DURATION = Duration.ofMinutes(90);
 
   private static final ObjectReader STRICT_READER =
       Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);

@@ -16,13 +16,16 @@ import java.util.stream.Stream;
  * @param most the maximum amounts that the call can consume, which are reserved before it is made
  * @param above the paths of the ancestor runs, which are also charged because a run pays for the
  *     runs that it starts
+ * @param needed the amounts that must be left for the reservation to be granted, if they exceed
+ *     {@code most}
  */
 public record Bill(
     String tenant,
     String key,
     Map<String, String> path,
     QuotaAmounts most,
-    Optional<List<Map<String, String>>> above)
+    Optional<List<Map<String, String>>> above,
+    Optional<QuotaAmounts> needed)
     implements Sent {
   @JsonCreator
   public Bill {
@@ -32,7 +35,20 @@ public record Bill(
 
   /** Creates a bill that is charged to one path only. */
   public Bill(String tenant, String key, Map<String, String> path, QuotaAmounts most) {
-    this(tenant, key, path, most, Optional.empty());
+    this(tenant, key, path, most, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns a copy that is granted only if this many times its tokens and cost are left. */
+  public Bill withHeadroom(int factor) {
+    return new Bill(
+        tenant,
+        key,
+        path,
+        most,
+        above,
+        Optional.of(
+            new QuotaAmounts(
+                most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())));
   }
 
   /**
@@ -45,7 +61,7 @@ public record Bill(
     List<Map<String, String>> others =
         namespaces.stream().skip(1).distinct().map(it -> ancestorPath(it, root)).toList();
     return new Bill(
-        tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others));
+        tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others), needed);
   }
 
   private Map<String, String> ancestorPath(String namespace, Optional<String> root) {

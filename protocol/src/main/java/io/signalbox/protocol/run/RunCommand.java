@@ -246,11 +246,11 @@ public interface RunCommand extends Sent {
       implements RunCommand {}
 
   /**
-   * Waits for a call. It is answered with {@code IsCall} once the call has ended, waits for
-   * something external, or has more model output.
+   * Waits for a call. It is answered with {@code IsCall} once the call has ended or waits for
+   * something external.
    *
    * @param call the call's number in a job; 0 for the whole run
-   * @param heard the number of characters of model output that the caller already has
+   * @param heard how much streamed output a node of an earlier version is to leave out
    * @param patient whether the caller already knows that the call waits, and needs no reply for
    *     that
    */
@@ -258,8 +258,8 @@ public interface RunCommand extends Sent {
       implements RunCommand {}
 
   /**
-   * A chunk of streamed model output, which the executor sends to the run for the clients that
-   * follow the call. It is not journalled.
+   * A chunk of streamed model output from a node of an earlier version. It is ignored, because the
+   * client gets the whole response with the outcome.
    *
    * @param at the offset of the chunk in the response, in characters
    * @param words the text of the chunk

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.thread;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for the request of a model call in a run's input and journal, as the value of the field
- * {@value #FIELD}. The outcome of such a call is a chat completion without text, whose field
- * {@value #RESPONSE_FIELD} refers to the response.
+ * {@value #FIELD}. The outcome of such a call has no text, and its field {@value #RESPONSE_FIELD}
+ * refers to the response.
  *
  * @param api the client's API
  * @param exchange the id of the HTTP exchange that waits for the response
  * @param node the address of the node that serves that exchange
  * @param delivery what happens to the call if its client disconnects
  * @param keepResponse false if the response's content may not be stored
+ * @param countsTokens whether the client only asks for the number of tokens in its request, which
+ *     is then not stored
  */
 public record ModelCallReference(
     ModelApi api,
@@ -29,6 +32,7 @@ public record ModelCallReference(
     String node,
     Delivery delivery,
     boolean keepResponse,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean countsTokens,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> tags) {
   /** The field of a request that holds the reference. */
   public static final String FIELD = "storedRequest";
@@ -36,6 +40,7 @@ public record ModelCallReference(
   /** The field of a result that holds a {@link StoredResponse}. */
   public static final String RESPONSE_FIELD = "storedResponse";
 
+  @JsonCreator
   public ModelCallReference(
       ModelApi api,
       StoredRequest stored,
@@ -43,6 +48,7 @@ public record ModelCallReference(
       String node,
       Delivery delivery,
       boolean keepResponse,
+      boolean countsTokens,
       @Nullable Map<String, String> tags) {
     this.api = api;
     this.stored = stored;
@@ -50,6 +56,7 @@ public record ModelCallReference(
     this.node = node;
     this.delivery = delivery;
     this.keepResponse = keepResponse;
+    this.countsTokens = countsTokens;
     this.tags = tags == null ? Map.of() : Map.copyOf(tags);
   }
 

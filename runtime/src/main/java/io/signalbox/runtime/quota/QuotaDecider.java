@@ -71,7 +71,7 @@ final class QuotaDecider {
       for (QuotaCounterId id : countersFor(budget, bill, now)) {
         QuotaCounter counter = baseState.counter(id.text());
         Optional<Violation> violation =
-            BudgetLimitChecker.check(budget, id, counter, bill.most(), now)
+            BudgetLimitChecker.check(budget, id, counter, bill.needed().orElse(bill.most()), now)
                 .or(() -> checkCounterLimit(id.text()));
         if (violation.isPresent()) {
           return new QuotaReply.Refused(

@@ -15,7 +15,7 @@ public final class GuardrailRefusals {
    * Returns a definite failure that names the guardrail of the most severe finding as the refusing
    * rule.
    */
-  public static Outcome toOutcome(Optional<GuardrailReport> report, String reason) {
+  public static Outcome.Failed toOutcome(Optional<GuardrailReport> report, String reason) {
     String rule =
         report.stream()
             .flatMap(it -> it.findings().stream())

@@ -1,13 +1,15 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
-import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -16,63 +18,130 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Usage;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Reserves the maximum cost of a model call against the budgets and settles the actual usage
  * afterwards.
+ *
+ * <p>A request without an output limit may take everything that the model can write. If a budget
+ * has too little left for that, the request gets a lower limit, which the response announces.
  */
 record BudgetReservation(
     ModelAccounting modelAccounts,
     TenantLimits limits,
-    Perform call,
-    MessageOrigin origin,
+    ModelCallContext context,
     PromptProfile requestSize) {
+
+  /** Assumed for a model whose maximum is not known. */
+  private static final int LARGEST_OUTPUT = 128_000;
+
+  /** A request is refused instead of being limited to less than this. */
+  private static final int SMALLEST_IMPOSED_LIMIT = 4_096;
+
   /**
-   * Calls the model within its budgets. Sets an output token limit in {@code request} if the route
-   * has a lower limit or if a budget cannot be enforced without one.
+   * A larger reservation needs this many times its size, so that a few calls cannot keep all others
+   * from a budget that they will hardly use.
    */
+  private static final int HEADROOM = 4;
+
+  /**
+   * The request to send.
+   *
+   * @param imposedLimit the output limit, if the gateway chose it
+   */
+  record Limited(ClientRequest request, Optional<Integer> imposedLimit) {}
+
+  /** An output size to reserve, and whether the request must be limited to it. */
+  private record Offer(int tokens, boolean imposed) {}
+
+  /** Calls the model within its budgets and within the output limit of its route. */
   ModelAnswer callWithinBudget(
-      ModelFallbackRouter.Attempt attempt, ObjectNode request, Supplier<ModelAnswer> model) {
-    Optional<Integer> limit =
-        Stream.of(ChatFormat.maxOutputTokens(request), attempt.target().maxOutputTokens())
-            .flatMap(Optional::stream)
-            .min(Comparator.naturalOrder());
-    int maxOutputTokens =
-        ChatFormat.isEmbeddingRequest(request)
-            ? 0
-            : limit.orElse(AgentDefinition.Limits.STANDARD.maxOutputTokens());
-    Optional<Bill> bill =
-        limits.budgets().isEmpty()
-            ? Optional.empty()
-            : Optional.of(estimateBill(attempt, request, maxOutputTokens))
-                .filter(limits::hasBudgetFor);
-    if (maxOutputTokens > 0 && (limit.isPresent() || bill.isPresent())) {
-      request.put("max_tokens", maxOutputTokens).remove("max_completion_tokens");
+      ModelFallbackRouter.Attempt attempt, Function<Limited, ModelAnswer> model) {
+    List<Offer> offers = offers(attempt.target());
+    for (int i = 0; ; i++) {
+      Offer offer = offers.get(i);
+      boolean isLast = i == offers.size() - 1;
+      Optional<Bill> bill =
+          limits.budgets().isEmpty()
+              ? Optional.empty()
+              : Optional.of(estimateBill(attempt, offer.tokens())).filter(limits::hasBudgetFor);
+      if (bill.isEmpty()) {
+        return model.apply(limit(offer));
+      }
+      Optional<Outcome.Failed> refusal =
+          modelAccounts
+              .quotas()
+              .reserve(
+                  isLast ? bill.get() : bill.get().withHeadroom(HEADROOM),
+                  context.call().leaseUntil());
+      if (refusal.isEmpty()) {
+        return callAndSettle(bill.get(), () -> model.apply(limit(offer)));
+      }
+      Outcome.Failed it = refusal.get();
+      if (isLast || it.limited().isEmpty()) {
+        return new ModelAnswer.Failed(it.status(), it.detail(), it.retryAfter(), it.limited())
+            .withCode(it.errorCode());
+      }
     }
-    return bill.map(it -> reserveAndSettle(it, model)).orElseGet(model);
   }
 
-  private Bill estimateBill(
-      ModelFallbackRouter.Attempt attempt, JsonNode request, int maxOutputTokens) {
+  /** Returns the output sizes to try, largest first. */
+  private List<Offer> offers(ModelRoute.Target target) {
+    ClientRequest request = context.request();
+    if (request.api() == ModelApi.EMBEDDINGS) {
+      return List.of(new Offer(0, false));
+    }
+    Optional<Integer> requested = ClientCodecs.of(request.api()).maxOutputTokens(request.body());
+    Optional<Integer> lower =
+        target.maxOutputTokens().filter(it -> it < requested.orElse(Integer.MAX_VALUE));
+    if (lower.isPresent() || requested.isPresent()) {
+      return List.of(new Offer(lower.orElseGet(requested::get), lower.isPresent()));
+    }
+    Optional<Integer> known = modelAccounts.prices().maxOutputTokens(target.model());
+    List<Offer> offers = new ArrayList<>(List.of(new Offer(known.orElse(LARGEST_OUTPUT), false)));
+    // A server may refuse a limit above its own, so only a known model gets a limit in between.
+    known
+        .map(it -> it / HEADROOM)
+        .filter(it -> it > SMALLEST_IMPOSED_LIMIT)
+        .ifPresent(it -> offers.add(new Offer(it, true)));
+    if (offers.getLast().tokens() > SMALLEST_IMPOSED_LIMIT) {
+      offers.add(new Offer(SMALLEST_IMPOSED_LIMIT, true));
+    }
+    return offers;
+  }
+
+  private Limited limit(Offer offer) {
+    ClientRequest request = context.request();
+    return offer.imposed()
+        ? new Limited(
+            request.withBody(
+                ClientCodecs.of(request.api()).withMaxOutputTokens(request.body(), offer.tokens())),
+            Optional.of(offer.tokens()))
+        : new Limited(request, Optional.empty());
+  }
+
+  private Bill estimateBill(ModelFallbackRouter.Attempt attempt, int maxOutputTokens) {
     String model = attempt.target().model();
-    Usage usage =
+    Perform call = context.call();
+    MessageOrigin origin = context.origin();
+    RawJson body = context.request().body();
+    Usage most =
         modelAccounts
-            .prices()
-            .of(model)
-            .applyTo(
-                modelAccounts
-                    .estimate()
-                    .estimate(
-                        requestSize.bytes(),
-                        request.path("messages").size() + request.path("tools").size(),
-                        (long) maxOutputTokens * Math.clamp(request.path("n").asInt(), 1, 128)));
+            .estimate()
+            .estimate(
+                requestSize.bytes(),
+                body.elements(context.request().api().messagesField()).size()
+                    + body.elements(ModelApi.TOOLS_FIELD).size(),
+                (long) maxOutputTokens * choices(body));
     return new Bill(
-            call.run().tenant(),
+            context.tenant(),
             call.key() + "/" + call.attempt() + "/" + attempt.number(),
             Map.of(
                 Budget.RUN,
@@ -83,20 +152,28 @@ record BudgetReservation(
                 origin.startedBy(),
                 Budget.NAMESPACE,
                 origin.namespaces().getFirst()),
-            toAmounts(usage, modelAccounts.maxCallDuration().toMillis()))
+            new QuotaAmounts(
+                1,
+                most.inputTokens() + most.outputTokens(),
+                modelAccounts
+                    .prices()
+                    .maxCostMicros(model, most.inputTokens(), most.outputTokens()),
+                modelAccounts.maxCallDuration().toMillis()))
         .withAncestors(origin.namespaces(), origin.root());
   }
 
-  private ModelAnswer reserveAndSettle(Bill bill, Supplier<ModelAnswer> model) {
-    Optional<Outcome.Failed> refusal = modelAccounts.quotas().reserve(bill, call.leaseUntil());
-    if (refusal.isPresent()) {
-      return new ModelAnswer.Failed(
-              refusal.get().status(),
-              refusal.get().detail(),
-              refusal.get().retryAfter(),
-              refusal.get().limited())
-          .withCode(refusal.get().errorCode());
-    }
+  /** Returns the number of replies that the request asks for. */
+  private static int choices(RawJson body) {
+    int most =
+        Stream.of("generationConfig", "generation_config")
+            .map(body::field)
+            .flatMap(it -> Stream.of(it.path("candidateCount"), it.path("candidate_count")))
+            .mapToInt(JsonNode::asInt)
+            .reduce(body.field("n").asInt(), Math::max);
+    return Math.clamp(most, 1, 128);
+  }
+
+  private ModelAnswer callAndSettle(Bill bill, Supplier<ModelAnswer> model) {
     long startedAt = modelAccounts.clock().millis();
     Optional<Usage> usage = Optional.empty();
     try {
@@ -104,17 +181,16 @@ record BudgetReservation(
       usage = Optional.of(answer.usage());
       return answer;
     } finally {
+      long millis = modelAccounts.clock().millis() - startedAt;
       modelAccounts
           .quotas()
           .settle(
               bill,
               usage.map(it -> it.calls() == 0 ? End.FAILED : End.DONE).orElse(End.UNKNOWN),
-              usage.map(it -> toAmounts(it, modelAccounts.clock().millis() - startedAt)));
+              usage.map(
+                  it ->
+                      new QuotaAmounts(
+                          1, it.inputTokens() + it.outputTokens(), it.costMicros(), millis)));
     }
-  }
-
-  private static QuotaAmounts toAmounts(Usage usage, long millis) {
-    return new QuotaAmounts(
-        1, usage.inputTokens() + usage.outputTokens(), usage.costMicros(), millis);
   }
 }

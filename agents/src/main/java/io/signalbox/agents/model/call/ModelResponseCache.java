@@ -1,19 +1,22 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
-import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientResponses;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelRoute;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,24 +24,30 @@ import java.util.function.Supplier;
  * held only in this node's memory.
  */
 final class ModelResponseCache {
-  private static final int MAX_CHARACTERS = 32 << 20;
+  private static final int MAX_BYTES = 32 << 20;
 
-  private record Key(String tenant, String caller, ModelRoute route, String print) {}
+  private record Key(
+      String tenant,
+      String caller,
+      ModelRoute route,
+      ModelApi api,
+      Map<String, String> headers,
+      String digest) {}
 
-  private record Entry(String response, Instant expiresAt) {}
+  private record Entry(RawJson response, Instant expiresAt) {}
 
   private final Cache<Key, Entry> entries =
       CacheBuilder.newBuilder()
-          .maximumWeight(MAX_CHARACTERS)
+          .maximumWeight(MAX_BYTES)
           .expireAfterWrite(Duration.ofDays(1))
-          .<Key, Entry>weigher((_, it) -> it.response().length() + 256)
+          .<Key, Entry>weigher((_, it) -> it.response().bytes().length + 256)
           .build();
 
-  Outcome getOrCall(
-      ModelFallbackRouter.RoutingRequest routingRequest,
-      ObjectNode request,
-      Supplier<Outcome> modelCall) {
-    ModelRoute route = routingRequest.route();
+  ModelCallResult getOrCall(
+      ModelFallbackRouter.RoutingRequest routing,
+      ClientRequest request,
+      Supplier<ModelCallResult> modelCall) {
+    ModelRoute route = routing.route();
     if (route.cache().isEmpty()) {
       return modelCall.get();
     }
@@ -48,23 +57,32 @@ final class ModelResponseCache {
             .anyMatch(it -> !it.callers().isEmpty());
     Key key =
         new Key(
-            routingRequest.tenant(),
-            perCaller ? routingRequest.caller() : "",
+            routing.tenant(),
+            perCaller ? routing.caller() : "",
             route,
-            JsonDigest.of(
-                Json.object()
-                    .<ObjectNode>setAll(request)
-                    .remove(List.of("stream", "stream_options"))));
+            request.api(),
+            request.headers(),
+            JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options"))));
     Entry cached = entries.getIfPresent(key);
     if (cached != null && cached.expiresAt().isAfter(Instant.now())) {
-      ObjectNode response = (ObjectNode) ChatFormat.arguments(TextNode.valueOf(cached.response()));
-      response.putObject("signalbox").put("cached", true);
-      return new Outcome.Succeeded(response, Usage.NONE);
+      ObjectNode body = cached.response().tree();
+      return new ModelCallResult.Answered(
+          body,
+          ClientResponses.decode(request.api(), body),
+          Optional.empty(),
+          Map.of(),
+          Json.object().put("cached", true),
+          Usage.NONE);
     }
-    Outcome outcome = modelCall.get();
-    if (outcome instanceof Outcome.Succeeded ok) {
-      entries.put(key, new Entry(ok.result().toString(), Instant.now().plus(route.cache().get())));
+    ModelCallResult result = modelCall.get();
+    if (result instanceof ModelCallResult.Answered it) {
+      RawJson response =
+          it.remainder()
+              .filter(_ -> !request.stream())
+              .map(RawJson::scan)
+              .orElseGet(() -> RawJson.of(it.body()));
+      entries.put(key, new Entry(response, Instant.now().plus(route.cache().get())));
     }
-    return outcome;
+    return result;
   }
 }

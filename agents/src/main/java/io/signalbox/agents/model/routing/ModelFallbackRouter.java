@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -76,6 +77,17 @@ public final class ModelFallbackRouter {
    */
   public ModelAnswer execute(
       RoutingRequest routingRequest, Function<Attempt, ModelAnswer> modelCall) {
+    return execute(routingRequest, modelCall, () -> false);
+  }
+
+  /**
+   * Calls the models in the same way, but tries no further one once {@code isFinal} holds, for
+   * example because the caller has left.
+   */
+  public ModelAnswer execute(
+      RoutingRequest routingRequest,
+      Function<Attempt, ModelAnswer> modelCall,
+      BooleanSupplier isFinal) {
     ModelRoute route = routingRequest.route();
     ModelTimeouts timeouts =
         new ModelTimeouts(
@@ -102,6 +114,7 @@ public final class ModelFallbackRouter {
                 modelCall);
         attempts.add(new AttemptResult(target.model(), answer));
         if (!(answer instanceof ModelAnswer.Failed failed)
+            || isFinal.getAsBoolean()
             || clock.instant().isAfter(routingRequest.deadline())) {
           return combine(attempts);
         }

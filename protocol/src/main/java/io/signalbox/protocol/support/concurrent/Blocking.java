@@ -6,6 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -33,6 +34,19 @@ public final class Blocking {
       Thread.currentThread().interrupt();
       throw new CancellationException("The wait was interrupted.");
     }
+  }
+
+  /** Waits up to the timeout, and returns whether the future is done in any way. */
+  public static boolean awaitDone(Future<?> future, Duration timeout) {
+    try {
+      future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // The caller reads the result itself.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("The wait was interrupted.");
+    }
+    return future.isDone();
   }
 
   /** Runs blocking work on a virtual thread. */

@@ -389,10 +389,7 @@ public final class RunEntity
         followers.follow(request, persisted.state());
         yield Effect().noReply();
       }
-      case RunCommand.Said output -> {
-        followers.onModelOutput(output, persisted.state());
-        yield Effect().noReply();
-      }
+      case RunCommand.Said _ -> Effect().noReply();
       case RunCommand.Get request ->
           Effect().reply(request.replyTo(), responder.viewReply(persisted.state()));
       case RunCommand.Shares request ->

@@ -117,10 +117,10 @@ final class RunResponder {
   private RunReply jobCallReply(String ticket, List<RunEvent> events, RunState state) {
     for (RunEvent event : events) {
       if (event instanceof RunEvent.JobAsked it && it.ticket().equals(ticket)) {
-        return JobEventApplier.callStatus(run, state, it.id(), false, "");
+        return JobEventApplier.callStatus(run, state, it.id(), false);
       }
       if (event instanceof RunEvent.JobRecalled it && it.ticket().equals(ticket)) {
-        return JobEventApplier.callStatus(run, state, it.id(), true, "");
+        return JobEventApplier.callStatus(run, state, it.id(), true);
       }
     }
     return viewReply(state);

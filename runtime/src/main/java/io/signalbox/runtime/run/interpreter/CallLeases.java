@@ -15,6 +15,9 @@ final class CallLeases {
   /** The allowance for the round trip between run and executor. */
   private static final Duration SLACK = Duration.ofSeconds(5);
 
+  /** The lease of a call to a remote agent. */
+  private static final Duration REMOTE_AGENT = Duration.ofMinutes(10);
+
   /** The lease of durable calls. They are sent again, and their outcome never becomes unknown. */
   private static final Duration DURABLE = Duration.ofDays(365);
 
@@ -26,7 +29,8 @@ final class CallLeases {
           case TOOL -> tool.map(ToolDefinition::timeout).orElse(context.bounds.httpTimeout());
           case HTTP, OPENAPI -> context.bounds.httpTimeout();
           case PROCESS -> context.bounds.processTimeout();
-          case MODEL, A2A -> ChatFormat.MAX_CALL_DURATION;
+          case MODEL -> ChatFormat.MAX_CALL_DURATION;
+          case A2A -> REMOTE_AGENT;
           case AGENT, WORKFLOW, APPROVAL, JOB -> DURABLE;
         };
     return context.now.plus(timeout).plus(SLACK);

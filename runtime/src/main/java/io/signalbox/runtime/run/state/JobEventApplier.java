@@ -94,14 +94,13 @@ public final class JobEventApplier {
   }
 
   /** Returns the status of a job's call, or of the whole run for 0. The run must have started. */
-  public static RunReply.IsCall callStatus(
-      RunId run, RunState state, long call, boolean recalled, String output) {
+  public static RunReply.IsCall callStatus(RunId run, RunState state, long call, boolean recalled) {
     if (call == 0) {
       RunView view = RunViews.view(run, state, 1);
       return new RunReply.IsCall(
           call,
           recalled,
-          output,
+          "",
           ChildRunEventApplier.outcome(view),
           view.waitingFor().stream().findFirst());
     }
@@ -117,7 +116,7 @@ public final class JobEventApplier {
     return new RunReply.IsCall(
         call,
         recalled,
-        output,
+        "",
         outcome,
         Optional.ofNullable(execution).stream().flatMap(RunViews::waitsOf).findFirst());
   }

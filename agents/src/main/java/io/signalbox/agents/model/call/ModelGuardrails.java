@@ -11,15 +11,16 @@ import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.run.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,7 +28,16 @@ import java.util.stream.Stream;
  * Applies guardrails to a model call: the request is checked as {@code input} and the response as
  * {@code output}. Ids, images and signatures are not checked.
  */
-record ChatGuardrails(GuardrailEnforcer guardrails) {
+record ModelGuardrails(GuardrailEnforcer guardrails) {
+  /**
+   * Content after its inspection.
+   *
+   * @param content the same object as before, unless a guardrail found something in it
+   * @param refusal the outcome of the call, if the content may not pass
+   */
+  record Checked<T>(
+      T content, Optional<GuardrailReport> report, Optional<Outcome.Failed> refusal) {}
+
   private static final String ARGUMENTS = "arguments";
   private static final Set<String> TEXT_FIELDS =
       Set.of(
@@ -38,6 +48,9 @@ record ChatGuardrails(GuardrailEnforcer guardrails) {
           "reasoning",
           "reasoning_content",
           "thinking",
+          "system",
+          "instructions",
+          "output",
           ARGUMENTS);
 
   private record TextField(ObjectNode parent, String name) {
@@ -60,15 +73,16 @@ record ChatGuardrails(GuardrailEnforcer guardrails) {
     }
   }
 
-  RunCommand.Performed callGuarded(
-      Perform call, ObjectNode request, Function<ObjectNode, Outcome> model) {
-    if (call.guards().isEmpty()) {
-      return new RunCommand.Performed(call.key(), call.attempt(), model.apply(request));
+  Checked<ClientRequest> checkRequest(ModelCallContext context) {
+    Perform call = context.call();
+    ClientRequest request = context.request();
+    if (call.guards().filter(it -> it.inspects(GuardrailStage.INPUT)).isEmpty()) {
+      return new Checked<>(request, Optional.empty(), Optional.empty());
     }
     AppliedGuardrails guards = call.guards().get();
-    ObjectNode checkedRequest = request.deepCopy();
+    ObjectNode checkedRequest = request.body().tree();
     Map<Boolean, List<JsonNode>> messagesByTrust =
-        (ChatFormat.isEmbeddingRequest(checkedRequest)
+        (request.api() != ModelApi.CHAT
                 ? Stream.<JsonNode>of(checkedRequest)
                 : checkedRequest.path("messages").valueStream())
             .collect(
@@ -89,29 +103,36 @@ record ChatGuardrails(GuardrailEnforcer guardrails) {
     Optional<GuardrailReport> findings =
         GuardedCallExecutor.mergeReports(
             (trustedIsMoreSevere ? untrusted : trusted).report(), mostSevere.report());
-    if (!mostSevere.passed()) {
-      return new RunCommand.Performed(
-          call.key(),
-          call.attempt(),
-          GuardrailRefusals.toOutcome(findings, mostSevere.reason()),
-          findings);
+    return new Checked<>(
+        findings.isEmpty() ? request : request.withBody(RawJson.of(checkedRequest)),
+        findings,
+        mostSevere.passed()
+            ? Optional.empty()
+            : Optional.of(GuardrailRefusals.toOutcome(findings, mostSevere.reason())));
+  }
+
+  Checked<ObjectNode> checkResponse(ModelCallContext context, ObjectNode response) {
+    if (!context.inspectsOutput()
+        || context.countsTokens()
+        || context.request().api() == ModelApi.EMBEDDINGS) {
+      return new Checked<>(response, Optional.empty(), Optional.empty());
     }
-    Outcome outcome = model.apply(checkedRequest);
-    if (outcome instanceof Outcome.Succeeded ok && !ChatFormat.isEmbeddingRequest(checkedRequest)) {
-      List<JsonNode> choices = ok.result().path("choices").valueStream().toList();
-      // An approval of the request does not cover the response, which the approver has not seen.
-      GuardrailEnforcer.Inspection output =
-          inspect(
-              call,
-              GuardrailStage.OUTPUT,
-              new AppliedGuardrails(guards.where(), guards.rules(), false),
-              choices);
-      output.report().ifPresent(_ -> choices.forEach(it -> ((ObjectNode) it).remove("logprobs")));
-      findings = GuardedCallExecutor.mergeReports(findings, output.report());
-      outcome =
-          isBlocked(output) ? GuardrailRefusals.toOutcome(output.report(), output.reason()) : ok;
-    }
-    return new RunCommand.Performed(call.key(), call.attempt(), outcome, findings);
+    AppliedGuardrails guards = context.call().guards().orElseThrow();
+    ObjectNode checked = response.deepCopy();
+    // An approval of the request does not cover the response, which the approver has not seen.
+    GuardrailEnforcer.Inspection output =
+        inspect(
+            context.call(),
+            GuardrailStage.OUTPUT,
+            new AppliedGuardrails(guards.where(), guards.rules(), false),
+            List.of(checked));
+    checked.findParents("logprobs").forEach(it -> ((ObjectNode) it).remove("logprobs"));
+    return new Checked<>(
+        output.report().isEmpty() ? response : checked,
+        output.report(),
+        isBlocked(output)
+            ? Optional.of(GuardrailRefusals.toOutcome(output.report(), output.reason()))
+            : Optional.empty());
   }
 
   private static boolean isBlocked(GuardrailEnforcer.Inspection inspection) {
@@ -124,7 +145,7 @@ record ChatGuardrails(GuardrailEnforcer guardrails) {
   /** Checks the text fields and masks their values in place where a guardrail requires it. */
   private GuardrailEnforcer.Inspection inspect(
       Perform call, GuardrailStage stage, AppliedGuardrails guards, List<JsonNode> parents) {
-    List<TextField> fields = parents.stream().flatMap(ChatGuardrails::textFields).toList();
+    List<TextField> fields = parents.stream().flatMap(ModelGuardrails::textFields).toList();
     GuardrailEnforcer.Inspection inspection =
         guardrails.inspect(
             call.run(),
@@ -146,7 +167,7 @@ record ChatGuardrails(GuardrailEnforcer guardrails) {
                     isTextField(it.getKey(), it.getValue())
                         ? Stream.of(new TextField(parent, it.getKey()))
                         : textFields(it.getValue()))
-        : node.valueStream().flatMap(ChatGuardrails::textFields);
+        : node.valueStream().flatMap(ModelGuardrails::textFields);
   }
 
   private static boolean isTextField(String name, JsonNode value) {

@@ -1,0 +1,31 @@
+package io.signalbox.agents.model.call;
+
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.ModelsSettings;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.model.ModelDirectory;
+import io.signalbox.protocol.quota.ModelCallRules;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The directory of the models that this node's settings and the tenants' routes define. */
+public record ConfiguredModelDirectory(
+    ModelDispatcher models, ModelsSettings settings, ModelCallRulesSource rulesSource)
+    implements ModelDirectory {
+
+  @Override
+  public String qualify(ModelApi api, String name) {
+    return models.qualify(api, name);
+  }
+
+  @Override
+  public Set<String> listed() {
+    return settings.prices().byModel().keySet();
+  }
+
+  @Override
+  public CompletionStage<ModelCallRules> rules(String tenant) {
+    return rulesSource.of(tenant);
+  }
+}

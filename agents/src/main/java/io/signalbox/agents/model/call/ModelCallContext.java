@@ -1,0 +1,41 @@
+package io.signalbox.agents.model.call;
+
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.llm.exchange.ExchangeChannel;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.thread.ModelCallReference;
+import java.util.Optional;
+
+/**
+ * One execution of a model call.
+ *
+ * @param reference absent if the request is part of a workflow's data
+ * @param channel absent if no client waits for this execution
+ */
+record ModelCallContext(
+    Perform call,
+    MessageOrigin origin,
+    ClientRequest request,
+    Optional<ModelCallReference> reference,
+    Optional<ExchangeChannel> channel) {
+
+  String tenant() {
+    return call.run().tenant();
+  }
+
+  /** Returns whether the client only asks how many tokens its request has. */
+  boolean countsTokens() {
+    return reference.filter(ModelCallReference::countsTokens).isPresent();
+  }
+
+  /** Returns whether a guardrail must see the whole response before the client gets any of it. */
+  boolean inspectsOutput() {
+    return call.guards().filter(it -> it.inspects(GuardrailStage.OUTPUT)).isPresent();
+  }
+
+  ModelCallContext withRequest(ClientRequest other) {
+    return new ModelCallContext(call, origin, other, reference, channel);
+  }
+}

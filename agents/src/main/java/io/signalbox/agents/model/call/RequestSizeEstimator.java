@@ -1,0 +1,115 @@
+package io.signalbox.agents.model.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Estimates how much text a request amounts to, in any API. Providers count an image or a document
+ * by what it shows and not by its bytes, so each counts as a fixed amount per picture or page. All
+ * methods are pure.
+ */
+final class RequestSizeEstimator {
+  private static final int BYTES_PER_IMAGE = 8_000;
+  private static final int BYTES_PER_PAGE = 8_000;
+
+  /** Assumed for a PDF whose list of pages is compressed. */
+  private static final int FILE_BYTES_PER_PAGE = 25_000;
+
+  /** Audio and video take far fewer tokens than this share of their Base64 text would. */
+  private static final int RECORDING_COMPRESSION = 50;
+
+  private static final List<String> MEDIA_HINTS =
+      List.of("image", "file_data", "base64", "inlineData", "inline_data", "input_audio");
+  private static final Set<String> IMAGE_TYPES = Set.of("image", "image_url", "input_image");
+  private static final Set<String> DATA_FIELDS = Set.of("data", "file_data", "url");
+  private static final Pattern BASE64_START = Pattern.compile("[\\w+/-]{200}");
+  private static final Pattern PDF_PAGE = Pattern.compile("/Type\\s{0,9}/Page\\b");
+
+  private RequestSizeEstimator() {}
+
+  static PromptProfile profile(RawJson request) {
+    boolean tools = !request.elements(ModelApi.TOOLS_FIELD).isEmpty();
+    String text = new String(request.bytes(), StandardCharsets.ISO_8859_1);
+    if (MEDIA_HINTS.stream().noneMatch(hint -> containsKeyword(text, hint))) {
+      return new PromptProfile(text.length(), tools, false);
+    }
+    Size size = size("", request.tree());
+    return new PromptProfile(size.bytes(), tools, size.images());
+  }
+
+  /** Looks for a JSON string that starts with the word, or with the word after "input_". */
+  private static boolean containsKeyword(String text, String word) {
+    return text.contains("\"" + word) || (word.equals("image") && text.contains("\"input_image"));
+  }
+
+  private record Size(long bytes, boolean images) {
+    Size plus(Size other) {
+      return new Size(bytes + other.bytes, images || other.images);
+    }
+  }
+
+  private static Size size(String name, JsonNode value) {
+    if (isImage(value)) {
+      return new Size(BYTES_PER_IMAGE, true);
+    }
+    if (value.isObject()) {
+      return value
+          .propertyStream()
+          .map(it -> size(it.getKey(), it.getValue()))
+          .reduce(new Size(name.length(), false), Size::plus);
+    }
+    if (value.isArray()) {
+      return value
+          .valueStream()
+          .map(it -> size("", it))
+          .reduce(new Size(name.length(), false), Size::plus);
+    }
+    String text = value.asText();
+    long bytes =
+        (DATA_FIELDS.contains(name) ? fileSize(text) : Optional.<Long>empty())
+            .orElseGet(() -> (long) text.getBytes(StandardCharsets.UTF_8).length);
+    return new Size(name.length() + bytes + 2, false);
+  }
+
+  private static boolean isImage(JsonNode value) {
+    return (IMAGE_TYPES.contains(value.path("type").asText())
+            && (value.has("image_url") || value.has("source") || value.has("file_id")))
+        || Stream.of("mimeType", "mime_type")
+            .anyMatch(it -> value.path(it).asText().startsWith("image/"));
+  }
+
+  /** Returns the size that a file in Base64 stands for, or empty if it may be text. */
+  private static Optional<Long> fileSize(String text) {
+    boolean isDataUrl = text.startsWith("data:");
+    String base64 = isDataUrl ? text.substring(text.indexOf(',') + 1) : text;
+    if (!BASE64_START.matcher(base64).lookingAt()) {
+      return Optional.empty();
+    }
+    byte[] file;
+    try {
+      file = Base64.getDecoder().decode(base64.replace('-', '+').replace('_', '/'));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+    String content = new String(file, StandardCharsets.ISO_8859_1);
+    if (content.startsWith("%PDF")) {
+      long pages = PDF_PAGE.matcher(content).results().count();
+      return Optional.of(
+          BYTES_PER_PAGE * (pages > 0 ? pages : Math.ceilDiv(file.length, FILE_BYTES_PER_PAGE)));
+    }
+    boolean isRecording =
+        Stream.of("RIFF", "ID3", "OggS", "fLaC").anyMatch(content::startsWith)
+            || content.startsWith("ftyp", 4);
+    return Optional.of(
+        (long) (isRecording ? base64.length() / RECORDING_COMPRESSION : file.length));
+  }
+}

@@ -1,0 +1,55 @@
+package io.signalbox.agents.model.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RequestSizeEstimatorTest {
+  private static PromptProfile profile(String part) {
+    return RequestSizeEstimator.profile(
+        RawJson.scan(
+            ("{'messages':[{'content':[" + part + "]}]}")
+                .replace('\'', '"')
+                .getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static String base64(String start, int size) {
+    return Base64.getEncoder()
+        .encodeToString((start + " ".repeat(size)).getBytes(StandardCharsets.UTF_8));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'image_url','image_url':{'url':'data:image/png;base64,%s'}}",
+        "{'type':'input_image','image_url':'data:image/png;base64,%s'}",
+        "{'type':'image','source':{'type':'base64','data':'%s'}}",
+        "{'inlineData':{'mimeType':'image/png','data':'%s'}}"
+      })
+  void anImageCountsTheSameInEveryApiWhateverItsSize(String part) {
+    PromptProfile it = profile(part.formatted(base64("", 1_000_000)));
+    assertThat(it.images()).isTrue();
+    assertThat(it.bytes()).isBetween(8_000L, 8_100L);
+  }
+
+  @Test
+  void aPdfCountsByItsPages() {
+    String pdf = base64("%PDF-1.4 /Type/Pages /Type/Page /Type /Page", 1_000_000);
+    assertThat(profile("{'file_data':'data:application/pdf;base64," + pdf + "'}").bytes())
+        .isBetween(16_000L, 16_100L);
+  }
+
+  @Test
+  void textCountsInFullEvenWhereAFileCouldStand() {
+    assertThat(profile("{'type':'base64','data':'" + base64("words", 90_000) + "'}").bytes())
+        .isGreaterThan(90_000);
+    assertThat(profile("{'type':'image','text':'" + "x".repeat(90_000) + "'}").bytes())
+        .isGreaterThan(90_000);
+  }
+}

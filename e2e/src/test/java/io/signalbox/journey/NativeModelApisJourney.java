@@ -1,0 +1,325 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks what the endpoints of all model APIs have in common, against stub providers. */
+class NativeModelApisJourney {
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
+  private static final RecordingService PROVIDERS = MODEL.outside();
+
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          MODEL.settings()
+              + """
+
+              signalbox.agents.models {
+                anthropic { base-url = "%1$s/anthropic", api-key = provider-key }
+                gemini { base-url = "%1$s/gemini/openai", api-key = provider-key }
+                providers.held.base-url = "%1$s/held"
+              }
+              """
+                  .formatted(PROVIDERS.url()));
+
+  private static final String CLAUDE_EVENTS =
+      """
+      event: message_start
+      data: {"type":"message_start","message":{"id":"msg_1","type":"message","role":"assistant","model":"claude-x","content":[],"usage":{"input_tokens":9,"output_tokens":1}}}
+
+      event: next_year
+      data: {"type":"next_year", "n": 1.50}
+
+      event: content_block_start
+      data: {"type":"content_block_start","index":0,"content_block":{"type":"tool_use","id":"toolu_1","name":"look","input":{}}}
+
+      event: content_block_delta
+      data: {"type":"content_block_delta","index":0,"delta":{"type":"input_json_delta","partial_json":"{\\"at\\":1}"}}
+
+      event: content_block_stop
+      data: {"type":"content_block_stop","index":0}
+
+      event: message_delta
+      data: {"type":"message_delta","delta":{"stop_reason":"tool_use"},"usage":{"output_tokens":7}}
+
+      event: message_stop
+      data: {"type":"message_stop"}
+
+      """;
+  private static final String FIRST_WORDS =
+      "data: {\"choices\":[{\"index\":0,\"delta\":{\"content\":\"first\"}}]}\n\n";
+  private static final String LAST_WORDS =
+      "data: {\"choices\":[{\"index\":0,\"delta\":{\"content\":\"last\"},\"finish_reason\":\"stop\"}]}\n\n"
+          + "data: [DONE]\n\n";
+
+  private static final Map<String, String> REQUESTS =
+      Map.of(
+          "/v1/chat/completions", "{model: MODEL, messages: [{role: user, content: hi}]}",
+          "/v1/responses", "{model: MODEL, input: hi}",
+          "/v1/messages", "{model: MODEL, max_tokens: 50, messages: [{role: user, content: hi}]}",
+          "/v1beta/models/MODEL:generateContent",
+              "{contents: [{role: user, parts: [{text: hi}]}]}");
+
+  private final Client client = GATEWAY.client();
+  private final Crews crews = new Crews(client);
+
+  @AfterAll
+  static void close() {
+    PROVIDERS.close();
+  }
+
+  @BeforeEach
+  void answer() {
+    MODEL.answers(_ -> StubOpenAiModel.says("hello"));
+    PROVIDERS.on(
+        "/anthropic", _ -> new RecordingService.Said(200, "text/event-stream", CLAUDE_EVENTS));
+  }
+
+  static Stream<String> paths() {
+    return REQUESTS.keySet().stream().sorted();
+  }
+
+  private static Client.Reply ask(
+      Client as, String root, String path, String model, String... headers) throws Exception {
+    return as.post(
+        root + path.replace("MODEL", model),
+        Objects.requireNonNull(REQUESTS.get(path)).replace("MODEL", "'" + model + "'"),
+        headers);
+  }
+
+  @Test
+  void bytesPassUnchangedBetweenEqualApisAndAJobReplaysThem() throws Exception {
+    String body =
+        "{ \"model\":\"claude-x\",\"stream\":true,\"max_tokens\":5,\"next_year\":[1.50],\n"
+            + "\"messages\":[{\"role\":\"user\",\"content\":\"caf\\u00e9\"}]}";
+    String[] headers = {
+      "Content-Type", "application/json", "x-api-key", client.key(), "anthropic-beta", "next-year"
+    };
+    Client.Reply first = client.as("").send("POST", "/jobs/bytes/v1/messages", body, headers);
+    assertThat(first.expect(200).response().body()).isEqualTo(CLAUDE_EVENTS);
+    assertThat(first.header("X-Accel-Buffering")).isEqualTo("no");
+    List<RecordingService.Received> received = PROVIDERS.received("/anthropic");
+    assertThat(received.getLast().body()).isEqualTo(body);
+    assertThat(received.getLast().header("anthropic-beta")).contains("next-year");
+    assertThat(received.getLast().header("x-api-key")).contains("provider-key");
+
+    Client.Reply again = client.as("").send("POST", "/jobs/bytes/v1/messages", body, headers);
+    assertThat(again.header("Signalbox-Recalled")).isEqualTo("true");
+    assertThat(again.response().body()).containsSubsequence("toolu_1", "at", "message_stop");
+    assertThat(PROVIDERS.received("/anthropic")).hasSameSizeAs(received);
+  }
+
+  @ParameterizedTest
+  @MethodSource("paths")
+  void everyEndpointReachesAnyModelAndAnyAgent(String path) throws Exception {
+    crews.agent("clerk", "script: [{reply: greetings}]");
+    assertThat(ask(client, "", path, "openai/m").expect(200).response().body()).contains("hello");
+    assertThat(ask(client, "", path, "agent:clerk").expect(200).response().body())
+        .contains("greetings");
+  }
+
+  @ParameterizedTest
+  @MethodSource("paths")
+  void keysPermissionsBudgetsAndFreezesApplyAtEveryEndpoint(String path) throws Exception {
+    String team = "team" + Math.abs(path.hashCode() % 1000);
+    crews.put("roles/" + team, "permissions: ['model:openai/m:call']");
+    Client member = client.keyFor("service:" + team, team);
+    crews.put("budgets/" + team, "{scope: 'key:service:%s', limits: {calls: 1}}".formatted(team));
+    assertThat(errorCode(ask(client.as("wrong"), "", path, "openai/m").expect(401)))
+        .isEqualTo("unauthenticated");
+    assertThat(errorCode(ask(member, "", path, "openai/other").expect(403)))
+        .isEqualTo("permission_denied");
+    ask(member, "", path, "openai/m").expect(200);
+    assertThat(errorCode(ask(member, "", path, "openai/m").expect(429)))
+        .isEqualTo("budget_exceeded");
+    String freeze =
+        client
+            .post("/v1/freezes", "{scope: 'namespace:signalbox', reason: incident}")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText();
+    try {
+      assertThat(ask(client, "", path, "openai/m").expect(503).response().body())
+          .contains("freeze");
+    } finally {
+      client.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
+    }
+  }
+
+  private static String errorCode(Client.Reply reply) throws IOException {
+    return reply.json().at("/error/signalbox_code").asText();
+  }
+
+  @Test
+  void aProvidersErrorKeepsItsMeaningInEachFormat() throws Exception {
+    String overloaded =
+        "{\"type\":\"error\",\"error\":{\"type\":\"overloaded_error\",\"message\":\"Busy\"}}";
+    PROVIDERS.on("/anthropic", _ -> RecordingService.Said.json(529, overloaded));
+    assertThat(
+            ask(client, "", "/v1/messages", "claude-x")
+                .expect(529)
+                .json()
+                .at("/error/message")
+                .asText())
+        .isEqualTo("Busy");
+    MODEL.answers(
+        _ ->
+            RecordingService.Said.json(
+                400,
+                "{\"error\":{\"message\":\"Too much.\",\"code\":\"context_length_exceeded\"}}"));
+    assertThat(
+            ask(client, "", "/v1/messages", "openai/m")
+                .expect(400)
+                .json()
+                .at("/error/message")
+                .asText())
+        .startsWith("prompt is too long");
+    assertThat(
+            ask(client, "", "/v1beta/models/MODEL:generateContent", "openai/m")
+                .expect(400)
+                .json()
+                .at("/error/status")
+                .asText())
+        .isEqualTo("INVALID_ARGUMENT");
+    client.get("/v1/responses").expect(426);
+  }
+
+  @Test
+  void aToolThatRunsAtTheProviderNeedsItsOwnPermission() throws Exception {
+    String request =
+        "{model: claude-x, max_tokens: 5, messages: [{role: user, content: a}],"
+            + " tools: [{type: web_search_20250305, name: web_search}]}";
+    crews.put("roles/plain", "permissions: ['model:*:call']");
+    Client member = client.keyFor("service:plain", "plain");
+    assertThat(member.post("/v1/messages", request).expect(403).json().at("/error/rule").asText())
+        .isEqualTo("permission:provider-tool:web_search:use");
+    crews.put("roles/searcher", "permissions: ['model:*:call', 'provider-tool:web_search:use']");
+    client.keyFor("service:searcher", "searcher").post("/v1/messages", request).expect(200);
+  }
+
+  @Test
+  void aBudgetLowersTheOutputLimitOnlyWhenItMustAndSaysSo() throws Exception {
+    Client payer = client.keyFor("service:payer", "member");
+    String path = "/v1/chat/completions";
+    crews.put("budgets/payer", "{scope: 'key:service:payer', limits: {money: 100000}}");
+    assertThat(ask(payer, "", path, "m").expect(200).header("Signalbox-Output-Limit")).isEmpty();
+    assertThat(MODEL.lastPrompt()).doesNotContain("max_");
+    crews.put("budgets/payer", "{scope: 'key:service:payer', limits: {money: 2000}}");
+    assertThat(ask(payer, "", path, "m").expect(200).header("Signalbox-Output-Limit"))
+        .isEqualTo("4096");
+    assertThat(MODEL.lastPrompt()).contains("_tokens\":4096");
+  }
+
+  @Test
+  void aLargeRequestPassesAndALargerOneIsRefusedByItsLimit() throws Exception {
+    String template =
+        "{\"model\":\"m\",\"messages\":[{\"role\":\"user\",\"content\":[{\"type\":\"image_url\","
+            + "\"image_url\":{\"url\":\"data:image/png;base64,%s\"}}]}]}";
+    String[] json = {"Content-Type", "application/json"};
+    client
+        .send("POST", "/v1/chat/completions", template.formatted("A".repeat(31 << 20)), json)
+        .expect(200);
+    assertThat(
+            client
+                .send(
+                    "POST", "/v1/chat/completions", template.formatted("A".repeat(32 << 20)), json)
+                .expect(413)
+                .response()
+                .body())
+        .contains("33554432");
+  }
+
+  @Test
+  void aRouteThatKeepsOnlyMetadataStillAnswers() throws Exception {
+    crews.put("model-routes/private", "{content: metadata, models: [{model: openai/m}]}");
+    Client.Reply reply =
+        client.post(
+            "/v1/chat/completions",
+            "{model: private, messages: [{role: user, content: confidential}]}");
+    assertThat(reply.expect(200).response().body()).contains("hello");
+    assertThat(client.history(reply.header("Signalbox-Run")).toString())
+        .contains("costMicros")
+        .doesNotContain("confidential", "hello");
+  }
+
+  @Test
+  void aDisconnectCancelsTheCall() throws Exception {
+    CompletableFuture<Boolean> providerWasCut = new CompletableFuture<>();
+    PROVIDERS.raw(
+        "/held",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, 0);
+            while (!providerWasCut.isDone()) {
+              exchange.getResponseBody().write(FIRST_WORDS.getBytes(StandardCharsets.UTF_8));
+              exchange.getResponseBody().flush();
+            }
+          } catch (IOException _) {
+            providerWasCut.complete(true);
+          }
+        });
+    String run = readFirstWordsAndLeave("held/m");
+    assertThat(providerWasCut.orTimeout(30, TimeUnit.SECONDS).get()).isTrue();
+    assertThat(client.ended(run).at("/error/code").asText()).isEqualTo("client_disconnected");
+  }
+
+  @Test
+  void aCallWithAnIdempotencyKeyOutlivesItsClient() throws Exception {
+    CountDownLatch left = new CountDownLatch(1);
+    PROVIDERS.stream("/chat", FIRST_WORDS, left, LAST_WORDS);
+    String run = readFirstWordsAndLeave("m", "Idempotency-Key", "once");
+    left.countDown();
+    client.completed(run);
+    assertThat(
+            client
+                .post("/v1/chat/completions", streamed("m"), "Idempotency-Key", "once")
+                .expect(200)
+                .response()
+                .body())
+        .contains("firstlast")
+        .endsWith("data: [DONE]\n\n");
+  }
+
+  private static String streamed(String model) {
+    return "{model: %s, stream: true, messages: [{role: user, content: go}]}".formatted(model);
+  }
+
+  /** Returns the run of a streamed call whose client disconnects after the first event. */
+  private String readFirstWordsAndLeave(String model, String... headers) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(client.gateway().resolve("/v1/chat/completions"))
+            .header("Authorization", "Bearer " + client.key())
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(Client.yaml(streamed(model)).toString()));
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpResponse<Stream<String>> response =
+          http.send(
+              (headers.length == 0 ? request : request.headers(headers)).build(),
+              HttpResponse.BodyHandlers.ofLines());
+      try (Stream<String> lines = response.body()) {
+        assertThat(lines.findFirst()).contains(FIRST_WORDS.strip());
+      }
+      return response.headers().firstValue("Signalbox-Run").orElseThrow();
+    }
+  }
+}

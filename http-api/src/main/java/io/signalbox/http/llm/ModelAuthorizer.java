@@ -1,0 +1,68 @@
+package io.signalbox.http.llm;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.model.ModelDirectory;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.support.concurrent.Blocking;
+
+/** Checks that a caller may use a model and the tools that its provider runs. Methods block. */
+record ModelAuthorizer(ModelDirectory directory) {
+
+  ModelCallRules rules(ApiCall call) {
+    return Blocking.await(directory.rules(call.tenant()));
+  }
+
+  /** Returns the request's route or model by its full name, or fails with 403. */
+  String authorize(ApiCall call, ModelCallRules rules, ClientRequest request) {
+    String model = request.model();
+    if (!allows(call, rules, request.api(), model)) {
+      throw ProblemException.notPermitted(permission(model));
+    }
+    authorizeProviderTools(call, request);
+    return qualify(rules, request.api(), model);
+  }
+
+  void authorizeProviderTools(ApiCall call, ClientRequest request) {
+    if (request.api() == ModelApi.EMBEDDINGS) {
+      return;
+    }
+    for (String type : ClientCodecs.of(request.api()).hostedTools(request.body())) {
+      if (!ModelPermissions.allowsProviderTool(call.caller().rights(), type)) {
+        String permission = ModelPermissions.providerToolPermission(type);
+        throw ProblemException.notPermitted(
+            permission,
+            ("The tool %s runs at the model's provider, where the gateway cannot check what it"
+                    + " does. Remove the tool, or grant the permission %s.")
+                .formatted(type, permission));
+      }
+    }
+  }
+
+  boolean allows(ApiCall call, ModelCallRules rules, ModelApi api, String model) {
+    return model.startsWith(AdmittedRequest.AGENT_PREFIX)
+        ? call.caller().rights().allowsInAnyNamespace(permission(model))
+        : ModelPermissions.allows(call.caller().rights(), model, qualify(rules, api, model));
+  }
+
+  String qualify(ModelCallRules rules, ModelApi api, String model) {
+    if (model.startsWith(AdmittedRequest.AGENT_PREFIX) || model.startsWith(ModelRoute.PREFIX)) {
+      return model;
+    }
+    return rules.routes().containsKey(model)
+        ? ModelRoute.PREFIX + model
+        : directory.qualify(api, model);
+  }
+
+  private static String permission(String model) {
+    return model.startsWith(AdmittedRequest.AGENT_PREFIX)
+        ? model + ":message"
+        : ModelPermissions.permission(model);
+  }
+}

@@ -1,0 +1,107 @@
+package io.signalbox.http.llm;
+
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.llm.exchange.InlineExchangeFinder;
+import io.signalbox.http.llm.exchange.ModelExchangeService;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.model.ModelDirectory;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Serves the APIs of OpenAI, Anthropic and Gemini, at the root and below each job. A caller can use
+ * only the models, routes and agents that its rights allow.
+ */
+public final class ModelEndpoints {
+  private final ModelExchangeService exchanges;
+  private final ModelListing listing;
+  private final ModelAuthorizer authorizer;
+  private final ResponsesHistoryResolver history;
+  private final LongLivedConnectionLimiter streamLimiter;
+
+  public ModelEndpoints(
+      ActorSystem<?> system,
+      JobService jobs,
+      LongLivedConnectionLimiter streamLimiter,
+      ModelDirectory directory,
+      ThreadStore threads,
+      InstantSource clock) {
+    this.exchanges = new ModelExchangeService(jobs, threads, LiveExchanges.of(system), clock);
+    this.authorizer = new ModelAuthorizer(directory);
+    this.listing = new ModelListing(jobs.modules(), authorizer);
+    this.history = new ResponsesHistoryResolver(threads, new InlineExchangeFinder(jobs.modules()));
+    this.streamLimiter = streamLimiter;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return Stream.of("", JobService.PATH)
+        .flatMap(
+            root ->
+                Stream.of(
+                    post(root + "/v1/chat/completions", ModelRequestParser::chat),
+                    post(root + "/v1/responses", ModelRequestParser::responses),
+                    get(root + "/v1/responses", _ -> refuseWebSocket()),
+                    post(root + "/v1/embeddings", ModelRequestParser::embeddings),
+                    post(root + "/v1/messages", ModelRequestParser::messages),
+                    post(root + "/v1/messages/count_tokens", ModelRequestParser::countTokens),
+                    post(root + "/v1beta/models/{model}", ModelRequestParser::gemini),
+                    get(root + "/v1/models", listing::list),
+                    get(root + "/v1/models/{model}", listing::find),
+                    get(root + "/v1beta/models", listing::listForGemini),
+                    get(root + "/v1beta/models/{model}", listing::findForGemini)))
+        .toList();
+  }
+
+  private static HttpEndpoint get(String path, Function<ApiCall, ApiResponse> handler) {
+    return HttpEndpoint.get(path, HttpEndpoint.blocking(handler)).requiresPermission("mcp:read");
+  }
+
+  /**
+   * Creates a POST route. {@code mcp:write} is the permission for all agent protocols: MCP, jobs,
+   * A2A and these endpoints. The permission for the requested model is checked separately.
+   */
+  private HttpEndpoint post(String path, Function<ApiCall, ModelEndpointRequest> parser) {
+    return HttpEndpoint.post(
+            path,
+            call ->
+                streamLimiter.withStream(
+                    call.tenant(),
+                    () -> exchanges.serve(call, () -> admit(call, parser.apply(call)))))
+        .requiresPermission("mcp:write");
+  }
+
+  private AdmittedRequest admit(ApiCall call, ModelEndpointRequest parsed) {
+    ModelCallRules rules = authorizer.rules(call);
+    String qualified = authorizer.authorize(call, rules, parsed.request());
+    ClientRequest resolved = history.resolve(call, parsed.request(), qualified);
+    if (resolved != parsed.request()) {
+      authorizer.authorizeProviderTools(call, resolved);
+    }
+    return new AdmittedRequest(
+        resolved,
+        parsed.form(),
+        ThreadHeaders.threadName(call),
+        ThreadHeaders.tags(call),
+        rules.keepsContent(parsed.request().model()));
+  }
+
+  /** Clients that try a WebSocket first, such as Codex, switch to HTTP on this status. */
+  private static ApiResponse refuseWebSocket() {
+    throw ProblemException.of(
+        426,
+        "upgrade-required",
+        "This endpoint has no WebSocket. Send the request with POST, and set \"stream\" to true.");
+  }
+}

@@ -1,0 +1,111 @@
+package io.signalbox.http.llm;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Lists the routes, agents and models that a caller may use, under names that it may use. Methods
+ * block.
+ */
+record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
+
+  /** Answers with the fields of both OpenAI's and Anthropic's lists, which share a path. */
+  ApiResponse list(ApiCall call) {
+    ObjectNode list = Json.object().put("object", "list").put("has_more", false);
+    list.putArray("data").addAll(names(call, api(call)).map(ModelListing::entry).toList());
+    return ApiResponse.ok(list);
+  }
+
+  ApiResponse find(ApiCall call) {
+    return ApiResponse.ok(entry(require(call, api(call))));
+  }
+
+  ApiResponse listForGemini(ApiCall call) {
+    ObjectNode list = Json.object();
+    list.putArray("models")
+        .addAll(names(call, ModelApi.GEMINI).map(ModelListing::geminiEntry).toList());
+    return ApiResponse.ok(list);
+  }
+
+  ApiResponse findForGemini(ApiCall call) {
+    return ApiResponse.ok(geminiEntry(require(call, ModelApi.GEMINI)));
+  }
+
+  private static ModelApi api(ApiCall call) {
+    return call.header("anthropic-version").isPresent() ? ModelApi.ANTHROPIC : ModelApi.CHAT;
+  }
+
+  private String require(ApiCall call, ModelApi api) {
+    String name = call.path("model");
+    ModelCallRules rules = authorizer.rules(call);
+    String qualified = authorizer.qualify(rules, api, name);
+    if (!authorizer.allows(call, rules, api, name)
+        || names(call, api).noneMatch(it -> authorizer.qualify(rules, api, it).equals(qualified))) {
+      throw ProblemException.of(
+              404,
+              "model-not-found",
+              "This model is not among those that the gateway lists for you. A model without a"
+                  + " price is not listed, but it can still be called.")
+          .withCode(ErrorCode.MODEL_NOT_FOUND);
+    }
+    return name;
+  }
+
+  private Stream<String> names(ApiCall call, ModelApi api) {
+    CatalogLister catalog = new CatalogLister(modules, call.tenant());
+    ModelCallRules rules = authorizer.rules(call);
+    Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it);
+    Stream<String> models =
+        authorizer.directory().listed().stream()
+            .filter(it -> !it.endsWith("*"))
+            .sorted()
+            .flatMap(
+                model ->
+                    Stream.of(model, model.substring(model.indexOf('/') + 1))
+                        .filter(it -> authorizer.qualify(rules, api, it).equals(model))
+                        .filter(allowed)
+                        .limit(1));
+    return Stream.concat(
+        Stream.concat(
+                Blocking.await(catalog.listAll(ModelRoute.KIND)).stream()
+                    .map(CatalogResource::name),
+                Blocking.await(catalog.listAll("agent")).stream()
+                    .map(it -> AdmittedRequest.AGENT_PREFIX + it.name()))
+            .filter(allowed),
+        models);
+  }
+
+  private static ObjectNode entry(String name) {
+    return Json.object()
+        .put("id", name)
+        .put("object", "model")
+        .put("created", 0)
+        .put("owned_by", "signalbox")
+        .put("type", "model")
+        .put("display_name", name)
+        .put("created_at", Instant.EPOCH.toString());
+  }
+
+  private static ObjectNode geminiEntry(String name) {
+    return Json.object()
+        .put("name", "models/" + name)
+        .put("displayName", name)
+        .set("supportedGenerationMethods", Json.tree(List.of("generateContent", "countTokens")));
+  }
+}

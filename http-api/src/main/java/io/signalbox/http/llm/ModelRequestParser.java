@@ -1,0 +1,184 @@
+package io.signalbox.http.llm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+
+/**
+ * Reads the few fields of a model request that the gateway needs. The rest is left for the provider
+ * to judge, so that fields and items which are newer than the gateway pass through.
+ */
+final class ModelRequestParser {
+  private static final Pattern MODEL = Pattern.compile("[\\x21-\\x7e]{1,256}");
+  private static final int MAX_EMBEDDING_INPUTS = 2_048;
+  private static final int MAX_HEADER_LENGTH = 4_096;
+
+  private ModelRequestParser() {}
+
+  static ModelEndpointRequest chat(ApiCall call) {
+    RawJson body = body(call);
+    requireMessages(body);
+    Stream.of("max_tokens", "max_completion_tokens", "n")
+        .forEach(it -> requirePositive(it, body.field(it)));
+    return response(request(ModelApi.CHAT, body, headers(call, "openai-beta")));
+  }
+
+  static ModelEndpointRequest responses(ApiCall call) {
+    RawJson body = body(call);
+    if (!body.span("input")
+        .map(it -> body.bytes()[it.start()])
+        .map(ModelRequestParser::startsInput)
+        .orElse(false)) {
+      throw ModelProblems.invalidParameter("input", "must be a string or a list of items");
+    }
+    // The gateway could neither settle the cost of the first nor check the content of the second.
+    for (String name : List.of("background", "conversation")) {
+      JsonNode value = body.field(name);
+      if (!value.isMissingNode() && !value.isNull() && value.asBoolean(true)) {
+        throw ModelProblems.invalidParameter(
+            name, "is not supported; use input and previous_response_id");
+      }
+    }
+    requirePositive("max_output_tokens", body.field("max_output_tokens"));
+    return response(request(ModelApi.RESPONSES, body, headers(call, "openai-beta")));
+  }
+
+  private static boolean startsInput(byte first) {
+    return first == '"' || first == '[';
+  }
+
+  static ModelEndpointRequest embeddings(ApiCall call) {
+    RawJson body = body(call).without("messages").without("stream");
+    List<RawJson.Span> inputs = body.elements("input");
+    if (inputs.isEmpty() && !body.field("input").isTextual()) {
+      throw ModelProblems.invalidParameter("input", "must be a string or a non-empty array");
+    }
+    // An array of numbers is one input that is already split into tokens.
+    if (inputs.size() > MAX_EMBEDDING_INPUTS && !body.parse(inputs.getFirst()).isNumber()) {
+      throw ModelProblems.invalidParameter(
+          "input",
+          "has %d entries, but the limit is %d. Split the request."
+              .formatted(inputs.size(), MAX_EMBEDDING_INPUTS));
+    }
+    return response(request(ModelApi.EMBEDDINGS, body, Map.of()));
+  }
+
+  static ModelEndpointRequest messages(ApiCall call) {
+    return response(anthropic(call, body(call)));
+  }
+
+  static ModelEndpointRequest countTokens(ApiCall call) {
+    return new ModelEndpointRequest(
+        anthropic(call, body(call).without("stream")), AdmittedRequest.Form.TOKEN_COUNT);
+  }
+
+  private static ClientRequest anthropic(ApiCall call, RawJson body) {
+    requireMessages(body);
+    // Anthropic takes zero to mean that a request only fills the prompt cache.
+    if (!body.field("max_tokens").equals(IntNode.valueOf(0))) {
+      requirePositive("max_tokens", body.field("max_tokens"));
+    }
+    return request(ModelApi.ANTHROPIC, body, headers(call, "anthropic-beta", "anthropic-version"));
+  }
+
+  /** Gemini names the model and the operation in the path, as {@code MODEL:OPERATION}. */
+  static ModelEndpointRequest gemini(ApiCall call) {
+    String target = call.path("model");
+    int colon = target.lastIndexOf(':');
+    String operation = target.substring(colon + 1);
+    boolean streams = operation.equals("streamGenerateContent");
+    boolean counts = operation.equals("countTokens");
+    if (colon < 0 || !(streams || counts || operation.equals("generateContent"))) {
+      throw ProblemException.notFound(
+              "The path must end with MODEL:generateContent, MODEL:streamGenerateContent or"
+                  + " MODEL:countTokens.")
+          .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
+    }
+    RawJson body = body(call).without("model");
+    if (!counts && body.span("contents").isEmpty()) {
+      throw ModelProblems.invalidParameter("contents", "is required");
+    }
+    boolean sendsEvents = streams && call.query("alt").equals(Optional.of("sse"));
+    return new ModelEndpointRequest(
+        new ClientRequest(
+            ModelApi.GEMINI,
+            requireModel(TextNode.valueOf(target.substring(0, colon))),
+            sendsEvents,
+            body,
+            Map.of()),
+        counts
+            ? AdmittedRequest.Form.TOKEN_COUNT
+            : streams && !sendsEvents
+                ? AdmittedRequest.Form.RESPONSE_IN_ARRAY
+                : AdmittedRequest.Form.RESPONSE);
+  }
+
+  private static ModelEndpointRequest response(ClientRequest request) {
+    return new ModelEndpointRequest(request, AdmittedRequest.Form.RESPONSE);
+  }
+
+  private static RawJson body(ApiCall call) {
+    return RawJson.scan(call.jsonBytes());
+  }
+
+  private static ClientRequest request(ModelApi api, RawJson body, Map<String, String> headers) {
+    return new ClientRequest(
+        api, requireModel(body.field("model")), body.field("stream").asBoolean(), body, headers);
+  }
+
+  private static String requireModel(JsonNode model) {
+    if (!model.isTextual() || !MODEL.matcher(model.asText()).matches()) {
+      throw ModelProblems.invalidParameter(
+          "model", "must name PROVIDER/MODEL, a route or agent:NAME");
+    }
+    return model.asText();
+  }
+
+  private static void requireMessages(RawJson body) {
+    List<RawJson.Span> messages = body.elements("messages");
+    if (messages.isEmpty()
+        || !messages.stream().allMatch(it -> body.bytes()[it.start()] == '{')
+        || !body.parse(messages.getLast()).path("role").isTextual()) {
+      throw ModelProblems.invalidParameter(
+          "messages", "must be a list of messages, each with a role");
+    }
+  }
+
+  private static void requirePositive(String name, JsonNode value) {
+    if (!value.isMissingNode()
+        && !value.isNull()
+        && !(value.canConvertToInt() && value.asInt() > 0)) {
+      throw ModelProblems.invalidParameter(name, "must be a positive integer");
+    }
+  }
+
+  /** Returns the named headers, with the values of a repeated header joined. */
+  private static Map<String, String> headers(ApiCall call, String... names) {
+    List<String> wanted = List.of(names);
+    Map<String, String> found = new HashMap<>();
+    for (HttpHeader it : call.request().getHeaders()) {
+      if (wanted.contains(it.lowercaseName())
+          && found.merge(it.lowercaseName(), it.value(), (a, b) -> a + "," + b).length()
+              > MAX_HEADER_LENGTH) {
+        throw ProblemException.malformed(
+            "The header " + it.name() + " may have at most " + MAX_HEADER_LENGTH + " characters.");
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,70 @@
+package io.signalbox.http.llm;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.llm.exchange.InlineExchangeFinder;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Resolves {@code previous_response_id} and item references. All callers share the gateway's
+ * account at a provider, so a caller may refer only to responses that it received itself. Methods
+ * block.
+ */
+record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inlineExchanges) {
+
+  /**
+   * Returns the request to send. Its references stay in place if the provider that is about to be
+   * asked holds them, and are otherwise replaced with their content.
+   */
+  ClientRequest resolve(ApiCall call, ClientRequest request, String qualifiedModel) {
+    List<String> ids =
+        request.api() == ModelApi.RESPONSES
+            ? ResponsesHistory.referencedIds(request.body())
+            : List.of();
+    if (ids.isEmpty()) {
+      return request;
+    }
+    Map<String, Optional<ThreadStore.PastCall>> found = new HashMap<>();
+    Function<String, Optional<ThreadStore.PastCall>> find =
+        id ->
+            found.computeIfAbsent(
+                id, _ -> threads.findByClientId(call.tenant(), call.caller().id(), id));
+    if (ids.stream()
+        .allMatch(id -> find.apply(id).filter(it -> isHeldBy(qualifiedModel, it)).isPresent())) {
+      return request;
+    }
+    return request.withBody(
+        ResponsesHistory.expand(
+            request.body(),
+            id ->
+                find.apply(id)
+                    .flatMap(ResponsesHistoryResolver::content)
+                    .or(() -> inlineExchanges.find(call, id))
+                    .orElseThrow(ModelProblems::previousResponseNotFound)));
+  }
+
+  /** A route may choose any provider, so its name never matches that of a model's provider. */
+  private static boolean isHeldBy(String qualifiedModel, ThreadStore.PastCall past) {
+    String provider = past.call().model().substring(0, past.call().model().indexOf('/') + 1);
+    // Servers other than OpenAI's may keep nothing, so the response must say that it was stored.
+    boolean isStored = past.response().map(it -> it.path("store").asBoolean()).orElse(true);
+    return past.call().result().passthrough()
+        && !provider.isEmpty()
+        && qualifiedModel.startsWith(provider)
+        && isStored;
+  }
+
+  private static Optional<ResponsesHistory.Past> content(ThreadStore.PastCall past) {
+    return past.request()
+        .flatMap(
+            request -> past.response().map(it -> new ResponsesHistory.Past(request.body(), it)));
+  }
+}

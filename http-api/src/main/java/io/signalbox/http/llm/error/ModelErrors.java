@@ -1,0 +1,194 @@
+package io.signalbox.http.llm.error;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** Converts problems to the error formats that the clients of each model API expect. */
+public final class ModelErrors {
+  private static final Pattern MODEL_PATH =
+      Pattern.compile(
+          "/jobs/.+?/v1(?:beta)?/.*|/v1beta/.*"
+              + "|/v1/(?:chat/completions|responses|embeddings|models|messages)(?:/.*)?");
+  private static final Pattern GEMINI_PATH = Pattern.compile("(?:/jobs/[^/]+)?/v1beta/.*");
+  private static final Pattern ANTHROPIC_PATH =
+      Pattern.compile("(?:/jobs/[^/]+)?/v1/messages(?:/.*)?");
+  private static final Pattern CONTEXT_TOO_LONG =
+      Pattern.compile("(?i)context.(length|window)|(prompt|input) is too long");
+  private static final String CONTEXT_CODE = "context_length_exceeded";
+
+  private ModelErrors() {}
+
+  /** An error in a client's format. */
+  public record ClientError(int status, ObjectNode body) {}
+
+  /** Returns the API in which errors are reported, if the request is for a model endpoint. */
+  public static Optional<ModelApi> apiOf(HttpRequest request) {
+    String path = request.getUri().path();
+    if (!MODEL_PATH.matcher(path).matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        GEMINI_PATH.matcher(path).matches()
+            ? ModelApi.GEMINI
+            : ANTHROPIC_PATH.matcher(path).matches()
+                    || (path.contains("/v1/models")
+                        && request.getHeader("anthropic-version").isPresent())
+                ? ModelApi.ANTHROPIC
+                : ModelApi.CHAT);
+  }
+
+  /**
+   * Converts the response if it is an error from a model endpoint, and returns any other response
+   * unchanged.
+   */
+  public static ApiResponse adapt(HttpRequest request, ApiResponse response) {
+    if (!(response instanceof ApiResponse.JsonResponse it) || it.status() < 400) {
+      return response;
+    }
+    return apiOf(request)
+        .map(api -> convert(api, it))
+        .<ApiResponse>map(
+            error ->
+                new ApiResponse.RawResponse(
+                    HttpResponse.create()
+                        .withStatus(status(error.status()))
+                        .addHeaders(ResponseRenderer.toHeaders(it.headers()))
+                        .withEntity(
+                            ContentTypes.APPLICATION_JSON,
+                            ResponseRenderer.toJsonBytes(error.body()))))
+        .orElse(response);
+  }
+
+  private static StatusCode status(int code) {
+    return StatusCodes.lookup(code)
+        .orElseGet(() -> StatusCodes.custom(code, "Error", "", false, true));
+  }
+
+  /**
+   * Converts a problem. Clients of Anthropic and Gemini recognize errors by their wording, so they
+   * get the error of a provider of their own API as it was written.
+   */
+  public static ClientError convert(ModelApi api, ApiResponse.JsonResponse response) {
+    JsonNode problem = response.body().orElseGet(Json::object);
+    JsonNode provider = problem.path(ModelProblems.PROVIDER_MEMBER);
+    int status = response.status() == 422 ? 400 : response.status();
+    boolean isOriginal =
+        (api == ModelApi.ANTHROPIC || api == ModelApi.GEMINI)
+            && provider.path("api").asText().equals(api.id())
+            && provider.at("/body/error").isObject()
+            && provider.path("status").asInt() >= 400;
+    ObjectNode body =
+        isOriginal
+            ? provider.path("body").deepCopy()
+            : switch (api) {
+              case ANTHROPIC -> anthropic(status, problem);
+              case GEMINI -> gemini(status, problem);
+              case CHAT, RESPONSES, EMBEDDINGS, BEDROCK, OLLAMA -> openAi(status, problem);
+            };
+    ObjectNode error = body.withObjectProperty("error");
+    error.put("signalbox_code", problem.path("code").asText(ErrorCode.forStatus(status).id()));
+    Stream.of("rule", "run").filter(problem::has).forEach(it -> error.set(it, problem.get(it)));
+    return new ClientError(isOriginal ? provider.path("status").asInt() : status, body);
+  }
+
+  private static ObjectNode openAi(int status, JsonNode problem) {
+    String code = openAiCode(status, problem);
+    ObjectNode error =
+        Json.object()
+            .put("message", problem.path("detail").asText())
+            .put(
+                "type",
+                status >= 500 ? "server_error" : status == 429 ? code : "invalid_request_error")
+            .put("param", problem.path("param").asText(problem.at("/provider/param").textValue()))
+            .put("code", code);
+    return Json.object().set("error", error);
+  }
+
+  private static String openAiCode(int status, JsonNode problem) {
+    String gatewayCode = problem.path("code").asText();
+    String rule = problem.path("rule").asText();
+    if (gatewayCode.equals(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND.id())) {
+      return gatewayCode;
+    }
+    if (status < 500 && problem.at("/provider/code").isTextual()) {
+      return problem.at("/provider/code").asText();
+    }
+    return switch (status) {
+      case 400, 413 ->
+          CONTEXT_TOO_LONG.matcher(problem.path("detail").asText()).find()
+              ? CONTEXT_CODE
+              : "invalid_request";
+      case 401 -> "invalid_api_key";
+      case 403 -> rule.startsWith("guardrail") ? "content_filter" : "permission_denied";
+      case 429 ->
+          rule.startsWith("budget:") && !gatewayCode.equals(ErrorCode.RATE_LIMIT_EXCEEDED.id())
+              ? "insufficient_quota"
+              : "rate_limit_exceeded";
+      case 504 -> "timeout";
+      default -> problem.path("type").asText().replaceFirst(".*:", "").replace('-', '_');
+    };
+  }
+
+  private static ObjectNode anthropic(int status, JsonNode problem) {
+    String code = openAiCode(status, problem);
+    String type =
+        switch (status) {
+          case 401 -> "authentication_error";
+          case 403 -> "permission_error";
+          case 404 -> "not_found_error";
+          case 413 -> "request_too_large";
+          case 429 -> "rate_limit_error";
+          case 503 -> "overloaded_error";
+          case 504 -> "timeout_error";
+          default -> status >= 500 ? "api_error" : "invalid_request_error";
+        };
+    // Claude Code shortens its conversation when it sees these words.
+    String prefix = code.equals(CONTEXT_CODE) ? "prompt is too long: " : "";
+    ObjectNode error =
+        Json.object()
+            .put("type", type)
+            .put("message", prefix + problem.path("detail").asText())
+            .put("code", code);
+    return Json.object().put("type", "error").set("error", error);
+  }
+
+  private static ObjectNode gemini(int status, JsonNode problem) {
+    String name =
+        switch (status) {
+          case 401 -> "UNAUTHENTICATED";
+          case 403 -> "PERMISSION_DENIED";
+          case 404 -> "NOT_FOUND";
+          case 409 -> "ABORTED";
+          case 429 -> "RESOURCE_EXHAUSTED";
+          case 502, 503 -> "UNAVAILABLE";
+          case 504 -> "DEADLINE_EXCEEDED";
+          default -> status >= 500 ? "INTERNAL" : "INVALID_ARGUMENT";
+        };
+    ObjectNode error =
+        Json.object()
+            .put("code", status)
+            .put("message", problem.path("detail").asText())
+            .put("status", name);
+    error
+        .putArray("details")
+        .addObject()
+        .put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
+        .put("reason", openAiCode(status, problem).toUpperCase(Locale.ROOT))
+        .put("domain", "signalbox");
+    return Json.object().set("error", error);
+  }
+}

@@ -1,0 +1,64 @@
+package io.signalbox.http.llm.exchange;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.chat.ChatCompletions;
+import io.signalbox.protocol.llm.codec.ClientRequests;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Usage;
+import java.util.List;
+
+/** Lets a client of any model API message one of the gateway's agents. All methods are pure. */
+final class AgentExchanges {
+  private AgentExchanges() {}
+
+  /**
+   * Builds the input of {@code ask-agent}. The last message is the agent's task, and the earlier
+   * messages are its data.
+   */
+  static ObjectNode input(ApiCall call, ClientRequest request) {
+    ObjectNode chat = ClientRequests.asChat(request);
+    List<JsonNode> messages = chat.path("messages").valueStream().toList();
+    if (messages.isEmpty() || !chat.path("tools").isEmpty()) {
+      throw ModelProblems.invalidParameter(
+          "model", "names an agent, so the request must have messages and must not have tools");
+    }
+    ObjectNode data = Json.object();
+    messages
+        .subList(0, messages.size() - 1)
+        .forEach(it -> data.withArrayProperty("conversation").add(it));
+    ObjectNode input =
+        Json.object()
+            .put("model", request.model())
+            .put("owner", call.caller().id())
+            .put("instructed", request.body().field("instructions").isTextual())
+            .put("agent", request.model().substring(AdmittedRequest.AGENT_PREFIX.length()))
+            .put("message", ChatFormat.text(messages.getLast().path("content")))
+            .put("session", "");
+    input.set("request", chat);
+    // This content enters a run, so it gets the checks of any other run input.
+    return (ObjectNode) RequestBodyReader.parse(RawJson.serialize(input.set("data", data)));
+  }
+
+  /** Converts the output of {@code ask-agent} to a chat completion. */
+  static ObjectNode completion(ResponseIdentity identity, JsonNode output, Usage usage) {
+    return ChatCompletions.of(
+        identity,
+        new ModelReply(
+            "",
+            identity.model(),
+            List.of(new ContentBlock.Text(output.path("message").asText())),
+            new ModelReply.Finish(ModelReply.FinishReason.STOP, ""),
+            TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
+  }
+}

@@ -1,0 +1,126 @@
+package io.signalbox.http.llm.exchange;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Waits until the outcome of a model call is in the journal, and keeps the client's connection open
+ * meanwhile. Methods block, and only one thread may use an instance.
+ */
+final class ModelCallFollower {
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+
+  private final RunEntityClient runs;
+  private final RunId run;
+  private final AdmittedRequest admitted;
+  private final ModelExchange exchange;
+  private final long startNanos = System.nanoTime();
+
+  ModelCallFollower(
+      RunEntityClient runs, RunId run, AdmittedRequest admitted, ModelExchange exchange) {
+    this.runs = runs;
+    this.run = run;
+    this.admitted = admitted;
+    this.exchange = exchange;
+  }
+
+  /** Follows a run of its own, given the stage that completes when it has ended or waits. */
+  Outcome followRun(CompletionStage<RunView> settled) {
+    CompletableFuture<RunView> future = settled.toCompletableFuture();
+    while (!Blocking.awaitDone(future, POLL_TIMEOUT)) {
+      exchange.keepAlive(false);
+    }
+    RunView view = Blocking.await(future);
+    return view.output().isPresent()
+        ? new Outcome.Succeeded(
+            Blocking.await(runs.loadBlobs(run, view)).output().orElseThrow(), view.usage())
+        : followCall(new RunReply.IsCall(0, false, "", Optional.empty(), Optional.empty()));
+  }
+
+  /** Follows one call of a job, or call 0, which is the whole run. */
+  Outcome followCall(RunReply.IsCall first) {
+    RunReply.IsCall state = first;
+    while (state.outcome().isEmpty()) {
+      if (hasElapsed(ChatFormat.MAX_CALL_DURATION)) {
+        throw ProblemException.of(
+            504,
+            "timeout",
+            "The model did not respond within %d minutes. Run %s continues."
+                .formatted(ChatFormat.MAX_CALL_DURATION.toMinutes(), run.id()));
+      }
+      exchange.keepAlive(holdsStream(state));
+      RunReply.IsCall known = state;
+      state =
+          runs.askCall(
+                  run,
+                  POLL_TIMEOUT,
+                  replyTo ->
+                      new RunCommand.Follow(
+                          known.call(), Integer.MAX_VALUE, known.waitsFor().isPresent(), replyTo))
+              .orElse(known);
+    }
+    return state.outcome().get();
+  }
+
+  /**
+   * Returns whether the call waits for a person on an open stream, and fails if it waits for
+   * something that its client cannot wait for.
+   */
+  private boolean holdsStream(RunReply.IsCall state) {
+    if (state.waitsFor().isEmpty() || admitted.isForAgent()) {
+      return false;
+    }
+    RunView.WaitingFor waitingFor = state.waitsFor().get();
+    if (state.call() == 0) {
+      throw cancelBlockedRun(waitingFor);
+    }
+    if (admitted.request().stream() && waitingFor.kind().equals("approval")) {
+      return true;
+    }
+    if (hasElapsed(RETRY_AFTER)) {
+      throw ProblemException.of(
+              409,
+              "approval-pending",
+              "The request is waiting for %s %s: %s. Send the same request again."
+                  .formatted(waitingFor.kind(), waitingFor.id().orElse(""), waitingFor.what()))
+          .withCode(ErrorCode.APPROVAL_PENDING)
+          .retryAfter(RETRY_AFTER);
+    }
+    return false;
+  }
+
+  /** Only a job's caller can come back for the response, so any other run is cancelled. */
+  private ProblemException cancelBlockedRun(RunView.WaitingFor waitingFor) {
+    Blocking.await(
+        runs.cancel(run, "system:models", "The caller cannot wait for: " + waitingFor.what()));
+    return waitingFor.kind().equals("approval")
+        ? ProblemException.of(
+                403,
+                "not-allowed",
+                "The request requires a person's approval, which only a job can wait for: "
+                    + waitingFor.what())
+            .withCode(ErrorCode.APPROVAL_REQUIRED)
+            .withMember("rule", TextNode.valueOf("guardrail"))
+        : ProblemException.notReady(
+            "The request is held by a " + waitingFor.kind() + " of " + waitingFor.what() + ".",
+            RETRY_AFTER);
+  }
+
+  private boolean hasElapsed(Duration time) {
+    return System.nanoTime() - startNanos > time.toNanos();
+  }
+}

@@ -1,0 +1,235 @@
+package io.signalbox.http.llm.exchange;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.StreamingResponses;
+import io.signalbox.http.llm.error.ModelErrors;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.exchange.ExchangeChannel;
+import io.signalbox.protocol.llm.exchange.ExchangeResult;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.ModelCallReference.Delivery;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * One client's wait for a model's response. The executor writes to it as an {@link
+ * ExchangeChannel}, and the thread that follows the run ends it once the outcome is journalled.
+ * Thread-safe.
+ */
+final class ModelExchange implements ExchangeChannel {
+  /**
+   * A failure can be reported in the HTTP status until this time. After it the response must start,
+   * because proxies such as nginx give up after a minute of silence.
+   */
+  private static final Duration MAX_WAIT_FOR_STATUS = Duration.ofSeconds(48);
+
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
+
+  private final AdmittedRequest admitted;
+  private final CompletableFuture<ApiResponse> response;
+  private final Delivery delivery;
+  private final CompletionStage<?> stored;
+  private final ResponseBuffer buffer = new ResponseBuffer();
+  private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+  private final Map<String, String> headers = new HashMap<>();
+  private final long startNanos = System.nanoTime();
+  private volatile long lastWriteNanos = startNanos;
+  private volatile boolean sentEvents;
+  private volatile boolean begun;
+  private volatile Optional<ExchangeResult> result = Optional.empty();
+
+  /**
+   * Creates an exchange.
+   *
+   * @param response is completed when the HTTP response begins
+   * @param stored completes when the request is committed
+   */
+  ModelExchange(
+      AdmittedRequest admitted,
+      CompletableFuture<ApiResponse> response,
+      Delivery delivery,
+      CompletionStage<?> stored) {
+    this.admitted = admitted;
+    this.response = response;
+    this.delivery = delivery;
+    this.stored = stored;
+    var _ =
+        buffer
+            .closed()
+            .thenRun(
+                () -> {
+                  if (delivery == Delivery.ONCE) {
+                    cancel();
+                  }
+                });
+  }
+
+  // The executor's side
+
+  @Override
+  public Optional<ClientRequest> attach() {
+    Blocking.await(stored);
+    return sentEvents || ended.isDone() || cancelled.isDone()
+        ? Optional.empty()
+        : Optional.of(admitted.request());
+  }
+
+  @Override
+  public void send(Map<String, String> providerHeaders, byte[] events) {
+    sentEvents = true;
+    if (!begun) {
+      begin(providerHeaders);
+    }
+    buffer.write(ByteString.fromArrayUnsafe(events));
+    lastWriteNanos = System.nanoTime();
+  }
+
+  @Override
+  public void finish(ExchangeResult it) {
+    result = Optional.of(it);
+  }
+
+  @Override
+  public CompletionStage<Done> cancelled() {
+    return cancelled;
+  }
+
+  // The side that follows the run
+
+  /** Completes when the exchange has ended and its response has left, or its client has. */
+  CompletionStage<Done> closed() {
+    return ended.thenCompose(_ -> begun ? buffer.closed() : ended);
+  }
+
+  synchronized void addHeader(String name, String value) {
+    headers.put(name, value);
+  }
+
+  /** Notes that the client's connection has closed. */
+  void onClientGone() {
+    buffer.close();
+  }
+
+  /** Stops the executor's request to the provider, if one is still in progress. */
+  void cancel() {
+    cancelled.complete(Done.getInstance());
+  }
+
+  Optional<ExchangeResult> result() {
+    return result;
+  }
+
+  boolean hasSentEvents() {
+    return sentEvents;
+  }
+
+  /**
+   * Keeps a silent connection open. Call it every few seconds.
+   *
+   * @param beginNow whether to begin the response even though its status could still wait
+   */
+  void keepAlive(boolean beginNow) {
+    long now = System.nanoTime();
+    boolean first = !begun;
+    if (first
+        ? beginNow || now - startNanos > MAX_WAIT_FOR_STATUS.toNanos()
+        : now - lastWriteNanos > KEEP_ALIVE_INTERVAL.toNanos()) {
+      ClientRequest request = admitted.request();
+      begin(Map.of());
+      buffer.writeIfEmpty(
+          ByteString.fromString(
+              request.stream() ? ClientCodecs.of(request.api()).keepAlive(first) : "\n"));
+      lastWriteNanos = now;
+    }
+  }
+
+  /** Ends the exchange with the rest of a successful response. */
+  synchronized void complete(Map<String, String> providerHeaders, ByteString remainder) {
+    ByteString rest =
+        admitted.form() == AdmittedRequest.Form.RESPONSE_IN_ARRAY
+            ? ByteString.fromString("[").concat(remainder).concat(ByteString.fromString("]"))
+            : remainder;
+    if (begun) {
+      buffer.complete(rest);
+    } else {
+      response.complete(wholeResponse(withOwnHeaders(providerHeaders), rest));
+    }
+    ended.complete(Done.getInstance());
+  }
+
+  private ApiResponse wholeResponse(Map<String, String> all, ByteString body) {
+    if (admitted.request().stream()) {
+      return StreamingResponses.sse(body).withHeaders(all);
+    }
+    // Only a JSON response is kept for the replay of an idempotent request.
+    return delivery == Delivery.IDEMPOTENT
+            && admitted.keepContent()
+            && admitted.request().api() != ModelApi.EMBEDDINGS
+            && admitted.form() == AdmittedRequest.Form.RESPONSE
+        ? new ApiResponse.JsonResponse(200, RawJson.scan(body.toArrayUnsafe()).tree())
+            .withHeaders(all)
+        : new ApiResponse.RawResponse(
+                HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, body))
+            .withHeaders(all);
+  }
+
+  /**
+   * Ends the exchange with a failure. A whole response that has begun under status 200 is aborted
+   * after the error, because a client would otherwise take the error for a reply.
+   */
+  synchronized void fail(ProblemException problem) {
+    ClientRequest request = admitted.request();
+    if (begun) {
+      ObjectNode error = ModelErrors.convert(request.api(), problem.toResponse("")).body();
+      if (request.stream()) {
+        buffer.complete(ByteString.fromString(ClientCodecs.of(request.api()).errorEvents(error)));
+      } else {
+        buffer.abort(ByteString.fromString(error.toString()));
+      }
+    } else {
+      ProblemException withHeaders = problem;
+      for (var it :
+          withOwnHeaders(result.map(ExchangeResult::headers).orElse(Map.of())).entrySet()) {
+        withHeaders = withHeaders.withHeader(it.getKey(), it.getValue());
+      }
+      response.completeExceptionally(withHeaders);
+    }
+    ended.complete(Done.getInstance());
+  }
+
+  private synchronized void begin(Map<String, String> providerHeaders) {
+    if (begun) {
+      return;
+    }
+    if (ended.isDone()) {
+      buffer.close();
+      return;
+    }
+    begun = true;
+    response.complete(
+        (admitted.request().stream()
+                ? StreamingResponses.sse(buffer.source())
+                : StreamingResponses.chunked(ContentTypes.APPLICATION_JSON, buffer.source()))
+            .withHeaders(withOwnHeaders(providerHeaders)));
+  }
+
+  private Map<String, String> withOwnHeaders(Map<String, String> providerHeaders) {
+    Map<String, String> all = new HashMap<>(providerHeaders);
+    all.putAll(headers);
+    return all;
+  }
+}

@@ -1,0 +1,245 @@
+package io.signalbox.http.llm.exchange;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.jobs.ModelRequestFingerprint;
+import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientResponses;
+import io.signalbox.protocol.llm.exchange.ExchangeResult;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.crypto.TimeOrderedIds;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.thread.ModelCallReference.Delivery;
+import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
+import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Starts model and agent calls, either inside a job or as runs of their own, and delivers their
+ * responses. A response's tool calls and final events are sent only after its outcome is
+ * journalled, so a client never acts on a response that could still be lost.
+ */
+public record ModelExchangeService(
+    JobService jobs, ThreadStore threads, LiveExchanges live, InstantSource clock) {
+
+  /** This is longer than the cluster needs to recover from the loss of a node. */
+  private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(45);
+
+  /**
+   * Serves one request on a virtual thread, which lives until the call has ended. The stage
+   * completes earlier if the response is streamed.
+   *
+   * @param admission parses and authorizes the request; it may block
+   */
+  public CompletionStage<ApiResponse> serve(ApiCall call, Supplier<AdmittedRequest> admission) {
+    CompletableFuture<ApiResponse> response = new CompletableFuture<>();
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            exchange(call, admission.get(), response);
+          } catch (RuntimeException | Error e) {
+            response.completeExceptionally(e);
+          }
+        });
+    return response;
+  }
+
+  private void exchange(
+      ApiCall call, AdmittedRequest admitted, CompletableFuture<ApiResponse> response) {
+    boolean counts = admitted.form() == AdmittedRequest.Form.TOKEN_COUNT;
+    if (admitted.isForAgent() && (counts || admitted.request().api() == ModelApi.EMBEDDINGS)) {
+      throw ModelProblems.invalidParameter("model", "names an agent, which can only be messaged");
+    }
+    // A token count has no effect to recover, so it does not take up one of a job's calls.
+    boolean inJob = JobService.isJobRequest(call) && !counts;
+    Delivery delivery =
+        inJob
+            ? Delivery.JOB
+            : call.seed().isPresent() && !counts ? Delivery.IDEMPOTENT : Delivery.ONCE;
+    RunId run =
+        inJob
+            ? JobService.runId(call)
+            : jobs.starter().newRunId(call.tenant(), call.seed().filter(_ -> !counts), true);
+    String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
+    ThreadStore.Receipt receipt =
+        counts || admitted.isForAgent()
+            ? new ThreadStore.Receipt(
+                new StoredRequest("", ""), CompletableFuture.completedStage(Done.getInstance()))
+            : threads.store(
+                new ThreadStore.Submission(
+                    run,
+                    call.caller().id(),
+                    admitted.threadName(),
+                    admitted.request(),
+                    admitted.keepContent()));
+    JsonNode input =
+        admitted.isForAgent()
+            ? AgentExchanges.input(call, admitted.request())
+            : Json.object()
+                .put("model", admitted.request().model())
+                .set(
+                    "request",
+                    new ModelCallReference(
+                            admitted.request().api(),
+                            receipt.reference(),
+                            id,
+                            live.node(),
+                            delivery,
+                            admitted.keepContent() || inJob,
+                            counts,
+                            admitted.tags())
+                        .toRequest());
+    ModelExchange exchange = new ModelExchange(admitted, response, delivery, receipt.durable());
+    exchange.addHeader("Signalbox-Run", run.id());
+    exchange.addHeader("Signalbox-Recalled", "false");
+    if (!receipt.reference().thread().isEmpty()) {
+      exchange.addHeader("Signalbox-Thread", receipt.reference().thread());
+    }
+    live.register(run, id, exchange, exchange.closed());
+    try {
+      Concluded concluded =
+          inJob
+              ? askInJob(call, admitted, input, exchange)
+              : askInOwnRun(call, run, admitted, input, exchange);
+      exchange.cancel();
+      deliver(run, admitted, concluded, exchange);
+    } catch (RuntimeException | Error e) {
+      if (delivery == Delivery.ONCE) {
+        exchange.cancel();
+      }
+      exchange.fail(ProblemMapper.toProblem(e).withMember("run", TextNode.valueOf(run.id())));
+    }
+  }
+
+  /** The journalled outcome of a call, and its number in its job, or 0. */
+  private record Concluded(Outcome outcome, long call) {}
+
+  private Concluded askInOwnRun(
+      ApiCall call, RunId run, AdmittedRequest admitted, JsonNode input, ModelExchange exchange) {
+    CompletionStage<RunView> settled =
+        jobs.starter()
+            .startAs(
+                call, run, workflow(admitted, input), Optional.of(ChatFormat.MAX_CALL_DURATION));
+    return new Concluded(follower(run, admitted, exchange).followRun(settled), 0);
+  }
+
+  private Concluded askInJob(
+      ApiCall call, AdmittedRequest admitted, JsonNode input, ModelExchange exchange) {
+    ModelRequestFingerprint fingerprint =
+        ModelRequestFingerprint.of(admitted.request(), clock.instant());
+    RunReply.IsCall accepted =
+        jobs.submit(
+            call,
+            new JobRequest.Model(
+                admitted.request().model(),
+                fingerprint.digest(),
+                admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
+                fingerprint.recentCalls()),
+            FAILOVER_TIMEOUT);
+    exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
+    return new Concluded(
+        follower(JobService.runId(call), admitted, exchange).followCall(accepted), accepted.call());
+  }
+
+  private static RunStarter.StartRequest workflow(AdmittedRequest admitted, JsonNode input) {
+    return RunStarter.StartRequest.builtin(
+        admitted.isForAgent() ? "ask-agent" : "ask-model", input);
+  }
+
+  private ModelCallFollower follower(RunId run, AdmittedRequest admitted, ModelExchange exchange) {
+    return new ModelCallFollower(jobs.modules().runs(), run, admitted, exchange);
+  }
+
+  private void deliver(
+      RunId run, AdmittedRequest admitted, Concluded concluded, ModelExchange exchange) {
+    if (!(concluded.outcome() instanceof Outcome.Succeeded ok)) {
+      throw ModelProblems.fromOutcome(
+          concluded.outcome(), exchange.result().flatMap(ExchangeResult::failure));
+    }
+    Optional<StoredResponse> stored = StoredResponse.find(ok.result());
+    Optional<ExchangeResult> own =
+        exchange
+            .result()
+            .filter(it -> stored.map(StoredResponse::id).equals(Optional.of(it.responseId())));
+    if (own.isPresent()) {
+      exchange.complete(own.get().headers(), own.get().remainder());
+      return;
+    }
+    if (exchange.hasSentEvents()) {
+      throw ModelProblems.streamBroken(
+          "The model's response was interrupted and made again. Send the request again.");
+    }
+    ClientRequest request = admitted.request();
+    ResponseIdentity identity =
+        new ResponseIdentity(
+            InlineExchangeFinder.exchangeId(run, concluded.call()),
+            request.model(),
+            clock.instant());
+    JsonNode body =
+        stored.isPresent()
+            ? load(run, stored.get(), ok.result())
+            : admitted.isForAgent()
+                ? AgentExchanges.completion(
+                    identity, ok.result(), agentUsage(run, concluded.call()))
+                : ok.result();
+    byte[] bytes =
+        ClientResponses.replay(
+            request, identity, stored.map(StoredResponse::api).orElse(ModelApi.CHAT), body);
+    exchange.complete(Map.of(), ByteString.fromArrayUnsafe(bytes));
+  }
+
+  private JsonNode load(RunId run, StoredResponse stored, JsonNode result) {
+    JsonNode body =
+        threads
+            .loadResponse(run.tenant(), stored.thread(), stored.id())
+            .orElseThrow(
+                () ->
+                    ProblemException.of(
+                        410,
+                        "gone",
+                        "The model has answered this request, but the response was not kept or"
+                            + " has been erased. Use a new job or idempotency key to ask again."));
+    boolean showsMetadata = stored.api() == ModelApi.CHAT || stored.api() == ModelApi.EMBEDDINGS;
+    return showsMetadata && body instanceof ObjectNode it
+        ? Json.object().<ObjectNode>setAll(it).set("signalbox", result.get("signalbox"))
+        : body;
+  }
+
+  /** An agent's reply has no usage. In a job, it is that of the child run named after the call. */
+  private Usage agentUsage(RunId run, long call) {
+    return Blocking.await(
+        jobs.modules()
+            .runs()
+            .get(call == 0 ? run : new RunId(run.tenant(), run.id() + "-" + call))
+            .thenApply(RunView::usage)
+            .exceptionally(_ -> Usage.NONE));
+  }
+}

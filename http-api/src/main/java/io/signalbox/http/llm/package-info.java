@@ -1,0 +1,5 @@
+/** The model endpoints: their routes, requests, permissions and error formats. */
+@NullMarked
+package io.signalbox.http.llm;
+
+import org.jspecify.annotations.NullMarked;

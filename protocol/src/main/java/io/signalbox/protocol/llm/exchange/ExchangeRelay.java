@@ -1,0 +1,75 @@
+package io.signalbox.protocol.llm.exchange;
+
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import java.util.Arrays;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/** Serves one exchange to an executor on another node. Methods block. */
+final class ExchangeRelay {
+  private final ExchangeChannel channel;
+  private Optional<ClientRequest> request = Optional.empty();
+  private ByteString collected = ByteString.emptyByteString();
+
+  ExchangeRelay(ExchangeChannel channel) {
+    this.channel = channel;
+  }
+
+  ExchangeChannel channel() {
+    return channel;
+  }
+
+  ExchangeRelayCommand.Reply handle(ExchangeRelayCommand command) {
+    ByteString piece = ByteString.fromArrayUnsafe(command.data().bytes());
+    switch (command.step()) {
+      case ExchangeRelayCommand.Step.Read(int offset) -> {
+        return read(offset);
+      }
+      case ExchangeRelayCommand.Step.Collect _ -> collect(piece);
+      case ExchangeRelayCommand.Step.Send it ->
+          channel.send(it.headers(), takeWith(piece).toArrayUnsafe());
+      case ExchangeRelayCommand.Step.Finish it ->
+          channel.finish(
+              new ExchangeResult(it.responseId(), it.headers(), takeWith(piece), it.failure()));
+      case ExchangeRelayCommand.Step.Check _ -> {}
+    }
+    return reply(Optional.empty(), ExchangeRelayCommand.Piece.NONE);
+  }
+
+  private synchronized ExchangeRelayCommand.Reply read(int offset) {
+    if (offset == 0) {
+      request = channel.attach();
+      collected = ByteString.emptyByteString();
+    }
+    if (request.isEmpty()) {
+      return reply(Optional.empty(), ExchangeRelayCommand.Piece.NONE);
+    }
+    ClientRequest it = request.get();
+    byte[] body = it.body().bytes();
+    int end = Math.min(body.length, offset + ExchangeRelayCommand.MAX_PIECE_BYTES);
+    if (end == body.length) {
+      request = Optional.empty();
+    }
+    return reply(
+        Optional.of(
+            new ExchangeRelayCommand.Head(
+                it.api(), it.model(), it.stream(), it.headers(), body.length)),
+        new ExchangeRelayCommand.Piece(Arrays.copyOfRange(body, offset, end)));
+  }
+
+  private synchronized void collect(ByteString piece) {
+    collected = collected.concat(piece);
+  }
+
+  private synchronized ByteString takeWith(ByteString piece) {
+    ByteString all = collected.concat(piece);
+    collected = ByteString.emptyByteString();
+    return all;
+  }
+
+  private ExchangeRelayCommand.Reply reply(
+      Optional<ExchangeRelayCommand.Head> head, ExchangeRelayCommand.Piece data) {
+    return new ExchangeRelayCommand.Reply(
+        true, channel.cancelled().toCompletableFuture().isDone(), head, data);
+  }
+}

@@ -1,0 +1,38 @@
+package io.signalbox.protocol.model;
+
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.quota.ModelCallRules;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Tells the HTTP API which models exist and which rules apply to them. */
+public interface ModelDirectory {
+  /** A directory without models or routes. */
+  ModelDirectory EMPTY =
+      new ModelDirectory() {
+        @Override
+        public String qualify(ModelApi api, String name) {
+          return name;
+        }
+
+        @Override
+        public Set<String> listed() {
+          return Set.of();
+        }
+
+        @Override
+        public CompletionStage<ModelCallRules> rules(String tenant) {
+          return CompletableFuture.completedStage(ModelCallRules.NONE);
+        }
+      };
+
+  /** Returns {@code provider/model} for a name that a client of the API may write without one. */
+  String qualify(ModelApi api, String name);
+
+  /** Returns the models to offer in lists, as {@code provider/model}. */
+  Set<String> listed();
+
+  /** Returns the tenant's routes and limits. */
+  CompletionStage<ModelCallRules> rules(String tenant);
+}
