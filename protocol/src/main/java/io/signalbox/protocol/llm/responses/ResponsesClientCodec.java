@@ -1,6 +1,7 @@
 package io.signalbox.protocol.llm.responses;
 
 import static io.signalbox.protocol.llm.responses.ResponsesJson.objects;
+import static io.signalbox.protocol.llm.responses.ResponsesJson.parseObject;
 import static io.signalbox.protocol.llm.responses.ResponsesJson.shallowCopy;
 import static io.signalbox.protocol.llm.responses.ResponsesJson.string;
 import static io.signalbox.protocol.llm.responses.ResponsesJson.typed;
@@ -19,6 +20,8 @@ import io.signalbox.protocol.llm.wire.ServerSentEvents;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Speaks OpenAI's Responses API towards clients. References to earlier responses must have been
@@ -32,6 +35,8 @@ public final class ResponsesClientCodec implements ClientCodec {
    */
   private static final String KEEP_ALIVE =
       ServerSentEvents.typed(typed("keepalive").put("sequence_number", 0));
+
+  private static final Pattern AFTER_EVENT = Pattern.compile("(?<=\n\n|\n\r\n)");
 
   private static final ResponseIdentity UNKNOWN_RESPONSE =
       new ResponseIdentity("pending", "", Instant.EPOCH);
@@ -107,15 +112,56 @@ public final class ResponsesClientCodec implements ClientCodec {
     return events.take();
   }
 
-  /** OpenAI's SDKs require that a stream begins with {@code response.created}. */
+  /**
+   * OpenAI's SDKs require that a stream begins with {@code response.created}. The first event
+   * therefore has a placeholder id. The stream helper of the Python SDK refuses a later change of
+   * the id, so {@link #openStream} is the better choice wherever the identity is known.
+   */
   @Override
   public String keepAlive(boolean first) {
-    if (!first) {
-      return KEEP_ALIVE;
-    }
+    return first ? openStream(UNKNOWN_RESPONSE) : KEEP_ALIVE;
+  }
+
+  @Override
+  public String openStream(ResponseIdentity identity) {
     ResponsesEventWriter events = new ResponsesEventWriter(true);
-    events.lifecycle("created", ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object()));
+    events.lifecycle("created", ResponsesEnvelope.inProgress(identity, Json.object()));
     return events.take();
+  }
+
+  /**
+   * Gives the response the id with which the stream began, and leaves out the second {@code
+   * response.created}. All other events keep their bytes.
+   */
+  @Override
+  public String continueStream(ResponseIdentity identity, String events) {
+    StringBuilder adapted = new StringBuilder();
+    for (String event : AFTER_EVENT.split(events, -1)) {
+      adapted.append(
+          parseLifecycleEvent(event)
+              .map(
+                  it -> {
+                    it.withObjectProperty("response").put("id", ResponsesEnvelope.id(identity));
+                    return string(it, "type").equals("response.created")
+                        ? ""
+                        : ServerSentEvents.typed(it);
+                  })
+              .orElse(event));
+    }
+    return adapted.toString();
+  }
+
+  private static Optional<ObjectNode> parseLifecycleEvent(String event) {
+    if (!event.contains("\"response\"")) {
+      return Optional.empty();
+    }
+    return parseObject(
+            event
+                .lines()
+                .filter(it -> it.startsWith("data:"))
+                .map(it -> it.substring("data:".length()))
+                .collect(Collectors.joining("\n")))
+        .filter(it -> it.path("response").isObject());
   }
 
   /** The SDKs raise the first event as an exception, and Codex reads the second. */

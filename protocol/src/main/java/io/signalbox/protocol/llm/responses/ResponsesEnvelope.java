@@ -46,11 +46,15 @@ final class ResponsesEnvelope {
     return echoes;
   }
 
+  static String id(ResponseIdentity identity) {
+    return "resp_" + identity.id();
+  }
+
   /** Returns a response that has no output yet. */
   static ObjectNode inProgress(ResponseIdentity identity, ObjectNode echoes) {
     ObjectNode response =
         Json.object()
-            .put("id", "resp_" + identity.id())
+            .put("id", id(identity))
             .put("object", "response")
             .put("created_at", identity.createdAt().getEpochSecond())
             .put("status", "in_progress")

@@ -165,7 +165,8 @@ final class ResponsesStreamDecoder implements StreamDecoder {
     } else if (item != null && data.has("output_index")) {
       held =
           item.isClientCall()
-              || (item.isReadable() && ResponsesHostedTools.isClientCallEvent(event));
+              || (ResponsesHostedTools.isClientCallEvent(event)
+                  && !event.startsWith("response." + item.type()));
     } else {
       held = ResponsesHostedTools.isClientCallEvent(event);
     }

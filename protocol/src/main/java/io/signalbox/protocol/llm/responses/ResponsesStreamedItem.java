@@ -38,6 +38,10 @@ final class ResponsesStreamedItem {
     this.clientCall = ResponsesHostedTools.isClientCall(item);
   }
 
+  String type() {
+    return string(item, "type");
+  }
+
   boolean isDone() {
     return done;
   }
@@ -48,11 +52,11 @@ final class ResponsesStreamedItem {
 
   /** Returns whether the item has text or reasoning for the listener. */
   boolean isReadable() {
-    return isReasoning() || string(item, "type").equals("message");
+    return isReasoning() || type().equals("message");
   }
 
   private boolean isReasoning() {
-    return string(item, "type").equals("reasoning");
+    return type().equals("reasoning");
   }
 
   void complete(ObjectNode completed) {
@@ -129,8 +133,7 @@ final class ResponsesStreamedItem {
     writeParts(assembled, "content", content);
     if (!callInput.isEmpty()) {
       assembled.put(
-          string(item, "type").equals("custom_tool_call") ? "input" : "arguments",
-          callInput.toString());
+          type().equals("custom_tool_call") ? "input" : "arguments", callInput.toString());
     }
     return assembled;
   }

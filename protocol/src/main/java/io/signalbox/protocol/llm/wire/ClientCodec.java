@@ -45,6 +45,20 @@ public interface ClientCodec {
    */
   String keepAlive(boolean first);
 
+  /**
+   * Returns bytes that begin a stream before the provider has sent anything. Unlike {@code
+   * keepAlive(true)}, they can name the response, which the clients of some APIs require. All later
+   * events of the stream must pass through {@link #continueStream}.
+   */
+  default String openStream(ResponseIdentity identity) {
+    return keepAlive(true);
+  }
+
+  /** Adapts whole events so that they continue a stream that {@link #openStream} began. */
+  default String continueStream(ResponseIdentity identity, String events) {
+    return events;
+  }
+
   /** Returns the events that end a stream with this error body of the API. */
   String errorEvents(JsonNode errorBody);
 

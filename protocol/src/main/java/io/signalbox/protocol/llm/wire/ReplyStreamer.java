@@ -1,6 +1,7 @@
 package io.signalbox.protocol.llm.wire;
 
 import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class ReplyStreamer implements StreamDecoder.Listener {
       } else if (block instanceof ContentBlock.Reasoning it) {
         onReasoning(skip(it.text(), reasoning));
         reasoning -= it.text().length();
-        if (!reasoningEnded.remove(it)) {
+        if (!removeEnded(it)) {
           pending.append(encoder.endReasoning(it));
         }
       } else {
@@ -68,6 +69,23 @@ public final class ReplyStreamer implements StreamDecoder.Listener {
       }
     }
     return take() + encoder.finish(reply);
+  }
+
+  private boolean removeEnded(ContentBlock.Reasoning block) {
+    if (reasoningEnded.remove(block)) {
+      return true;
+    }
+    // The final event of the Responses API may carry the same reasoning with another ciphertext.
+    return isFromResponses(block)
+        && reasoningEnded.stream()
+            .filter(it -> isFromResponses(it) && it.text().equals(block.text()))
+            .findFirst()
+            .map(reasoningEnded::remove)
+            .orElse(false);
+  }
+
+  private static boolean isFromResponses(ContentBlock.Reasoning block) {
+    return block.signature().filter(it -> it.issuer() == ModelApi.RESPONSES).isPresent();
   }
 
   private static String skip(String text, int count) {
