@@ -68,6 +68,7 @@ final class ChatAssistantMessages {
     ObjectNode message = Json.object().put("role", "assistant").putNull("content");
     Map<String, StringBuilder> texts = new LinkedHashMap<>();
     List<ContentBlock> ordered = new ArrayList<>();
+    boolean hasOutput = false;
     for (ContentBlock block : blocks) {
       switch (block) {
         case ContentBlock.Text it -> append(texts, "content", it.text());
@@ -87,10 +88,10 @@ final class ChatAssistantMessages {
             message.withArrayProperty("attachments").add(ChatParts.writePart(it));
         case ContentBlock.Native _ -> {}
       }
-      if (block instanceof ContentBlock.Text
-          && ordered.stream().allMatch(ContentBlock.Reasoning.class::isInstance)) {
+      if (block instanceof ContentBlock.Text && !hasOutput) {
         moveThoughtSignature(ordered, message);
       }
+      hasOutput |= !(block instanceof ContentBlock.Reasoning);
       ordered.add(block);
     }
     texts.forEach((name, text) -> message.put(name, text.toString()));

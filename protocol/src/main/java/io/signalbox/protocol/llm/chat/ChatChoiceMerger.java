@@ -23,13 +23,14 @@ final class ChatChoiceMerger {
 
   private final Map<String, Integer> positionsById = new HashMap<>();
   private boolean hasDeltas;
-  private boolean hasIrregularCalls;
+  private boolean isIrregular;
 
   /** Merges a choice of a chunk and returns its delta. */
   JsonNode merge(JsonNode choice) {
     // Some servers send their whole response as one event.
     JsonNode delta = choice.path(hasDeltas || choice.has("delta") ? "delta" : "message");
     hasDeltas |= delta.isObject();
+    isIrregular |= delta.isObject() && !choice.has("delta");
     for (Map.Entry<String, JsonNode> field : choice.properties()) {
       switch (field.getKey()) {
         case "delta", "message", "index" -> {}
@@ -58,9 +59,9 @@ final class ChatChoiceMerger {
       calls.add(new ChatDeltaMerger());
     } else {
       // Clients concatenate a repeated id or name.
-      hasIrregularCalls |= !id.isEmpty() || !string(call.path("function").path("name")).isEmpty();
+      isIrregular |= !id.isEmpty() || !string(call.path("function").path("name")).isEmpty();
     }
-    hasIrregularCalls |= !index.isInt() || index.intValue() != position;
+    isIrregular |= !index.isInt() || index.intValue() != position;
     if (index.isInt()) {
       positions.put(index.intValue(), position);
     }
@@ -93,19 +94,18 @@ final class ChatChoiceMerger {
   }
 
   private boolean hasWholeArguments(int position) {
-    JsonNode arguments = calls.get(position).build().at("/function/arguments");
-    return arguments.isObject()
-        || (string(arguments).stripTrailing().endsWith("}")
-            && ChatFormat.arguments(arguments).isObject());
+    ChatDeltaMerger call = calls.get(position);
+    return call.mayEndObject("function", "arguments")
+        && ChatFormat.arguments(call.build().at("/function/arguments")).isObject();
   }
 
   boolean isFinished() {
     return !ChatFinishReasons.word(fields).isEmpty();
   }
 
-  /** Returns whether a client that merges calls by their indexes would get other calls. */
-  boolean hasIrregularCalls() {
-    return hasIrregularCalls;
+  /** Returns whether a client that merges deltas in the standard way would get another message. */
+  boolean isIrregular() {
+    return isIrregular;
   }
 
   boolean hasRole() {

@@ -28,7 +28,7 @@ final class ChatChunkMerger {
       for (JsonNode choice : list) {
         int index = choice.path("index").asInt();
         JsonNode delta = choices.computeIfAbsent(index, _ -> new ChatChoiceMerger()).merge(choice);
-        first = index == choices.firstKey() ? delta : first;
+        first = index == 0 ? delta : first;
       }
     }
     return first;
@@ -40,7 +40,7 @@ final class ChatChunkMerger {
     if (previous instanceof ObjectNode earlier && value instanceof ObjectNode later) {
       merged.set(name, ChatParts.copy(earlier).setAll(later));
     } else if (previous == null
-        || !(ChatParts.isUnset(value) || (value.isNumber() && value.asLong() == 0))) {
+        || !(ChatParts.isUnset(value) || (value.isNumber() && value.asDouble() == 0))) {
       merged.set(name, value);
     }
   }

@@ -36,11 +36,8 @@ final class ChatContentFilter {
 
   Prompt apply(Prompt prompt) {
     List<Prompt.Turn> turns = new ArrayList<>();
-    for (Prompt.Turn turn : prompt.turns()) {
+    for (Prompt.Turn turn : joinReplies(prompt.turns())) {
       List<ContentBlock> blocks = filter(turn.blocks(), turn.role());
-      if (!turns.isEmpty() && continues(turns.getLast(), turn)) {
-        blocks = Stream.concat(turns.removeLast().blocks().stream(), blocks.stream()).toList();
-      }
       turns.add(
           new Prompt.Turn(
               turn.role(), turn.role() == Prompt.Role.SYSTEM ? joinTexts(blocks, "\n\n") : blocks));
@@ -53,12 +50,32 @@ final class ChatContentFilter {
   }
 
   /** The reasoning, text and calls of one reply must be one message, which its results follow. */
-  private static boolean continues(Prompt.Turn earlier, Prompt.Turn turn) {
-    return earlier.role() == Prompt.Role.ASSISTANT
-        && turn.role() == Prompt.Role.ASSISTANT
-        && (has(earlier, ContentBlock.ToolCall.class)
-            || !has(earlier, ContentBlock.Text.class)
-            || !has(turn, ContentBlock.Text.class));
+  private static List<Prompt.Turn> joinReplies(List<Prompt.Turn> turns) {
+    List<Prompt.Turn> joined = new ArrayList<>();
+    List<ContentBlock> reply = new ArrayList<>();
+    boolean hasText = false;
+    boolean hasCall = false;
+    for (Prompt.Turn turn : turns) {
+      boolean isReply = turn.role() == Prompt.Role.ASSISTANT;
+      boolean addsText = has(turn, ContentBlock.Text.class);
+      if (!reply.isEmpty() && (!isReply || (hasText && addsText && !hasCall))) {
+        joined.add(new Prompt.Turn(Prompt.Role.ASSISTANT, reply));
+        reply.clear();
+        hasText = false;
+        hasCall = false;
+      }
+      if (isReply) {
+        reply.addAll(turn.blocks());
+        hasText |= addsText;
+        hasCall |= has(turn, ContentBlock.ToolCall.class);
+      } else {
+        joined.add(turn);
+      }
+    }
+    if (!reply.isEmpty()) {
+      joined.add(new Prompt.Turn(Prompt.Role.ASSISTANT, reply));
+    }
+    return joined;
   }
 
   private static boolean has(Prompt.Turn turn, Class<? extends ContentBlock> type) {

@@ -124,6 +124,13 @@ final class ChatDeltaMerger {
     return fields.get(name) instanceof Text it ? it.text().toString() : "";
   }
 
+  /** Returns whether a nested field is an object or text that ends like one, without copying it. */
+  boolean mayEndObject(String owner, String name) {
+    Value value = fields.get(owner) instanceof Nested it ? it.merger().fields.get(name) : null;
+    return value instanceof Nested
+        || (value instanceof Text(StringBuilder text) && text.indexOf("}", text.length() - 2) >= 0);
+  }
+
   ObjectNode build() {
     ObjectNode object = Json.object();
     fields.forEach((name, value) -> object.set(name, build(value)));

@@ -72,7 +72,11 @@ final class ChatMessageAdapter {
         || (dialect == ChatDialect.GEMINI && message.contains("tool_calls\""))
         || (dialect == ChatDialect.MISTRAL
             && Stream.of(
-                    "\"tool_call", "\"reasoning_content\"", "\"extra_content\"", "\"file_data\"")
+                    "\"tool_call",
+                    "\"reasoning_content\"",
+                    "\"extra_content\"",
+                    "\"file_data\"",
+                    "\"input_audio\"")
                 .anyMatch(message::contains));
   }
 
@@ -174,6 +178,8 @@ final class ChatMessageAdapter {
         JsonNode file = part.remove("file");
         part.put("type", "document_url").set("document_url", file.get("file_data"));
         nonEmpty(file.path("filename")).ifPresent(name -> part.put("document_name", name));
+      } else if (it instanceof ObjectNode part && part.path("input_audio").has("data")) {
+        part.set("input_audio", part.at("/input_audio/data"));
       }
     }
     String thoughts = string(message.path(ChatServerFields.REASONING_CONTENT));

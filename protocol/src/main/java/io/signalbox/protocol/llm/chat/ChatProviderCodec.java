@@ -163,7 +163,7 @@ public final class ChatProviderCodec implements ProviderCodec {
   }
 
   private void removeRefusedOptions(ObjectNode request, TranslationLosses losses) {
-    if (dialect != ChatDialect.COMPATIBLE) {
+    if (dialect != ChatDialect.COMPATIBLE && dialect != ChatDialect.MISTRAL) {
       ChatMessageAdapter.removeField(request, "top_k", losses);
     }
     if (!dialect.servesOpenAiModels()) {

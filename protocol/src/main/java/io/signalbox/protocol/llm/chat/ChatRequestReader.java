@@ -4,6 +4,7 @@ import static io.signalbox.protocol.llm.chat.ChatParts.elements;
 import static io.signalbox.protocol.llm.chat.ChatParts.string;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.CacheMarker;
@@ -12,8 +13,11 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.Prompt;
 import io.signalbox.protocol.llm.TranslationLosses;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** Reads the messages of a client's request into the neutral model. */
@@ -43,8 +47,10 @@ final class ChatRequestReader {
   private final List<Prompt.Turn> turns = new ArrayList<>();
   private final List<ContentBlock> results = new ArrayList<>();
 
-  /** The calls of the last assistant message that have no result yet. */
-  private final List<ContentBlock.ToolCall> openCalls = new ArrayList<>();
+  /** The ids of the last assistant message's calls that have no result yet. */
+  private final SequencedSet<String> openCalls = new LinkedHashSet<>();
+
+  private final Set<String> answeredCalls = new HashSet<>();
 
   private ChatRequestReader(TranslationLosses losses) {
     this.losses = losses;
@@ -91,6 +97,7 @@ final class ChatRequestReader {
   private void reportUnknown(JsonNode message, Set<String> known) {
     message.properties().stream()
         .filter(it -> !known.contains(it.getKey()) && !ChatParts.isUnset(it.getValue()))
+        .filter(it -> !it.getValue().equals(BooleanNode.FALSE))
         .forEach(it -> losses.report("messages." + it.getKey()));
   }
 
@@ -126,12 +133,13 @@ final class ChatRequestReader {
         ChatAssistantMessages.read(
             ChatParts.copy(message).retain(ASSISTANT_FIELDS), () -> TextNode.valueOf(path));
     openCalls.clear();
+    answeredCalls.clear();
     for (ContentBlock block : blocks) {
       if (block instanceof ContentBlock.ToolCall call) {
         if (call.name().isEmpty()) {
           throw RefusalException.invalid("'" + path + ".tool_calls' has a call without a name.");
         }
-        openCalls.add(call);
+        openCalls.add(call.id());
       }
     }
     addTurn(Prompt.Role.ASSISTANT, checked(blocks, message, path));
@@ -153,16 +161,15 @@ final class ChatRequestReader {
   /** A legacy result has no id, and a repeated id was replaced, so both answer the next call. */
   private String callId(JsonNode result, String path) {
     String id = result.path("tool_call_id").asText("");
-    boolean isRepeated =
-        results.stream().anyMatch(it -> ((ContentBlock.ToolResult) it).callId().equals(id));
+    boolean isRepeated = !answeredCalls.add(id);
     if ((id.isEmpty() || id.equals("null") || isRepeated) && !openCalls.isEmpty()) {
-      return openCalls.removeFirst().id();
+      return openCalls.removeFirst();
     }
     if (id.isEmpty()) {
       throw RefusalException.invalid(
           "'" + path + "' answers no tool call. Set 'tool_call_id' to the id of the call.");
     }
-    openCalls.removeIf(it -> it.id().equals(id));
+    openCalls.remove(id);
     return id;
   }
 

@@ -48,6 +48,8 @@ final class ChatServerFields {
           "name",
           "index",
           "channel",
+          "token_id",
+          "token_ids",
           "prefix",
           ChatParts.CACHE_CONTROL,
           ChatThinkingBlocks.FIELD,

@@ -168,7 +168,7 @@ public final class ChatStreamDecoder implements StreamDecoder {
     ObjectNode body = body();
     return !isDone
         || (forwardsUsage && body.path("usage").isEmpty())
-        || all.choices().values().stream().anyMatch(it -> it.hasIrregularCalls() || !it.hasRole())
+        || all.choices().values().stream().anyMatch(it -> it.isIrregular() || !it.hasRole())
         || body.path("choices").valueStream().anyMatch(ChatStreamDecoder::isFaulty);
   }
 

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /**
  * Converts the message field {@code thinking_blocks}, in which a client carries signed reasoning
  * and native blocks from one turn to the next. The entries are Anthropic's blocks, and a signature
- * of any other issuer is wrapped. If reasoning follows other output, entries of the types {@code
- * text} and {@code tool_use} keep the order, which providers verify.
+ * of any other issuer is wrapped. If reasoning or text follows other output, entries of the types
+ * {@code text} and {@code tool_use} keep the order, which providers verify.
  */
 final class ChatThinkingBlocks {
   static final String FIELD = "thinking_blocks";
@@ -35,7 +35,8 @@ final class ChatThinkingBlocks {
     boolean keepsOrder =
         blocks.stream()
             .dropWhile(ChatThinkingBlocks::isCarried)
-            .anyMatch(ChatThinkingBlocks::isCarried);
+            .skip(1)
+            .anyMatch(it -> isCarried(it) || it instanceof ContentBlock.Text);
     ArrayNode entries = Json.MAPPER.createArrayNode();
     for (ContentBlock block : blocks) {
       if (block instanceof ContentBlock.Reasoning it) {
@@ -80,17 +81,21 @@ final class ChatThinkingBlocks {
   static List<ContentBlock> read(
       List<JsonNode> entries, List<ContentBlock> content, List<List<ContentBlock>> calls) {
     boolean usesCopies = hasCurrentCopies(entries, content);
-    List<ContentBlock> unplaced = usesCopies ? List.of() : content;
+    boolean hasCopies = entries.stream().anyMatch(it -> it.has("text"));
+    List<ContentBlock> unplaced =
+        content.stream().filter(it -> !(usesCopies && it instanceof ContentBlock.Text)).toList();
     Iterator<List<ContentBlock>> remainingCalls = calls.iterator();
     List<ContentBlock> blocks = new ArrayList<>();
     for (JsonNode entry : entries) {
       String type = string(entry.path("type"));
       if (type.equals("text")) {
-        blocks.addAll(
-            usesCopies ? List.of(new ContentBlock.Text(string(entry.path("text")))) : unplaced);
+        blocks.addAll(unplaced);
         unplaced = List.of();
+        if (usesCopies) {
+          blocks.add(new ContentBlock.Text(string(entry.path("text"))));
+        }
       } else if (type.equals("tool_use")) {
-        if (entries.stream().noneMatch(it -> it.has("text"))) {
+        if (!hasCopies) {
           blocks.addAll(unplaced);
           unplaced = List.of();
         }
@@ -110,7 +115,10 @@ final class ChatThinkingBlocks {
             .filter(it -> string(it.path("type")).equals("text"))
             .map(it -> string(it.path("text")))
             .collect(Collectors.joining());
-    return content.equals(List.of(new ContentBlock.Text(copies)));
+    return content.stream()
+        .filter(ContentBlock.Text.class::isInstance)
+        .toList()
+        .equals(List.of(new ContentBlock.Text(copies)));
   }
 
   private static ContentBlock readEntry(String type, JsonNode entry) {

@@ -31,8 +31,9 @@ final class ChatToolsReader {
   static final String WEB_SEARCH_OPTIONS = "web_search_options";
   static final String WEB_SEARCH = "web_search";
 
-  private static final Pattern VERSION_SUFFIX =
-      Pattern.compile("(_preview)?([_-]\\d{4}[_-]?\\d\\d[_-]?\\d\\d)?$");
+  /** Matches OpenRouter's prefix and the version suffix of a tool's type. */
+  private static final Pattern DECORATIONS =
+      Pattern.compile("^openrouter:|(_preview)?([_-]\\d{4}[_-]?\\d\\d[_-]?\\d\\d)?$");
 
   private ChatToolsReader() {}
 
@@ -187,7 +188,7 @@ final class ChatToolsReader {
         default -> {}
       }
     }
-    types.removeAll(Set.of("function", "custom"));
+
     return types;
   }
 
@@ -210,7 +211,9 @@ final class ChatToolsReader {
       }
       // A tool without a type is named after its field, as in {"google_search": {}}.
       (!stated.isEmpty() ? stated : fields.isEmpty() ? List.of("unknown") : fields)
-          .forEach(it -> types.add(VERSION_SUFFIX.matcher(it).replaceFirst("")));
+          .stream()
+              .filter(it -> !it.equals("function") && !it.equals("custom"))
+              .forEach(it -> types.add(DECORATIONS.matcher(it).replaceAll("")));
     } catch (IOException _) {
       types.add("unknown");
     }

@@ -69,7 +69,7 @@ final class ChatUsage {
   }
 
   private static void putDetail(ObjectNode usage, String group, String name, long count) {
-    if (count > 0) {
+    if (count > usage.path(group).path(name).asLong()) {
       usage.set(group, put(ChatParts.copy(usage.path(group)), name, count));
     }
   }

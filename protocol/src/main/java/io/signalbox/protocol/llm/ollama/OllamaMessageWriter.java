@@ -55,6 +55,7 @@ final class OllamaMessageWriter {
   private ObjectNode message(String role, List<? extends ContentBlock> blocks) {
     boolean isReply = role.equals("assistant");
     ObjectNode message = Json.object().put("role", role);
+    StringBuilder thinking = new StringBuilder();
     StringJoiner text = new StringJoiner(isReply ? "" : "\n\n");
     for (ContentBlock block : blocks) {
       switch (block) {
@@ -68,13 +69,14 @@ final class OllamaMessageWriter {
         case ContentBlock.ToolResult it -> addResult(it);
         case ContentBlock.Reasoning it -> {
           it.signature().ifPresent(_ -> losses.report("reasoning.signature"));
-          if (!it.text().isEmpty()) {
-            message.put("thinking", message.path("thinking").asText() + it.text());
-          }
+          thinking.append(it.text());
         }
         case ContentBlock.Native it when isReply -> losses.report("content." + it.type());
         case ContentBlock.Native it -> throw refusal("content of type '" + it.type() + "'");
       }
+    }
+    if (!thinking.isEmpty()) {
+      message.put("thinking", thinking.toString());
     }
     return message.put("content", text.toString());
   }
