@@ -13,6 +13,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.Prompt;
 import io.signalbox.protocol.llm.Prompt.Role;
 import io.signalbox.protocol.llm.Prompt.Turn;
+import io.signalbox.protocol.llm.ReasoningSignature;
 import io.signalbox.protocol.llm.TranslationLosses;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,14 +50,14 @@ public final class AlternatingTurns {
    *
    * @param api the API whose native blocks are kept
    * @param toolBlocks whether calls and results may be sent as such, and not only as text
-   * @param signedReasoning whether Claude's signed reasoning may be sent back
+   * @param signatures whether reasoning with a signature in Anthropic's form may be sent back
    * @param mediaInResult whether a file may stand inside a tool result, and not only after it
    */
   public record Rules(
       ModelApi api,
       ClaudeModel model,
       boolean toolBlocks,
-      boolean signedReasoning,
+      Predicate<ReasoningSignature> signatures,
       Predicate<ContentBlock.Media> mediaInResult) {}
 
   /** Arranges the system prompt and the turns of a prompt. */
@@ -135,7 +136,7 @@ public final class AlternatingTurns {
       case ContentBlock.Refusal it -> blocks.add(new Text(it.text()));
       case ToolCall it -> blocks.add(call(it));
       case ContentBlock.Reasoning it -> {
-        if (rules.signedReasoning() && isClaudes(it)) {
+        if (isAccepted(it)) {
           blocks.add(it);
         } else {
           losses.report("reasoning");
@@ -157,10 +158,11 @@ public final class AlternatingTurns {
     }
   }
 
-  private static boolean isClaudes(ContentBlock.Reasoning reasoning) {
+  private boolean isAccepted(ContentBlock.Reasoning reasoning) {
     return reasoning
         .signature()
         .filter(it -> it.issuer() == ModelApi.ANTHROPIC && !it.value().isEmpty())
+        .filter(rules.signatures())
         .isPresent();
   }
 

@@ -24,6 +24,7 @@ final class AnthropicHostedTools {
           "browser_toolset",
           "memory",
           "wait");
+  private static final Set<String> TOOL_CHANGES = Set.of("tool_addition", "tool_removal");
   private static final Pattern VERSION = Pattern.compile("_\\d{8}$");
 
   private AnthropicHostedTools() {}
@@ -53,7 +54,7 @@ final class AnthropicHostedTools {
         .path("content")
         .valueStream()
         .flatMap(it -> Stream.concat(Stream.of(it), it.path("tool_changes").valueStream()))
-        .filter(it -> Set.of("tool_addition", "tool_removal").contains(it.path("type").asText()));
+        .filter(it -> TOOL_CHANGES.contains(it.path("type").asText()));
   }
 
   /** Returns a tool's type without its version. */

@@ -31,7 +31,7 @@ final class AnthropicOptionsReader {
             count(request.path("top_k"), "top_k"),
             stopSequences(request.path("stop_sequences"))),
         thinking(request, losses),
-        format(request),
+        format(request, losses),
         AnthropicBlockReader.marker(request),
         extras(request, losses));
   }
@@ -93,7 +93,8 @@ final class AnthropicOptionsReader {
     return effort.map(_ -> new GenerationOptions.Thinking(effort, Optional.empty(), false));
   }
 
-  private static Optional<GenerationOptions.OutputFormat> format(JsonNode request) {
+  private static Optional<GenerationOptions.OutputFormat> format(
+      JsonNode request, TranslationLosses losses) {
     JsonNode format =
         request.path("output_config").hasNonNull("format")
             ? request.at("/output_config/format")
@@ -106,14 +107,26 @@ final class AnthropicOptionsReader {
     }
     JsonNode schema = format.get("schema");
     return Optional.of(
-        new GenerationOptions.OutputFormat("response", Optional.of(schema), isClosed(schema)));
+        new GenerationOptions.OutputFormat(
+            "response",
+            Optional.of(schema),
+            canBeStrict(schema, "output_config.format.strict", losses)));
   }
 
   /**
-   * Returns whether every object requires all its properties and allows no others. Anthropic
-   * enforces schemas with optional properties too, but OpenAI refuses them in strict mode.
+   * Returns whether every object requires all its properties and allows no others, and reports the
+   * name if not. Anthropic enforces schemas with optional properties too, but OpenAI refuses them
+   * in strict mode.
    */
-  static boolean isClosed(JsonNode schema) {
+  static boolean canBeStrict(JsonNode schema, String name, TranslationLosses losses) {
+    boolean closed = isClosed(schema);
+    if (!closed) {
+      losses.report(name);
+    }
+    return closed;
+  }
+
+  private static boolean isClosed(JsonNode schema) {
     return schema.findParents("properties").stream()
         .allMatch(AnthropicOptionsReader::isClosedObject);
   }

@@ -210,7 +210,9 @@ final class AnthropicRequestReader {
             tool.path("description").asText("")
                 + (examples.isEmpty() ? "" : "\n\nExamples of arguments: " + examples),
             tool.get("input_schema"),
-            tool.path("strict").asBoolean(),
+            tool.path("strict").asBoolean()
+                && AnthropicOptionsReader.canBeStrict(
+                    tool.get("input_schema"), "tools.strict", losses),
             marker));
   }
 

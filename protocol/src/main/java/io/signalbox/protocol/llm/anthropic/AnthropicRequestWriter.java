@@ -37,7 +37,7 @@ final class AnthropicRequestWriter {
     conversation =
         new AlternatingTurns(
             prompt,
-            new AlternatingTurns.Rules(ModelApi.ANTHROPIC, model, true, true, _ -> true),
+            new AlternatingTurns.Rules(ModelApi.ANTHROPIC, model, true, _ -> true, _ -> true),
             losses);
   }
 

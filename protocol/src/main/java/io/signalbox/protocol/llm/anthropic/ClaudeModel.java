@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * What a Claude model accepts, derived from its name. A Claude model whose name has no version
- * counts as the newest one, because rules are mostly kept by later generations.
+ * counts as the newest one, because rules are mostly kept by later generations. If it has no family
+ * either, it may be a deployment of any generation, and keeps the options that the client set.
  *
  * @param family such as {@code opus}, or an empty string
  * @param version the major version times ten plus the minor version, or 0 if the name is not
@@ -53,12 +54,16 @@ public record ClaudeModel(String family, int version) {
 
   /** Returns whether the model can be made to call a tool. */
   public boolean takesForcedToolChoice() {
-    return version <= 50 || family.equals("haiku");
+    return version <= 50 || family.equals("haiku") || isUnknown();
   }
 
   /** Returns whether the model continues an assistant message that ends the conversation. */
   public boolean takesPrefill() {
-    return version < 46;
+    return version < 46 || isUnknown();
+  }
+
+  private boolean isUnknown() {
+    return version == NEWEST && family.isEmpty();
   }
 
   boolean takesSchemas() {
@@ -85,7 +90,7 @@ public record ClaudeModel(String family, int version) {
   }
 
   boolean takesSampling() {
-    return version < 47;
+    return version < 47 || isUnknown();
   }
 
   boolean takesTemperatureWithTopP() {
@@ -97,7 +102,7 @@ public record ClaudeModel(String family, int version) {
     if (family.equals("fable") || family.equals("mythos")) {
       return Optional.empty();
     }
-    if (version < 55 || family.equals("haiku")) {
+    if (version < 55 || family.equals("haiku") || isUnknown()) {
       return Optional.of("disabled");
     }
     return family.equals("sonnet") ? Optional.of("between_tools") : Optional.empty();

@@ -84,7 +84,7 @@ final class BedrockBlockWriter {
   private static void addReasoning(ContentBlock.Reasoning reasoning, ObjectNode content) {
     ReasoningSignature signature = reasoning.signature().orElseThrow();
     if (signature.redacted()) {
-      content.put("redactedContent", signature.value());
+      content.put("redactedContent", BedrockSignatures.toBlob(signature.value()));
     } else {
       content
           .putObject("reasoningText")

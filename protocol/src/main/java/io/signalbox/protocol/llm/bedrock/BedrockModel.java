@@ -60,8 +60,7 @@ record BedrockModel(String id, ClaudeModel claude) {
   }
 
   boolean takesInToolResult(ContentBlock.Media media) {
-    boolean isImage = media.isImage();
-    return mayBeClaude() || isAny("meta.") || (isImage ? isNova() : isAny("mistral."));
+    return mayBeClaude() || isAny("meta.") || (media.isImage() ? isNova() : isAny("mistral."));
   }
 
   boolean takesResultStatus() {

@@ -93,7 +93,11 @@ public final class BedrockProviderCodec implements ProviderCodec {
         content.at("/reasoningText/text").asText(""),
         value.isEmpty()
             ? Optional.empty()
-            : Optional.of(new ReasoningSignature(ModelApi.ANTHROPIC, value, redacted)));
+            : Optional.of(
+                new ReasoningSignature(
+                    ModelApi.ANTHROPIC,
+                    redacted ? BedrockSignatures.fromBlob(value) : value,
+                    redacted)));
   }
 
   private static FinishReason reason(String word, boolean calls) {

@@ -52,7 +52,7 @@ final class BedrockRequestWriter {
                 ModelApi.BEDROCK,
                 model.claude(),
                 offersTools,
-                model.mayBeClaude(),
+                it -> model.mayBeClaude() || !BedrockSignatures.isClaudes(it.value()),
                 model::takesInToolResult),
             losses);
   }
