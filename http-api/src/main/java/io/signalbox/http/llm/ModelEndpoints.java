@@ -16,6 +16,7 @@ import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -94,7 +95,9 @@ public final class ModelEndpoints {
         parsed.form(),
         ThreadHeaders.threadName(call),
         ThreadHeaders.tags(call),
-        rules.keepsContent(parsed.request().model()));
+        rules.keepsContent(parsed.request().model()),
+        Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
+            .filter(_ -> resolved != parsed.request()));
   }
 
   /** Clients that try a WebSocket first, such as Codex, switch to HTTP on this status. */

@@ -38,7 +38,8 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
             found.computeIfAbsent(
                 id, _ -> threads.findByClientId(call.tenant(), call.caller().id(), id));
     if (ids.stream()
-        .allMatch(id -> find.apply(id).filter(it -> isHeldBy(qualifiedModel, it)).isPresent())) {
+        .allMatch(
+            id -> find.apply(id).filter(it -> isHeldBy(qualifiedModel, id, it)).isPresent())) {
       return request;
     }
     return request.withBody(
@@ -52,10 +53,13 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
   }
 
   /** A route may choose any provider, so its name never matches that of a model's provider. */
-  private static boolean isHeldBy(String qualifiedModel, ThreadStore.PastCall past) {
+  private static boolean isHeldBy(String qualifiedModel, String id, ThreadStore.PastCall past) {
     String provider = past.call().model().substring(0, past.call().model().indexOf('/') + 1);
     // Servers other than OpenAI's may keep nothing, so the response must say that it was stored.
-    boolean isStored = past.response().map(it -> it.path("store").asBoolean()).orElse(true);
+    boolean isStored =
+        past.response()
+            .map(it -> it.path("store").asBoolean() && ResponsesHistory.clientIds(it).contains(id))
+            .orElse(true);
     return past.call().result().passthrough()
         && !provider.isEmpty()
         && qualifiedModel.startsWith(provider)

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ProviderResult;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +79,7 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
     ClientRequest request = context.request();
     String id = TimeOrderedIds.generate(clock.millis());
     byte[] document = document(result);
-    boolean isResponses = request.api() == ModelApi.RESPONSES;
+
     // The response is committed first, because the outcome that refers to it is final.
     record(
         logged,
@@ -85,7 +87,7 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
             new ThreadStore.Response(
                 id,
                 Optional.of(document).filter(_ -> reference.keepResponse()),
-                isResponses ? ResponsesHistory.clientIds(result.body()) : List.of())));
+                clientIds(reference, result.body()))));
     finish(
         new ExchangeResult(
             id,
@@ -104,6 +106,17 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
                     .put("thread", reference.stored().thread())
                     .put("id", id)),
         result.usage());
+  }
+
+  /** A stream that began before the provider answered has the id of its exchange. */
+  private static List<String> clientIds(ModelCallReference reference, JsonNode body) {
+    return reference.api() == ModelApi.RESPONSES
+        ? Stream.concat(
+                ResponsesHistory.clientIds(body).stream(),
+                Stream.of("resp_" + reference.exchange()))
+            .distinct()
+            .toList()
+        : List.of();
   }
 
   /** Returns the response body to store. */

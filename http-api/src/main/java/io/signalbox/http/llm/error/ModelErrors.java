@@ -113,9 +113,16 @@ public final class ModelErrors {
             .put(
                 "type",
                 status >= 500 ? "server_error" : status == 429 ? code : "invalid_request_error")
-            .put("param", problem.path("param").asText(problem.at("/provider/param").textValue()))
+            .put("param", param(problem).orElse(null))
             .put("code", code);
     return Json.object().set("error", error);
+  }
+
+  private static Optional<String> param(JsonNode problem) {
+    return Stream.of("/param", "/provider/param", "/errors/0/pointer")
+        .map(it -> problem.at(it).asText().replaceFirst("^/", ""))
+        .filter(it -> !it.isEmpty())
+        .findFirst();
   }
 
   private static String openAiCode(int status, JsonNode problem) {

@@ -1,21 +1,26 @@
 package io.signalbox.http.llm.exchange;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 
 /**
  * A model request that its caller is allowed to make.
  *
  * @param threadName the client's name for its conversation
  * @param keepContent false if only metadata and digests may be stored
+ * @param replacedResponseId the {@code previous_response_id} that was replaced with its content
  */
 public record AdmittedRequest(
     ClientRequest request,
     Form form,
     Optional<String> threadName,
     Map<String, String> tags,
-    boolean keepContent) {
+    boolean keepContent,
+    Optional<String> replacedResponseId) {
 
   /** The prefix of a model name that stands for one of the gateway's agents. */
   public static final String AGENT_PREFIX = "agent:";
@@ -36,5 +41,20 @@ public record AdmittedRequest(
 
   boolean isForAgent() {
     return request.model().startsWith(AGENT_PREFIX);
+  }
+
+  /** Gives a response that is not streamed the form that the client expects. */
+  ByteString frame(ByteString response) {
+    if (form == Form.RESPONSE_IN_ARRAY) {
+      return ByteString.fromString("[").concat(response).concat(ByteString.fromString("]"));
+    }
+    return replacedResponseId
+        .filter(_ -> !request.stream())
+        .map(
+            id ->
+                RawJson.scan(response.toArrayUnsafe())
+                    .with("previous_response_id", TextNode.valueOf(id)))
+        .map(it -> ByteString.fromArrayUnsafe(it.bytes()))
+        .orElse(response);
   }
 }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class ModelExchange implements ExchangeChannel {
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   private final AdmittedRequest admitted;
+  private final ResponseIdentity identity;
   private final CompletableFuture<ApiResponse> response;
   private final Delivery delivery;
   private final CompletionStage<?> stored;
@@ -50,6 +52,7 @@ final class ModelExchange implements ExchangeChannel {
   private volatile long lastWriteNanos = startNanos;
   private volatile boolean sentEvents;
   private volatile boolean begun;
+  private volatile boolean begunByKeepAlive;
   private volatile Optional<ExchangeResult> result = Optional.empty();
 
   /**
@@ -60,10 +63,12 @@ final class ModelExchange implements ExchangeChannel {
    */
   ModelExchange(
       AdmittedRequest admitted,
+      ResponseIdentity identity,
       CompletableFuture<ApiResponse> response,
       Delivery delivery,
       CompletionStage<?> stored) {
     this.admitted = admitted;
+    this.identity = identity;
     this.response = response;
     this.delivery = delivery;
     this.stored = stored;
@@ -94,7 +99,7 @@ final class ModelExchange implements ExchangeChannel {
     if (!begun) {
       begin(providerHeaders);
     }
-    buffer.write(ByteString.fromArrayUnsafe(events));
+    buffer.write(continuing(ByteString.fromArrayUnsafe(events)));
     lastWriteNanos = System.nanoTime();
   }
 
@@ -142,29 +147,42 @@ final class ModelExchange implements ExchangeChannel {
    *
    * @param beginNow whether to begin the response even though its status could still wait
    */
-  void keepAlive(boolean beginNow) {
+  synchronized void keepAlive(boolean beginNow) {
     long now = System.nanoTime();
-    boolean first = !begun;
-    if (first
-        ? beginNow || now - startNanos > MAX_WAIT_FOR_STATUS.toNanos()
-        : now - lastWriteNanos > KEEP_ALIVE_INTERVAL.toNanos()) {
-      ClientRequest request = admitted.request();
-      begin(Map.of());
-      buffer.writeIfEmpty(
-          ByteString.fromString(
-              request.stream() ? ClientCodecs.of(request.api()).keepAlive(first) : "\n"));
-      lastWriteNanos = now;
+    boolean isDue =
+        begun
+            ? now - lastWriteNanos > KEEP_ALIVE_INTERVAL.toNanos()
+            : beginNow || now - startNanos > MAX_WAIT_FOR_STATUS.toNanos();
+    if (!isDue) {
+      return;
     }
+    ClientRequest request = admitted.request();
+    String bytes =
+        !request.stream()
+            ? "\n"
+            : begun
+                ? ClientCodecs.of(request.api()).keepAlive(false)
+                : ClientCodecs.of(request.api()).openStream(identity);
+    begunByKeepAlive |= !begun;
+    buffer.writeIfEmpty(ByteString.fromString(bytes));
+    begin(Map.of());
+    lastWriteNanos = now;
+  }
+
+  /** Adapts events to a stream that the gateway had to begin before the provider did. */
+  private ByteString continuing(ByteString events) {
+    ClientRequest request = admitted.request();
+    return begunByKeepAlive && request.stream()
+        ? ByteString.fromString(
+            ClientCodecs.of(request.api()).continueStream(identity, events.utf8String()))
+        : events;
   }
 
   /** Ends the exchange with the rest of a successful response. */
   synchronized void complete(Map<String, String> providerHeaders, ByteString remainder) {
-    ByteString rest =
-        admitted.form() == AdmittedRequest.Form.RESPONSE_IN_ARRAY
-            ? ByteString.fromString("[").concat(remainder).concat(ByteString.fromString("]"))
-            : remainder;
+    ByteString rest = admitted.frame(remainder);
     if (begun) {
-      buffer.complete(rest);
+      buffer.complete(continuing(rest));
     } else {
       response.complete(wholeResponse(withOwnHeaders(providerHeaders), rest));
     }
@@ -196,7 +214,8 @@ final class ModelExchange implements ExchangeChannel {
     if (begun) {
       ObjectNode error = ModelErrors.convert(request.api(), problem.toResponse("")).body();
       if (request.stream()) {
-        buffer.complete(ByteString.fromString(ClientCodecs.of(request.api()).errorEvents(error)));
+        buffer.complete(
+            continuing(ByteString.fromString(ClientCodecs.of(request.api()).errorEvents(error))));
       } else {
         buffer.abort(ByteString.fromString(error.toString()));
       }

@@ -117,7 +117,13 @@ public record ModelExchangeService(
                             counts,
                             admitted.tags())
                         .toRequest());
-    ModelExchange exchange = new ModelExchange(admitted, response, delivery, receipt.durable());
+    ModelExchange exchange =
+        new ModelExchange(
+            admitted,
+            new ResponseIdentity(id, admitted.request().model(), clock.instant()),
+            response,
+            delivery,
+            receipt.durable());
     exchange.addHeader("Signalbox-Run", run.id());
     exchange.addHeader("Signalbox-Recalled", "false");
     if (!receipt.reference().thread().isEmpty()) {
