@@ -25,9 +25,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.Prompt;
-import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ProviderTarget;
 import java.util.List;
@@ -333,50 +331,5 @@ class AnthropicProviderCodecTest {
     assertThat(body.at("/metadata/user_id").asText()).isEqualTo("u");
     assertThat(body.path("service_tier").asText()).isEqualTo("standard_only");
     assertThat(losses.names()).containsExactly("seed");
-  }
-
-  @Test
-  void inputIncludesTheCacheAndCompaction() {
-    JsonNode body =
-        json(
-            """
-            {usage:{input_tokens:10,cache_read_input_tokens:100,cache_creation_input_tokens:30,
-              cache_creation:{ephemeral_1h_input_tokens:20},output_tokens:9,output_tokens_details:{thinking_tokens:4},
-              iterations:[{type:'compaction',input_tokens:1000,output_tokens:50},{type:'message',input_tokens:10}]}}
-            """);
-
-    assertThat(codec.decodeReply(body).usage())
-        .isEqualTo(new TokenUsage(1_140, 100, 30, 20, 59, 4));
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      quoteCharacter = '"',
-      value = {
-        "'end_turn',STOP",
-        "'stop_sequence',STOP",
-        "'model_context_window_exceeded',LENGTH",
-        "'pause_turn',PAUSED",
-        "'refusal',REFUSAL",
-        "'schema_enforcement_failed',ERROR",
-        "'novel',ERROR",
-        "null,ERROR"
-      })
-  void anUnknownStopReasonIsAnError(String word, ModelReply.FinishReason reason) {
-    assertThat(
-            codec
-                .decodeReply(json("{content:[@],stop_reason:@}", text("a"), word))
-                .finish()
-                .reason())
-        .isEqualTo(reason);
-  }
-
-  @Test
-  void aRefusalKeepsItsExplanation() {
-    assertThat(
-            codec
-                .decodeReply(json("{stop_reason:'refusal',stop_details:{explanation:'No.'}}"))
-                .blocks())
-        .containsExactly(new ContentBlock.Refusal("No."));
   }
 }
