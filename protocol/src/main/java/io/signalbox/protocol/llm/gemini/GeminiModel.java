@@ -16,6 +16,9 @@ record GeminiModel(String name) {
   private static final Pattern WITHOUT_THINKING =
       Pattern.compile("gemini-(1|2\\.0)\\b|gemma-[123]");
 
+  /** The Pro models refuse this level, and so does Flash from version 3.7 on. */
+  private static final Pattern WITH_MINIMAL_LEVEL = Pattern.compile("gemini-3(\\.[1-6])?-flash");
+
   /** Such models check signatures, take thinking levels and read media in function responses. */
   boolean isVersion3OrLater() {
     return !BEFORE_VERSION_3.matcher(name).find();
@@ -57,7 +60,7 @@ record GeminiModel(String name) {
 
   private String acceptedLevel(String effort) {
     return switch (effort) {
-      case "none", "minimal" -> isPro() ? "LOW" : "MINIMAL";
+      case "none", "minimal" -> WITH_MINIMAL_LEVEL.matcher(name).find() ? "MINIMAL" : "LOW";
       case "low" -> "LOW";
       case "medium" -> name.contains("gemini-3-pro") ? "HIGH" : "MEDIUM";
       default -> "HIGH";

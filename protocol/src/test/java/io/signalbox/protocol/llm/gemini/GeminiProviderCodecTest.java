@@ -195,6 +195,7 @@ class GeminiProviderCodecTest {
       gemini-2.5-pro       | none   | {'thinkingBudget':128}                             | thinking.disabled
       gemini-2.5-pro       | medium | {'thinkingBudget':8192,'includeThoughts':true}     |
       gemini-3-flash       | none   | {'thinkingLevel':'MINIMAL'}                        | thinking.disabled
+      gemini-3.8-flash     | none   | {'thinkingLevel':'LOW'}                            | thinking.disabled
       gemini-3-pro-preview | medium | {'thinkingLevel':'HIGH','includeThoughts':true}    |
       gemini-pro-latest    | minimal| {'thinkingLevel':'LOW','includeThoughts':true}     |
       gemini-3.5-flash     | xhigh  | {'thinkingLevel':'HIGH','includeThoughts':true}    |
