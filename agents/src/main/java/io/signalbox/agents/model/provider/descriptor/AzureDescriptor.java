@@ -2,12 +2,15 @@ package io.signalbox.agents.model.provider.descriptor;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.signalbox.agents.model.identity.AzureIdentity;
+import io.signalbox.agents.model.identity.CloudEnvironment;
 import io.signalbox.protocol.llm.chat.ChatDialect;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** Azure OpenAI, authenticated with an API key or with tokens from Microsoft Entra ID. */
-record AzureDescriptor() implements ProviderDescriptor {
+/** Azure OpenAI, authenticated with an API key, an application's secret or a cloud identity. */
+record AzureDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDescriptor {
   @Override
   public String kind() {
     return "azure";
@@ -29,20 +32,34 @@ record AzureDescriptor() implements ProviderDescriptor {
         ProviderSettings.from(
             settings.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl)),
             "AZURE_OPENAI_API_KEY");
-    boolean usesEntra =
-        endpoint.apiKey().isEmpty() && !settings.getString("entra.client-secret").isBlank();
+    Optional<ProviderAuthenticator> authenticator = authenticator(settings, endpoint);
     return Optional.of(
         new ProviderConfig(
             endpoint,
             new OpenAiAdapter(ChatDialect.AZURE, dated),
-            !usesEntra,
-            usesEntra
-                ? Optional.of(new EntraTokenAuthenticator(settings.getConfig("entra")))
-                : Optional.empty()));
+            authenticator.isEmpty(),
+            authenticator));
+  }
+
+  private Optional<ProviderAuthenticator> authenticator(
+      Config settings, ProviderSettings endpoint) {
+    Config entra = settings.getConfig("entra");
+    if (CloudAuthenticators.isConfigured(settings)) {
+      AzureIdentity identity =
+          new AzureIdentity(
+              entra.getString("authority"),
+              entra.getString("tenant"),
+              entra.getString("client-id"),
+              entra.getString("scope"));
+      return Optional.of(new CloudAuthenticators.Bearer(identity.tokens(cloud.get())));
+    }
+    return endpoint.apiKey().isEmpty() && !entra.getString("client-secret").isBlank()
+        ? Optional.of(new EntraTokenAuthenticator(entra))
+        : Optional.empty();
   }
 
   @Override
   public Set<String> credentialKeys() {
-    return Set.of("api-key", "entra.client-secret");
+    return Set.of("api-key", "entra.client-secret", CloudAuthenticators.SETTING);
   }
 }

@@ -2,15 +2,20 @@ package io.signalbox.agents.model.provider.descriptor;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.signalbox.agents.model.identity.AwsIdentity;
+import io.signalbox.agents.model.identity.CloudEnvironment;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import io.signalbox.protocol.llm.ModelApi;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** Amazon Bedrock's Converse API, authenticated with an API key or with signed requests. */
-record BedrockDescriptor() implements ProviderDescriptor {
+/**
+ * Amazon Bedrock's Converse API, authenticated with an API key, an access key or a cloud identity.
+ */
+record BedrockDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDescriptor {
   private static final ProviderAdapter ADAPTER = _ -> List.of(ModelApi.BEDROCK);
 
   @Override
@@ -29,6 +34,13 @@ record BedrockDescriptor() implements ProviderDescriptor {
         ProviderSettings.from(
             settings.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl)),
             "AWS_BEARER_TOKEN_BEDROCK");
+    if (CloudAuthenticators.isConfigured(settings)) {
+      CloudEnvironment environment = cloud.get();
+      ProviderAuthenticator identity =
+          new CloudAuthenticators.Signing(
+              AwsIdentity.credentials(environment, region), region, environment.clock());
+      return Optional.of(new ProviderConfig(endpoint, ADAPTER, false, Optional.of(identity)));
+    }
     if (endpoint.apiKey().isPresent() || settings.getString("access-key-id").isBlank()) {
       return Optional.of(new ProviderConfig(endpoint, ADAPTER, true, Optional.empty()));
     }
@@ -44,7 +56,12 @@ record BedrockDescriptor() implements ProviderDescriptor {
 
   @Override
   public Set<String> credentialKeys() {
-    return Set.of("api-key", "access-key-id", "secret-access-key", "session-token");
+    return Set.of(
+        "api-key",
+        "access-key-id",
+        "secret-access-key",
+        "session-token",
+        CloudAuthenticators.SETTING);
   }
 
   /** The regional host is trusted because a VPC endpoint resolves it to a private address. */

@@ -1,7 +1,9 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import io.signalbox.agents.model.identity.CloudEnvironment;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>Implement {@link ProviderDescriptor} with its {@code defaultBaseUrl}. Its {@link
  *       ProviderAdapter} lists the APIs that the provider speaks.
- *   <li>Add it to {@link #BUILT_IN}. It now reads its key from the variable {@code KIND_API_KEY}.
+ *   <li>Add it to {@link #builtIn}. It now reads its key from the variable {@code KIND_API_KEY}.
  *   <li>Optionally add a block to {@code reference.conf} and regenerate
  *       docs/reference/configuration.md. Without a block, operators change its address or timeout
  *       by configuring an instance under {@code providers.NAME}.
@@ -22,20 +24,29 @@ import java.util.stream.Stream;
  */
 public final class ProviderRegistry {
   /** The providers that ship with Signalbox. */
-  public static final ProviderRegistry BUILT_IN =
-      new ProviderRegistry(List.of())
-          .with(new OpenAiDescriptor())
-          .with(new AnthropicDescriptor())
-          .with(new OllamaDescriptor())
-          .with(new AzureDescriptor())
-          .with(new GeminiDescriptor())
-          .with(new MistralDescriptor())
-          .with(new BedrockDescriptor());
+  public static final ProviderRegistry BUILT_IN = builtIn(CloudEnvironment::ofProcess);
 
   private final List<ProviderDescriptor> descriptors;
 
   private ProviderRegistry(List<ProviderDescriptor> descriptors) {
     this.descriptors = descriptors;
+  }
+
+  /**
+   * Returns the providers that ship with Signalbox.
+   *
+   * @param cloud is called only for a provider that is configured to use a cloud identity
+   */
+  public static ProviderRegistry builtIn(Supplier<CloudEnvironment> cloud) {
+    return new ProviderRegistry(List.of())
+        .with(new OpenAiDescriptor())
+        .with(new AnthropicDescriptor())
+        .with(new OllamaDescriptor())
+        .with(new AzureDescriptor(cloud))
+        .with(new GeminiDescriptor())
+        .with(new MistralDescriptor())
+        .with(new BedrockDescriptor(cloud))
+        .with(new VertexDescriptor(cloud));
   }
 
   /** Returns a registry that also contains the given provider, whose kind must be new. */

@@ -1,0 +1,75 @@
+package io.signalbox.agents.model.identity;
+
+import com.google.common.hash.Hashing;
+import io.signalbox.agents.tool.support.ConfiguredSecret;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * An AWS access key, which signs requests with Signature Version 4.
+ *
+ * @param session the token of temporary credentials, or an empty secret
+ */
+public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecret session) {
+  private static final String ALGORITHM = "AWS4-HMAC-SHA256";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  static AwsCredentials of(String keyId, String key, String session) {
+    return new AwsCredentials(keyId, new ConfiguredSecret(key), new ConfiguredSecret(session));
+  }
+
+  /** Returns the headers that authenticate a POST without a query. */
+  public Map<String, String> sign(
+      String service, String region, URI target, byte[] body, Instant now) {
+    String time = TIME.format(now);
+    Map<String, String> headers =
+        new TreeMap<>(Map.of("host", target.getRawAuthority(), "x-amz-date", time));
+    session.toOptional().ifPresent(it -> headers.put("x-amz-security-token", it));
+    String names = String.join(";", headers.keySet());
+    String lines =
+        headers.entrySet().stream()
+            .map(it -> it.getKey() + ":" + it.getValue() + "\n")
+            .collect(Collectors.joining());
+    // All AWS services except S3 require the path to be encoded twice.
+    String canonicalRequest =
+        String.join(
+            "\n", "POST", target.getRawPath().replace("%", "%25"), "", lines, names, hash(body));
+    List<String> scope = List.of(time.substring(0, 8), region, service, "aws4_request");
+    byte[] signingKey = ("AWS4" + key.value()).getBytes(StandardCharsets.UTF_8);
+    for (String part : scope) {
+      signingKey =
+          Hashing.hmacSha256(signingKey).hashString(part, StandardCharsets.UTF_8).asBytes();
+    }
+    String stringToSign =
+        String.join(
+            "\n",
+            ALGORITHM,
+            time,
+            String.join("/", scope),
+            hash(canonicalRequest.getBytes(StandardCharsets.UTF_8)));
+    headers.remove("host");
+    headers.put(
+        "Authorization",
+        "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
+            .formatted(
+                ALGORITHM,
+                keyId,
+                String.join("/", scope),
+                names,
+                Hashing.hmacSha256(signingKey).hashString(stringToSign, StandardCharsets.UTF_8)));
+    return headers;
+  }
+
+  private static String hash(byte[] bytes) {
+    return Hashing.sha256().hashBytes(bytes).toString();
+  }
+}

@@ -1,0 +1,151 @@
+package io.signalbox.agents.model.identity;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * The default credential chain of AWS: the environment, a web identity, the profile files, the
+ * container and the EC2 instance. The first source that is present decides. Its failure is an
+ * error, because the next source would act as another principal.
+ */
+public final class AwsIdentity {
+  /** Keys without an expiry are read again within this time, so that rotated files take effect. */
+  private static final Duration FIXED_KEY_LIFETIME = Duration.ofMinutes(10);
+
+  private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
+  private static final List<String> UNSUPPORTED =
+      List.of("credential_process", "sso_session", "sso_start_url", "login_session", "mfa_serial");
+
+  private final CloudEnvironment environment;
+  private final AwsCredentialServices services;
+
+  private AwsIdentity(CloudEnvironment environment, String region) {
+    this.environment = environment;
+    this.services = new AwsCredentialServices(environment, region);
+  }
+
+  /** Returns the identity's credentials. Roles are assumed at the STS endpoint of the region. */
+  public static CloudCredentialCache<AwsCredentials> credentials(
+      CloudEnvironment environment, String region) {
+    return new CloudCredentialCache<>(
+        new AwsIdentity(environment, region)::fetch, environment.clock());
+  }
+
+  private Expiring<AwsCredentials> fetch() throws IdentityException {
+    if (!variable("AWS_ACCESS_KEY_ID").isEmpty()) {
+      return fromVariables();
+    }
+    if (!variable(TOKEN_FILE).isEmpty()) {
+      if (variable("AWS_ROLE_ARN").isEmpty()) {
+        throw IdentityException.refused(TOKEN_FILE + " is set without AWS_ROLE_ARN. Set both.");
+      }
+      return services.assumeRole(
+          new AwsCredentialServices.Role(
+              variable("AWS_ROLE_ARN"), variable("AWS_ROLE_SESSION_NAME"), "", ""),
+          environment.read(Path.of(variable(TOKEN_FILE)), TOKEN_FILE));
+    }
+    Map<String, Map<String, String>> profiles = AwsProfileFiles.read(environment);
+    String name = environment.variable("AWS_PROFILE").orElse("default");
+    if (profiles.containsKey(name) || !name.equals("default")) {
+      Optional<Expiring<AwsCredentials>> found = fromProfile(name, profiles, new HashSet<>());
+      if (found.isPresent()) {
+        return found.get();
+      }
+    }
+    return services.hasContainerEndpoint() ? services.fromContainer() : services.fromInstance();
+  }
+
+  private String variable(String name) {
+    return environment.variable(name).orElse("");
+  }
+
+  private Expiring<AwsCredentials> fromVariables() throws IdentityException {
+    return fixedKey(name -> variable(name.toUpperCase(Locale.ROOT)), "The environment");
+  }
+
+  private Expiring<AwsCredentials> fixedKey(UnaryOperator<String> property, String origin)
+      throws IdentityException {
+    AwsCredentials credentials =
+        AwsCredentials.of(
+            property.apply("aws_access_key_id"),
+            property.apply("aws_secret_access_key"),
+            property.apply("aws_session_token"));
+    if (credentials.keyId().isEmpty() || !credentials.key().isPresent()) {
+      throw IdentityException.refused(
+          origin
+              + " has no complete AWS key. Set both the access key id and the secret access key.");
+    }
+    return new Expiring<>(credentials, environment.clock().instant().plus(FIXED_KEY_LIFETIME));
+  }
+
+  /** Returns nothing for a profile that has only other settings, such as a region. */
+  private Optional<Expiring<AwsCredentials>> fromProfile(
+      String name, Map<String, Map<String, String>> profiles, Set<String> visited)
+      throws IdentityException {
+    String origin = "The AWS profile \"" + name + "\"";
+    Map<String, String> profile = profiles.get(name);
+    if (profile == null) {
+      throw IdentityException.refused(
+          origin + " does not exist. Check AWS_PROFILE and source_profile.");
+    }
+    // The key of a source profile takes precedence over its role, so a profile can be its own
+    // source.
+    if (profile.containsKey("aws_access_key_id")
+        && !(visited.isEmpty() && profile.containsKey("role_arn"))) {
+      return Optional.of(fixedKey(it -> profile.getOrDefault(it, ""), origin));
+    }
+    for (String property : UNSUPPORTED) {
+      if (profile.containsKey(property)) {
+        throw IdentityException.refused(
+            "%s uses %s, which Signalbox does not support. Use a key, a role or a web identity."
+                .formatted(origin, property));
+      }
+    }
+    if (!profile.containsKey("role_arn")) {
+      return Optional.empty();
+    }
+    if (!visited.add(name)) {
+      throw IdentityException.refused(origin + " is its own source. Check source_profile.");
+    }
+    AwsCredentialServices.Role role =
+        new AwsCredentialServices.Role(
+            profile.getOrDefault("role_arn", ""),
+            profile.getOrDefault("role_session_name", ""),
+            profile.getOrDefault("external_id", ""),
+            profile.getOrDefault("duration_seconds", ""));
+    String tokenFile = profile.get("web_identity_token_file");
+    if (tokenFile != null) {
+      return Optional.of(
+          services.assumeRole(
+              role, environment.read(Path.of(tokenFile), "web_identity_token_file")));
+    }
+    String sourceProfile = profile.get("source_profile");
+    Optional<Expiring<AwsCredentials>> source =
+        sourceProfile == null
+            ? fromNamedSource(profile.getOrDefault("credential_source", ""))
+            : fromProfile(sourceProfile, profiles, visited);
+    if (source.isEmpty()) {
+      throw IdentityException.refused(
+          origin
+              + " has no credentials with which to assume its role. Check source_profile or credential_source.");
+    }
+    return Optional.of(services.assumeRole(role, source.get().value()));
+  }
+
+  private Optional<Expiring<AwsCredentials>> fromNamedSource(String source)
+      throws IdentityException {
+    return switch (source.toLowerCase(Locale.ROOT)) {
+      case "environment" -> Optional.of(fromVariables());
+      case "ecscontainer" -> Optional.of(services.fromContainer());
+      case "ec2instancemetadata" -> Optional.of(services.fromInstance());
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,153 @@
+package io.signalbox.agents.model.provider.descriptor;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.signalbox.agents.model.identity.CloudEnvironment;
+import io.signalbox.agents.model.identity.GoogleIdentity;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Google's Vertex AI, which serves Gemini and Claude, each in its own API. */
+record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDescriptor {
+  private static final TextNode ANTHROPIC_VERSION = TextNode.valueOf("vertex-2023-10-16");
+
+  /** The fields of a request that Vertex AI accepts when it counts tokens. */
+  private static final List<String> COUNTED_FIELDS =
+      List.of(
+          "contents",
+          "tools",
+          "systemInstruction",
+          "system_instruction",
+          "generationConfig",
+          "generation_config");
+
+  @Override
+  public String kind() {
+    return "vertex";
+  }
+
+  @Override
+  public Optional<ProviderConfig> configure(Config settings) {
+    boolean usesIdentity = CloudAuthenticators.isConfigured(settings);
+    String project = settings.getString("project");
+    if (project.isBlank()) {
+      if (usesIdentity || !settings.getString("base-url").isBlank()) {
+        throw new IllegalArgumentException(
+            "A Vertex AI provider has no project. Set project to the id of a Google Cloud project.");
+      }
+      return Optional.empty();
+    }
+    String location = settings.getString("location");
+    if (!location.matches("[a-z][a-z0-9-]*")) {
+      throw new IllegalArgumentException(
+          "A Vertex AI location must be a name such as global or europe-west1, not \""
+              + location
+              + "\".");
+    }
+    boolean isDirect = settings.getString("base-url").isBlank();
+    if (isDirect && !usesIdentity && settings.getString("api-key").isBlank()) {
+      throw new IllegalArgumentException(
+          "The Vertex AI provider for the project \"%s\" has no credentials. Set identity = cloud or an api-key."
+              .formatted(project));
+    }
+    Config located =
+        isDirect
+            ? settings.withValue(
+                "base-url", ConfigValueFactory.fromAnyRef("https://" + host(location) + "/v1"))
+            : settings;
+    return Optional.of(
+        new ProviderConfig(
+            ProviderSettings.from(located, "VERTEX_API_KEY"),
+            new VertexAdapter(
+                "/projects/" + ProviderSettings.encodeSegment(project) + "/locations/" + location),
+            false,
+            usesIdentity
+                ? Optional.of(new CloudAuthenticators.Bearer(GoogleIdentity.tokens(cloud.get())))
+                : Optional.empty()));
+  }
+
+  private static String host(String location) {
+    return switch (location) {
+      case "global" -> "aiplatform.googleapis.com";
+      case "us", "eu" -> "aiplatform." + location + ".rep.googleapis.com";
+      default -> location + "-aiplatform.googleapis.com";
+    };
+  }
+
+  @Override
+  public Set<String> credentialKeys() {
+    return Set.of("api-key", CloudAuthenticators.SETTING);
+  }
+
+  /** The host is trusted because Private Service Connect resolves it to a private address. */
+  @Override
+  public Set<String> publicHosts(Config settings) {
+    return Set.of();
+  }
+
+  /**
+   * Addresses models by their publisher.
+   *
+   * @param parent the path of the project and the location
+   */
+  private record VertexAdapter(String parent) implements ProviderAdapter {
+    @Override
+    public List<ModelApi> apis(String model) {
+      return List.of(model.startsWith("claude-") ? ModelApi.ANTHROPIC : ModelApi.GEMINI);
+    }
+
+    @Override
+    public URI address(ProviderSettings settings, ProviderOperation operation) {
+      String path =
+          switch (operation.api()) {
+            case GEMINI -> "/publishers/google" + operation.standardPath();
+            case ANTHROPIC -> "/publishers/anthropic/models/" + claudeMethod(operation);
+            case CHAT, RESPONSES, BEDROCK, OLLAMA, EMBEDDINGS ->
+                throw RefusalException.invalid(
+                    "Vertex AI is called in the APIs gemini and anthropic, not in "
+                        + operation.api().id()
+                        + ".");
+          };
+      return settings.resolve(parent + path);
+    }
+
+    private static String claudeMethod(ProviderOperation operation) {
+      String model = ProviderSettings.encodeSegment(operation.model()).replace("%40", "@");
+      return switch (operation.kind()) {
+        case GENERATE -> model + ":rawPredict";
+        case STREAM -> model + ":streamRawPredict";
+        case COUNT_TOKENS -> "count-tokens:rawPredict";
+      };
+    }
+
+    @Override
+    public Map<String, String> headers(ProviderOperation operation, Optional<String> key) {
+      return ProviderConventions.headers(ModelApi.GEMINI, key);
+    }
+
+    @Override
+    public RawJson adapt(ProviderOperation operation, RawJson body) {
+      boolean counts = operation.kind() == ProviderOperation.Kind.COUNT_TOKENS;
+      if (operation.api() == ModelApi.ANTHROPIC) {
+        // The path names the model, except when tokens are counted.
+        return (counts ? body : body.without("model")).with("anthropic_version", ANTHROPIC_VERSION);
+      }
+      // The Gemini API counts the tokens of a wrapped request, and Vertex AI those of its fields.
+      for (String wrapper : List.of("generateContentRequest", "generate_content_request")) {
+        if (counts && body.field(wrapper) instanceof ObjectNode request) {
+          return RawJson.of(request.retain(COUNTED_FIELDS));
+        }
+      }
+      return body.without("model");
+    }
+  }
+}
