@@ -1,6 +1,8 @@
 package io.signalbox.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,8 +19,12 @@ import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
  * fields instead of nulls.
  */
 public final class Json {
+  // By default each virtual thread would allocate its own buffers and keep them while it lives.
   public static final ObjectMapper MAPPER =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
+                  .build())
           .addModules(
               new Jdk8Module(), new JavaTimeModule(), new ParameterNamesModule(), new JsonModule())
           .disable(

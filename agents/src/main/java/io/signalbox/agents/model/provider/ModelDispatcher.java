@@ -1,7 +1,6 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -129,18 +128,6 @@ public final class ModelDispatcher implements ModelClient {
     return dispatch(
         call,
         (provider, model) -> withPermit(call, () -> TokenCountCall.execute(provider, model, call)));
-  }
-
-  /**
-   * Calls {@code provider/model} with a chat completion or embeddings request in OpenAI's format.
-   */
-  public ModelAnswer complete(
-      String tenant,
-      String name,
-      ObjectNode request,
-      Optional<StreamedOutput> live,
-      ModelTimeouts timeouts) {
-    return ChatCompletionBridge.complete(this, tenant, name, request, live, timeouts);
   }
 
   private ProviderResult dispatch(

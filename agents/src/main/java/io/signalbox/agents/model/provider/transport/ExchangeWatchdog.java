@@ -14,7 +14,7 @@ import org.apache.hc.core5.util.TimeValue;
  * are exchanges or pooled connections, so the client needs no shutdown.
  */
 final class ExchangeWatchdog {
-  static final TimeValue MAX_IDLE = TimeValue.ofSeconds(30);
+  private static final TimeValue MAX_IDLE = TimeValue.ofSeconds(30);
   private static final Duration INTERVAL = Duration.ofMillis(50);
   private static final int CHECKS_PER_CLEANUP = 100;
 

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider.transport;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -197,7 +198,7 @@ public final class ProviderExchange implements AutoCloseable {
 
     @Override
     public InputStream getContent() {
-      return new java.io.ByteArrayInputStream(content);
+      return new ByteArrayInputStream(content);
     }
 
     @Override

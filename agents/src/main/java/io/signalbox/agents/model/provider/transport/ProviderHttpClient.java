@@ -4,11 +4,14 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import java.io.IOException;
+import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -47,7 +50,13 @@ public final class ProviderHttpClient {
   private final EgressGuard egress;
   private final PoolingHttpClientConnectionManager pool = newPool();
   private final ExchangeWatchdog watchdog = new ExchangeWatchdog(pool);
-  private final CloseableHttpClient http;
+  private final ProxySelector proxies =
+      Objects.requireNonNullElse(ProxySelector.getDefault(), ProxySelector.of(null));
+
+  /** The minimal client takes less time per request, but it cannot use a proxy. */
+  private final CloseableHttpClient direct = HttpClients.createMinimal(pool);
+
+  private final CloseableHttpClient proxied;
 
   /** A complete response. */
   public record TextResponse(int status, String body) {
@@ -60,17 +69,15 @@ public final class ProviderHttpClient {
 
   public ProviderHttpClient(EgressGuard egress) {
     this.egress = egress;
-    this.http =
+    this.proxied =
         HttpClients.custom()
             .setConnectionManager(pool)
-            .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+            .setRoutePlanner(new SystemDefaultRoutePlanner(proxies))
             .setDefaultRequestConfig(
                 RequestConfig.custom()
                     .setAuthenticationEnabled(false)
                     .setProtocolUpgradeEnabled(false)
-                    .setConnectionKeepAlive(ExchangeWatchdog.MAX_IDLE)
                     .build())
-            .setUserAgent("Signalbox")
             .disableAuthCaching()
             .disableAutomaticRetries()
             .disableConnectionState()
@@ -141,6 +148,9 @@ public final class ProviderHttpClient {
       String method, URI target, Map<String, String> headers, byte[] body, long until)
       throws IOException, CallException {
     HttpHost host = new HttpHost(target.getScheme(), target.getHost(), target.getPort());
+    List<Proxy> routes = proxies.select(target);
+    CloseableHttpClient http =
+        routes.isEmpty() || routes.getFirst().type() != Proxy.Type.HTTP ? direct : proxied;
     try (EgressGuard.Permit _ = egress.permit(target)) {
       for (boolean first = true; ; first = false) {
         HttpUriRequestBase request = newRequest(method, target, headers);
@@ -177,6 +187,7 @@ public final class ProviderHttpClient {
     if (target.getRawUserInfo() != null) {
       request.setAuthority(new URIAuthority(target.getHost(), target.getPort()));
     }
+    request.addHeader("User-Agent", "Signalbox");
     request.addHeader("Accept", "application/json");
     if (!method.equals("GET")) {
       request.addHeader("Content-Type", "application/json");

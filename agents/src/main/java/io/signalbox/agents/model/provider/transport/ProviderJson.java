@@ -27,7 +27,7 @@ public final class ProviderJson {
                       .maxNestingDepth(200)
                       .build())
               .disable(JsonFactory.Feature.CHARSET_DETECTION)
-              .recyclerPool(JsonRecyclerPools.newBoundedPool(64))
+              .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
               .build());
 
   private static final ObjectReader READER =
