@@ -3,7 +3,6 @@ package io.signalbox.agents.sse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An incremental parser for server-sent events that follows the WHATWG HTML standard. It accepts
@@ -13,8 +12,6 @@ import java.util.regex.Pattern;
  */
 public final class SseParser {
   private static final char BYTE_ORDER_MARK = 0xFEFF;
-  private static final Pattern STREAM_START =
-      Pattern.compile(BYTE_ORDER_MARK + "?[\\r\\n]*+(data|event|id|retry)?:");
 
   private final long maxCharacters;
   private final StringBuilder line = new StringBuilder();
@@ -31,11 +28,6 @@ public final class SseParser {
    */
   public SseParser(long maxCharacters) {
     this.maxCharacters = maxCharacters;
-  }
-
-  /** Returns whether a response body starts with a standard field or a comment. */
-  public static boolean isEventStream(String body) {
-    return STREAM_START.matcher(body).lookingAt();
   }
 
   /** Parses a complete response body, including a last event that lacks its closing blank line. */
@@ -70,12 +62,12 @@ public final class SseParser {
   }
 
   /** Returns whether the pending event has at least one complete {@code data} line. */
-  public boolean hasPendingData() {
+  private boolean hasPendingData() {
     return !data.isEmpty();
   }
 
   /** Returns the data that the pending event has so far, without dispatching the event. */
-  public String pendingData() {
+  private String pendingData() {
     return data.substring(0, Math.max(0, data.length() - 1));
   }
 

@@ -74,13 +74,6 @@ class SseParserTest {
   }
 
   @Test
-  void aStreamIsRecognizedByItsFirstField() {
-    assertThat(List.of("data: a", ": hi", "event: e", BOM + "\nid: 1"))
-        .allMatch(SseParser::isEventStream);
-    assertThat(List.of("", "{\"data\":1}", "error: no")).noneMatch(SseParser::isEventStream);
-  }
-
-  @Test
   void generatedEventsSurviveAnyChunkBoundaries() {
     for (int seed = 0; seed < 2000; seed++) {
       Random random = new Random(seed);

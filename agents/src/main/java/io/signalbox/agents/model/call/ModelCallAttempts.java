@@ -2,6 +2,7 @@ package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.agents.model.provider.ProviderCall;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
@@ -105,7 +106,7 @@ final class ModelCallAttempts {
             named != null
                 ? named
                 : ModelRoute.direct(models.qualify(context.request().api(), name)),
-            RequestSizeEstimator.profile(context.request().body()),
+            PromptProfile.of(context.request().body()),
             context.call().leaseUntil().minus(LEASE_MARGIN));
     return context.countsTokens()
         ? route(routing)

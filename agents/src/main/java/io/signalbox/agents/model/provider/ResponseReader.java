@@ -21,6 +21,7 @@ import io.signalbox.protocol.llm.chat.ChatCompletions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,6 +29,7 @@ import java.util.Optional;
  * the API that was asked for, so the response is judged by its content.
  */
 final class ResponseReader {
+  private static final List<String> SSE_STARTS = List.of("data:", "event:", ":", "id:", "retry:");
   private static final int MIN_BUFFER = 2_048;
 
   /** The buffer grows up to this size while the provider is faster than the gateway. */
@@ -70,10 +72,16 @@ final class ResponseReader {
     if (first == 0 && calledApi == ModelApi.BEDROCK) {
       return readStream(exchange, new AwsFrameReader());
     }
-    if (":deir".indexOf(first) < 0) {
+    if (!beginsWithField()) {
       throw unparsable(new String(buffer, start, end - start, StandardCharsets.UTF_8), false);
     }
     return readStream(exchange, new SseFrameReader());
+  }
+
+  /** Returns whether the bytes so far can be the start of a Server-Sent Event. */
+  private boolean beginsWithField() {
+    String head = new String(buffer, start, Math.min(end - start, 8), StandardCharsets.ISO_8859_1);
+    return SSE_STARTS.stream().anyMatch(it -> head.startsWith(it) || it.startsWith(head));
   }
 
   /** Skips a byte order mark, and the blanks with which servers keep a connection open. */

@@ -118,7 +118,7 @@ public final class ModelFallbackRouter {
             || clock.instant().isAfter(routingRequest.deadline())) {
           return combine(attempts);
         }
-        if (isTransient(failed)) {
+        if (isTransient(failed) && failed.mayPass()) {
           retryable.put(target, failed.retryAfter().orElse(Duration.ZERO));
         }
       }

@@ -279,6 +279,19 @@ class ModelForwardingTest {
   }
 
   @Test
+  void aStreamIsRecognizedByItsFirstField() {
+    for (String start : List.of(": hi\n", "event: e\n", "\uFEFF\nid: 1\n")) {
+      server.willAnswer(200, start + words("fine") + STOP + DONE);
+      assertThat(answered(forward("openai/m", ModelApi.CHAT, CHAT)).reply().text())
+          .isEqualTo("fine");
+    }
+    server.willAnswer(200, "error: no");
+    ProviderResult.Failed garbage = failed(forward("openai/m", ModelApi.CHAT, CHAT));
+    assertThat(garbage.failure().detail()).endsWith("cannot be parsed: error: no");
+    assertThat(garbage.consumption()).isEmpty();
+  }
+
+  @Test
   void theSizeLimitCountsContentAndNotEvents() {
     settings = "max-answer-bytes = 100000";
     server

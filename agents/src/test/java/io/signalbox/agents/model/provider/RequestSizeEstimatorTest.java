@@ -1,8 +1,7 @@
-package io.signalbox.agents.model.call;
+package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

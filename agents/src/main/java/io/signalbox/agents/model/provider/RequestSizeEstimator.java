@@ -1,7 +1,6 @@
-package io.signalbox.agents.model.call;
+package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
