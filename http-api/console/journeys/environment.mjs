@@ -13,9 +13,12 @@ const example = join(home, 'examples/compliance')
 const SECRET = 'it-is-no-secret-in-the-sandbox'
 const TIMEOUT = 240_000
 
-/** The path of Chromium, from SIGNALBOX_CHROMIUM or the PATH. It is undefined if Chromium is not installed. */
+/**
+ * The path of Chromium, from SIGNALBOX_CHROMIUM or the PATH. It is undefined if Chromium is not installed.
+ * The headless shell is preferred, because the full browser builds a window with its own user interface for every context.
+ */
 export const browserPath = process.env.SIGNALBOX_CHROMIUM
-  || ['chromium', 'chromium-browser', 'google-chrome'].map((name) => spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()).find(Boolean)
+  || ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map((name) => spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()).find(Boolean)
 
 /** Polls until the probe returns a truthy value. */
 export async function until(what, probe, timeout = TIMEOUT) {
