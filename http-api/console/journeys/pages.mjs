@@ -10,6 +10,8 @@ import { crewPages } from './crews.mjs'
 import { bills } from './runs.mjs'
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+/** The dark theme changes only colours, so every other rule has the same result as in the light theme. */
+const THEMES = { light: {}, dark: { runOnly: { type: 'rule', values: ['color-contrast', 'link-in-text-block'] } } }
 const ACCOUNT = 'DE89370400440532013000'
 
 export const pageJourneys = {
@@ -42,9 +44,9 @@ export const pageJourneys = {
       await page.evaluate(still)
       assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /failed to load|not found|access denied/i, path)
       await page.evaluate(AXE)
-      for (const theme of ['light', 'dark']) {
+      for (const [theme, rules] of Object.entries(THEMES)) {
         await page.evaluate((wanted) => { document.documentElement.dataset.theme = wanted }, theme)
-        const { violations } = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'] }))
+        const { violations } = await page.evaluate((options) => window.axe.run(document, options).then((all) => ({ violations: all.violations })), { ...rules, resultTypes: ['violations'] })
         faults.push(...violations.filter(({ impact }) => ['serious', 'critical'].includes(impact)).map((it) => `${path} ${theme}: ${it.id} ${it.nodes[0].html.slice(0, 120)}`))
         if (process.env.PICTURES) await page.screenshot({ path: join(process.env.PICTURES, `${name}${theme === 'dark' ? '-dark' : ''}.png`) })
       }
