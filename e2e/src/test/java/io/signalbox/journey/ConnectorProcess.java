@@ -51,15 +51,9 @@ final class ConnectorProcess implements AutoCloseable {
       throws IOException {
     Path file = Files.writeString(Files.createTempFile(folder, "connector", ".conf"), settings);
     List<String> line = new ArrayList<>(by);
+    line.addAll(ChildJvm.command("io.signalbox.boot.connector.ConnectorMain", 256));
     line.addAll(
         List.of(
-            Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
-            "-Xmx256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path", ""),
-            "io.signalbox.boot.connector.ConnectorMain",
             "--config",
             file.toString(),
             "--certificate",

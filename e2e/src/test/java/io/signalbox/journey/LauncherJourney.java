@@ -165,6 +165,8 @@ class LauncherJourney {
     ProcessBuilder launcher = new ProcessBuilder(line).redirectErrorStream(true);
     launcher.environment().keySet().removeIf(name -> name.startsWith("SIGNALBOX_"));
     launcher.environment().put("SIGNALBOX_DATA", folder.resolve("data").toString());
+    // The server lives for seconds, so the optimising compiler would only take processor time.
+    launcher.environment().put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
     launcher.environment().put("SIGNALBOX_BACKGROUND_CACHE", backgroundCache);
     launcher.environment().put("TMPDIR", folder.resolve("tmp").toString());
     Process process = launcher.start();

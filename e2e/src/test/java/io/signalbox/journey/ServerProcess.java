@@ -33,20 +33,8 @@ final class ServerProcess implements AutoCloseable {
    */
   static ServerProcess start(Path data, Map<String, String> environment, String... arguments)
       throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
-                "-Xmx384m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty("java.class.path", ""),
-                "io.signalbox.boot.Main",
-                "--data",
-                data.toString()));
+    List<String> command = new ArrayList<>(ChildJvm.command("io.signalbox.boot.Main", 384));
+    command.addAll(List.of("--data", data.toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
