@@ -15,7 +15,7 @@ class ChildRunsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static ServerProcess server(Path data) throws Exception {
-    return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE));
+    return ServerProcess.startAlone(data, DATABASE);
   }
 
   private static List<JsonNode> children(Client client, String parent) throws Exception {

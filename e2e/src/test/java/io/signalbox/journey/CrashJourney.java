@@ -17,7 +17,7 @@ class CrashJourney {
   private static final List<String> POLICIES = List.of("idempotent", "ask", "fail");
 
   private static ServerProcess server(Path data) throws Exception {
-    return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE));
+    return ServerProcess.startAlone(data, DATABASE);
   }
 
   @Test

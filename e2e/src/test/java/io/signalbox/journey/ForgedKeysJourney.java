@@ -121,18 +121,23 @@ class ForgedKeysJourney {
     ended(admin);
   }
 
+  /** Creates a key and uses it. If the key expired first, a longer lifetime is tried. */
+  private static Client usedBeforeItExpires(Client admin, Duration lifetime) throws Exception {
+    Instant expires = Instant.now().plus(lifetime);
+    Client.Reply created =
+        admin.post("/v1/keys", "{principal: 'user:dan', expires: '%s'}".formatted(expires));
+    Client dan = admin.as(created.json().path("secret").asText());
+    Client.Reply used = dan.get("/v1/runs");
+    if (Instant.now().isAfter(expires) && lifetime.toSeconds() < 30) {
+      return usedBeforeItExpires(admin, lifetime.multipliedBy(4));
+    }
+    created.expect(201);
+    used.expect(200);
+    return dan;
+  }
+
   private static void ended(Client admin) throws Exception {
-    JsonNode soon =
-        admin
-            .post(
-                "/v1/keys",
-                "{principal: 'user:dan', expires: '"
-                    + Instant.now().plus(Duration.ofSeconds(2))
-                    + "'}")
-            .expect(201)
-            .json();
-    Client dan = admin.as(soon.path("secret").asText());
-    dan.get("/v1/runs").expect(200);
+    Client dan = usedBeforeItExpires(admin, Duration.ofSeconds(2));
     Eventually.get("it expires", () -> dan.get("/v1/runs").status(), status -> status == 401);
     JsonNode gone = admin.post("/v1/keys", "{principal: 'user:eve'}").expect(201).json();
     Client eve = admin.as(gone.path("secret").asText());

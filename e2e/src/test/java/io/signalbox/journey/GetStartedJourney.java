@@ -118,6 +118,7 @@ final class GetStartedJourney {
     environment.put("SIGNALBOX_DATA", folder.resolve("data").toString());
     // The server lives for seconds, so the optimising compiler would only take processor time.
     environment.put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
+    environment.put("SIGNALBOX_HTTP_ASK_TIMEOUT", LiveGateway.ASK_TIMEOUT);
     environment.put("SIGNALBOX_BACKGROUND_CACHE", "off");
     return shell;
   }

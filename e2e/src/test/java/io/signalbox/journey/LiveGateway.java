@@ -18,6 +18,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs a whole gateway in this JVM, with its own database, for one test class. */
 final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
+  /** The first request of a kind loads many classes, which takes seconds on a busy machine. */
+  static final String ASK_TIMEOUT = "20s";
+
   private final TestDatabase database = new TestDatabase();
   private final String settings;
   private final List<ResourceKind<?>> additionalKinds;
@@ -89,8 +92,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private static GatewayNode start(
       Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
       throws Exception {
-    // The first request of a kind loads many classes, which takes seconds on a busy machine.
-    String defaults = "signalbox.http.ask-timeout = 20s\n";
+    String defaults = "signalbox.http.ask-timeout = " + ASK_TIMEOUT + "\n";
     Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);
     ServerArguments arguments =
         ServerArguments.parse(

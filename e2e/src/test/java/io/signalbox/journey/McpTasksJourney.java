@@ -179,9 +179,8 @@ class McpTasksJourney {
   @Test
   void aTaskOutlivesTheServer() throws Exception {
     Path data = TestDataFolders.make("tasks");
-    String[] line = {"--port", "0", "--db-url", LiveGateway.address(DATABASE)};
     String task;
-    ServerProcess first = ServerProcess.start(data, line);
+    ServerProcess first = ServerProcess.startAlone(data, DATABASE);
     try {
       Client client = first.ready();
       tool(client, "cleaner", "/delete", "approvers: ['role:officer']");
@@ -193,7 +192,7 @@ class McpTasksJourney {
     } finally {
       first.kill();
     }
-    try (ServerProcess second = ServerProcess.start(data, line)) {
+    try (ServerProcess second = ServerProcess.startAlone(data, DATABASE)) {
       Client client = second.ready();
       String id = client.waiting(task, "approval").at("/waitingFor/0/id").asText();
       client

@@ -38,7 +38,11 @@ class NodeRolesJourney {
   private static ServerProcess node(Path data, int port, int index, String roles) throws Exception {
     return ServerProcess.start(
         data,
-        Map.of("SIGNALBOX_CLUSTER_ROLES", roles),
+        Map.of(
+            "SIGNALBOX_CLUSTER_ROLES",
+            roles,
+            "SIGNALBOX_HTTP_ASK_TIMEOUT",
+            LiveGateway.ASK_TIMEOUT),
         "--port",
         Integer.toString(port),
         "--nodes",

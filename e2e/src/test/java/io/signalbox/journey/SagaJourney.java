@@ -14,7 +14,7 @@ class SagaJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static ServerProcess server(Path data) throws Exception {
-    return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE));
+    return ServerProcess.startAlone(data, DATABASE);
   }
 
   private static String booking(String name, RecordingService outside) {

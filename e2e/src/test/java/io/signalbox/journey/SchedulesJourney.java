@@ -116,8 +116,7 @@ class SchedulesJourney {
   @Test
   void aScheduleOutlivesTheServer() throws Exception {
     Path data = TestDataFolders.make("schedules");
-    String[] arguments = {"--port", "0", "--db-url", LiveGateway.address(DATABASE)};
-    ServerProcess first = ServerProcess.start(data, arguments);
+    ServerProcess first = ServerProcess.startAlone(data, DATABASE);
     try {
       Client before = first.ready();
       deploy(
@@ -126,7 +125,7 @@ class SchedulesJourney {
       first.kill();
     }
     due(DATABASE, "outlives", "1 hour");
-    try (ServerProcess second = ServerProcess.start(data, arguments)) {
+    try (ServerProcess second = ServerProcess.startAlone(data, DATABASE)) {
       Client after = second.ready();
       JsonNode told =
           Eventually.get("it is fired", () -> schedule(after, "outlives"), it -> it.has("lastRun"));

@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import io.signalbox.boot.TestDatabase;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -22,6 +23,17 @@ final class ServerProcess implements AutoCloseable {
     this.process = process;
     this.data = data;
     this.output = process.inputReader(StandardCharsets.UTF_8);
+  }
+
+  /** Starts a server without a cluster, with the same ask timeout as a {@link LiveGateway}. */
+  static ServerProcess startAlone(Path data, TestDatabase database) throws IOException {
+    return start(
+        data,
+        Map.of("SIGNALBOX_HTTP_ASK_TIMEOUT", LiveGateway.ASK_TIMEOUT),
+        "--port",
+        "0",
+        "--db-url",
+        LiveGateway.address(database));
   }
 
   static ServerProcess start(Path data, String... arguments) throws IOException {

@@ -33,7 +33,7 @@ class TokenJourney {
       new LiveGateway(
           """
           signalbox.runtime.tokens {
-            key-cache-ttl = 2 s, refetch-interval = 700 ms, clock-skew = 5 s
+            key-cache-ttl = 2 s, refetch-interval = 700 ms, clock-skew = 30 s, timeout = 20 s
             issuer {
               audiences = [signalbox]
               roles { claim = "/realm/groups", map { ops = admin, desk = [desk, clerk], all = member } }
