@@ -7,10 +7,12 @@ import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that parent and child runs stay consistent when the server is killed. */
+@Tag("long")
 class ChildRunsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

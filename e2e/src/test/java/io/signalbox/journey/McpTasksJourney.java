@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -177,6 +178,7 @@ class McpTasksJourney {
   }
 
   @Test
+  @Tag("long")
   void aTaskOutlivesTheServer() throws Exception {
     Path data = TestDataFolders.make("tasks");
     String task;

@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kills the server during compensation and checks that it continues with the correct task. */
+@Tag("long")
 class SagaJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -114,6 +115,7 @@ class SchedulesJourney {
   }
 
   @Test
+  @Tag("long")
   void aScheduleOutlivesTheServer() throws Exception {
     Path data = TestDataFolders.make("schedules");
     ServerProcess first = ServerProcess.startAlone(data, DATABASE);
