@@ -17,7 +17,7 @@ class DeadLetterJourney {
           signalbox.runtime.events {
             delivery-timeout = 500 ms, poll-interval = 200 ms
             min-backoff = 200 ms, max-backoff = 400 ms, attempts = 3
-            deduplication-window = 2 s, trim-interval = 500 ms
+            deduplication-window = 5 s, trim-interval = 500 ms
           }
           """);
 

@@ -95,7 +95,13 @@ class ThreeNodesJourney {
     asked.deploy("brief", "do: [{finish: {set: {state: done}}}]");
     // most shards are placed by these, and the node has more than half its share
     for (int i = 0; i < SPREAD; i++) {
-      asked.start("brief", "id: spread-" + i);
+      // Shards are still moving, so a request can time out. Its repetition may find the run
+      // started.
+      String start = "{workflow: {namespace: journey, name: brief}, id: spread-%d}".formatted(i);
+      int status =
+          Eventually.get(
+              "the run starts", () -> asked.post("/v1/runs", start).status(), it -> it != 503);
+      assertThat(status).isIn(201, 409);
     }
     Eventually.get("all have ended", () -> ended(nodes), count -> count == SPREAD);
     long here = ended(List.of(asked));
