@@ -82,12 +82,7 @@ class CrashPropertyTest {
     assertThat(compared[0]).as("runs that could be compared").isGreaterThan(CASES * 2 / 3);
   }
 
-  @Test
-  void theLawsHoldWhateverArrives() {
-    disturbed();
-  }
-
-  /** Random runs to which everything happens. */
+  /** Checks the invariants of random runs with random inputs. {@link TransitionsTest} runs this. */
   static void disturbed() {
     all(
         false,

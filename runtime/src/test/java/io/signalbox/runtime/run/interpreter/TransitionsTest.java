@@ -27,6 +27,13 @@ class TransitionsTest {
   private static final Path LISTS = Path.of("src/test/resources/transitions");
   private static final Set<String> OWN = Set.of("TransitionsTest.class", "CrashPropertyTest.class");
 
+  private static boolean randomRunsPassed;
+
+  @Test
+  void theLawsHoldWhateverArrives() {
+    playRandomRuns();
+  }
+
   @Test
   void everyTransitionIsVisitedAndNoOther() throws Exception {
     visitAll();
@@ -40,9 +47,17 @@ class TransitionsTest {
     assertThat(subjects("decisions.txt")).isEqualTo(names(RunInput.class));
   }
 
+  /** Two tests need these runs, which take many seconds, so they are played only once. */
+  private static void playRandomRuns() {
+    if (!randomRunsPassed) {
+      CrashPropertyTest.disturbed();
+      randomRunsPassed = true;
+    }
+  }
+
   /** Random runs, and every test of this package that plays a run. */
   private static void visitAll() throws Exception {
-    CrashPropertyTest.disturbed();
+    playRandomRuns();
     for (Class<?> test : tests()) {
       for (Method method : test.getDeclaredMethods()) {
         if (method.isAnnotationPresent(Test.class)) {
