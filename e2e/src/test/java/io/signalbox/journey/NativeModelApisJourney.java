@@ -212,6 +212,11 @@ class NativeModelApisJourney {
     Client member = client.keyFor("service:plain", "plain");
     assertThat(member.post("/v1/messages", request).expect(403).json().at("/error/rule").asText())
         .isEqualTo("permission:provider-tool:web_search:use");
+    member
+        .post(
+            "/v1/chat/completions",
+            "{model: m, models: [other], messages: [{role: user, content: a}]}")
+        .expect(403);
     crews.put("roles/searcher", "permissions: ['model:*:call', 'provider-tool:web_search:use']");
     client.keyFor("service:searcher", "searcher").post("/v1/messages", request).expect(200);
   }

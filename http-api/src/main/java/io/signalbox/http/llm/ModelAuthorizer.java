@@ -1,5 +1,6 @@
 package io.signalbox.http.llm;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
@@ -11,9 +12,26 @@ import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks that a caller may use a model and the tools that its provider runs. Methods block. */
 record ModelAuthorizer(ModelDirectory directory) {
+  /**
+   * The fields that make a provider choose other models, or use state that it holds for all of the
+   * gateway's callers together. Each needs the permission of a provider's tool.
+   */
+  private static final Map<String, String> PROVIDER_FEATURES =
+      Map.of(
+          "fallbacks",
+          "fallbacks",
+          "models",
+          "fallbacks",
+          "container",
+          "container",
+          "thread",
+          "thread");
 
   ModelCallRules rules(ApiCall call) {
     return Blocking.await(directory.rules(call.tenant()));
@@ -33,13 +51,20 @@ record ModelAuthorizer(ModelDirectory directory) {
     if (request.api() == ModelApi.EMBEDDINGS) {
       return;
     }
-    for (String type : ClientCodecs.of(request.api()).hostedTools(request.body())) {
+    Set<String> types = new TreeSet<>(ClientCodecs.of(request.api()).hostedTools(request.body()));
+    PROVIDER_FEATURES.forEach(
+        (field, type) -> {
+          JsonNode value = request.body().field(field);
+          if (value.isTextual() || !value.isEmpty()) {
+            types.add(type);
+          }
+        });
+    for (String type : types) {
       if (!ModelPermissions.allowsProviderTool(call.caller().rights(), type)) {
         String permission = ModelPermissions.providerToolPermission(type);
         throw ProblemException.notPermitted(
             permission,
-            ("The tool %s runs at the model's provider, where the gateway cannot check what it"
-                    + " does. Remove the tool, or grant the permission %s.")
+            ("The request uses %s, which runs at the model's provider, where the gateway cannot check it. Remove it, or grant the permission %s.")
                 .formatted(type, permission));
       }
     }
