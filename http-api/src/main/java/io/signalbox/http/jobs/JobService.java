@@ -35,6 +35,10 @@ public record JobService(ModuleClients modules, RunStarter starter) {
 
   private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofHours(24);
   private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(90);
+
+  /** On a busy node, a job may need a second event batch before it accepts requests. */
+  private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
+
   private static final int MAX_NAME_LENGTH = 200;
 
   /**
@@ -154,10 +158,13 @@ public record JobService(ModuleClients modules, RunStarter starter) {
           return accepted.get();
         }
       } catch (ProblemException problem) {
-        if (problem.status() != 404) {
+        if (problem.status() == 404) {
+          openOrCreate(call);
+        } else if (problem.errorCodeId().equals(ErrorCode.UNAVAILABLE.id())) {
+          Blocking.pause(STARTING_PAUSE);
+        } else {
           throw problem;
         }
-        openOrCreate(call);
       }
     } while (System.nanoTime() < deadline);
     throw ProblemException.notReady(

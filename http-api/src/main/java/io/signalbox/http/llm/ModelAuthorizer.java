@@ -64,7 +64,7 @@ record ModelAuthorizer(ModelDirectory directory) {
         String permission = ModelPermissions.providerToolPermission(type);
         throw ProblemException.notPermitted(
             permission,
-            ("The request uses %s, which runs at the model's provider, where the gateway cannot check it. Remove it, or grant the permission %s.")
+            "The request uses %s, which runs at the model's provider, where the gateway cannot check it. Remove it, or grant the permission %s."
                 .formatted(type, permission));
       }
     }

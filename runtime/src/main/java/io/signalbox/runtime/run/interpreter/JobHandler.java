@@ -139,6 +139,11 @@ public final class JobHandler {
     if (state.phase() instanceof RunPhase.Running && JobEventApplier.openJob(state).isPresent()) {
       return Optional.empty();
     }
+    if (state.phase() instanceof RunPhase.Running) {
+      return Optional.of(
+          new Refusal.TooBusy("The job is starting. Retry in a moment.", Duration.ofSeconds(1))
+              .withCode(ErrorCode.UNAVAILABLE));
+    }
     String reason =
         state.phase() instanceof RunPhase.Frozen frozen
             ? frozen.scope() + " is frozen: " + frozen.reason()
