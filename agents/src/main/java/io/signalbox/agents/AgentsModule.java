@@ -47,7 +47,7 @@ import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.model.ModelDirectory;
-import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -119,7 +119,7 @@ public final class AgentsModule {
   }
 
   /** Starts the actor that sends notifications to people from this node. */
-  public static ActorRef<NotificationRequest> startNotifier(
+  public static ActorRef<Notification> startNotifier(
       ActorSystem<?> system, AgentsSettings settings) {
     InstantSource clock = InstantSource.system();
     return system.systemActorOf(

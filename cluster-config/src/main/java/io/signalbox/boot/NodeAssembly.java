@@ -180,7 +180,9 @@ final class NodeAssembly implements AutoCloseable {
       RuntimeModule.Services runtime,
       BlobStore blobs,
       SharedAgentServices sharedServices) {
-    ResourceKindRegistry resourceKinds = ResourceKindRegistry.builtIn(agents.detectors());
+    ResourceKindRegistry resourceKinds =
+        ResourceKindRegistry.builtIn(
+            agents.detectors(), settings.agents().models().providerNames());
     for (ResourceKind<?> kind : additionalKinds) {
       resourceKinds = resourceKinds.with(kind);
     }

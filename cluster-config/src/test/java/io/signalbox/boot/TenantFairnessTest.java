@@ -11,6 +11,7 @@ import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
@@ -219,7 +220,7 @@ class TenantFairnessTest {
     due(
         "insert into notification (tenant, run, approval, channel, what, step, next_try)"
             + " select tenant, 'r', 'a', 'hook', 'asked', n, at");
-    TestProbe<NotificationRequest> courier = KIT.createTestProbe();
+    TestProbe<Notification> courier = KIT.createTestProbe();
     KIT.spawn(
         ApprovalNotifier.create(
             DATABASE.database(),
@@ -227,7 +228,7 @@ class TenantFairnessTest {
             InstantSource.system(),
             courier.ref()));
     assertThat(Stream.generate(() -> courier.receiveMessage(TIMEOUT)).limit(5))
-        .extracting(it -> it.approval().title())
+        .extracting(it -> ((NotificationRequest) it).approval().title())
         .contains("many", "few");
   }
 

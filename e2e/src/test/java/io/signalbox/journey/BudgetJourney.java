@@ -3,6 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.icegreen.greenmail.util.GreenMail;
+import com.icegreen.greenmail.util.ServerSetup;
 import io.signalbox.journey.RecordingService.Said;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -12,7 +14,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Budgets and limits, over HTTP. */
 class BudgetJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          """
+          signalbox.runtime.notifications.poll-interval = 100 ms
+          signalbox.agents.tools.secrets.values { bot = "xoxb-for-tests", hook = "whsec_c2lnbmluZy1rZXktZm9yLXRoZS10ZXN0cw==" }
+          """);
 
   private final Client client = GATEWAY.client();
 
@@ -45,7 +53,8 @@ class BudgetJourney {
       assertThat(third.problem(429).path("detail").asText())
           .contains("budget two has a limit of 2 calls");
       assertThat(third.problem(429).path("code").asText()).isEqualTo("budget_exceeded");
-      assertThat(Integer.parseInt(third.header("Retry-After"))).isPositive();
+      assertThat(third.problem(429).path("rule").asText()).isEqualTo("budget:two");
+      assertThat(third.header("Retry-After")).isEmpty();
       assertThat(outside.received("/paid")).hasSize(2);
       Eventually.get(
           "both are settled", () -> used("two"), it -> it.at("/used/calls").asInt() == 2);
@@ -56,6 +65,60 @@ class BudgetJourney {
       client.get("/v1/budgets/two").problem(404);
       Eventually.get("no limit", () -> call("paid").status(), status -> status == 200);
     }
+  }
+
+  @Test
+  void aMonthlyBudgetWarnsEachChannelOnceAndStatesWhenItResets() throws Exception {
+    GreenMail mail = new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+    mail.start();
+    try (RecordingService outside =
+        RecordingService.open().on("/", _ -> Said.json(200, "{\"ok\":true}"))) {
+      tool("monthly", outside);
+      channel("webhook", "", "url: '%s/hook', secret: hook".formatted(outside.url()));
+      channel(
+          "slack",
+          "address: U111OLGA,",
+          "channel: '#ops', token: bot, baseUrl: '%s/api'".formatted(outside.url()));
+      channel(
+          "email",
+          "address: olga@example.com,",
+          "host: 127.0.0.1, port: %d, security: none, from: gate@example.com"
+              .formatted(mail.getSmtp().getPort()));
+      client
+          .put(
+              "/v1/budgets/monthly",
+              """
+              {scope: 'tool:monthly', limits: {calls: 2}, period: P1M, timeZone: Asia/Tokyo,
+               warn: {percent: 50, channels: [webhook, slack, email, missing]}}""")
+          .expect(201);
+      call("monthly").expect(200);
+      String warning =
+          "Budget monthly has used 1 call. Its warning threshold is 50% of 2 calls per month.";
+      Eventually.get("the webhook is called", () -> outside.received("/hook"), it -> !it.isEmpty());
+      call("monthly").expect(200);
+      assertThat(Integer.parseInt(call("monthly").expect(429).header("Retry-After"))).isPositive();
+      assertThat(used("monthly").path("since").asText()).endsWith("T15:00:00Z");
+      assertThat(mail.waitForIncomingEmail(10_000, 1)).isTrue();
+      assertThat(mail.getReceivedMessages()[0].getContent().toString()).contains(warning);
+      Eventually.get(
+          "Slack has the message",
+          () -> outside.received("/api/chat.postMessage"),
+          it -> it.size() == 1 && it.getFirst().body().contains(warning));
+      Eventually.get(
+          "the missing channel is reported",
+          () -> client.get("/v1/dead-letters").expect(200).json().toString(),
+          it -> it.contains("there is no channel named missing"));
+      assertThat(outside.received("/hook")).hasSize(1);
+      assertThat(outside.received("/hook").getFirst().body())
+          .contains("budget.threshold_reached", warning);
+    } finally {
+      mail.stop();
+    }
+  }
+
+  private void channel(String kind, String address, String config) throws Exception {
+    String channel = "{kind: %s, people: [{%s principal: 'user:olga'}], config: {%s}}";
+    client.put("/v1/channels/" + kind, channel.formatted(kind, address, config)).expect(201);
   }
 
   @Test

@@ -21,7 +21,8 @@ class ModelBudgetJourney {
       new LiveGateway(
           """
           signalbox.agents.models {
-            openai { base-url = "%s/v1" }
+            openai { base-url = "%1$s/v1" }
+            providers.local { base-url = "%1$s/v1" }
             prices { "openai/dear" { input = 1000, output = 2000 }, "openai/*" { input = 1, output = 1 } }
           }
           signalbox.agents.sessions { retries = 0 }
@@ -106,7 +107,7 @@ class ModelBudgetJourney {
             "the budget is exhausted", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(no.problem(429).path("detail").asText())
         .contains("budget tokens has a limit of 60 tokens");
-    assertThat(Integer.parseInt(no.header("Retry-After"))).isPositive();
+    assertThat(no.header("Retry-After")).isEmpty();
     client
         .put("/v1/budgets/tokens", "{scope: 'agent:counted', limits: {tokens: 9999}}")
         .expect(201);
@@ -117,6 +118,27 @@ class ModelBudgetJourney {
         Eventually.get("too dear", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(dear.problem(429).path("detail").asText())
         .contains("budget dollars has a limit of $0.03");
+  }
+
+  @Test
+  void aMoneyBudgetReportsOrRefusesAModelWithoutAPrice() throws Exception {
+    MODEL.on("/v1/chat", new GullibleModel()::answer);
+    client.put("/v1/agents/unpriced", "{model: local/m}").expect(201);
+    String fields = "scope: 'model:local/m', limits: {money: 5}, period: P1M";
+    budget("local", "{" + fields + "}");
+    say("unpriced", "s").expect(200);
+    Eventually.get(
+        "the model is reported",
+        () -> client.get("/v1/budgets/local").json().path("unpricedModels").toString(),
+        "[\"local/m\"]"::equals);
+    budget("local", "{" + fields + ", unpriced: refuse}");
+    String chat = "{model: local/m, messages: [{role: user, content: Hello}]}";
+    assertThat(client.post("/v1/chat/completions", chat).json().toString())
+        .contains("model_not_priced", "budget:local");
+    assertThat(say("unpriced", "s").json().path("code").asText()).isEqualTo("model_not_priced");
+    client.send("DELETE", "/v1/budgets/local", "").expect(204);
+    budget("local", "{" + fields + "}");
+    assertThat(client.get("/v1/budgets/local").json().has("unpricedModels")).isFalse();
   }
 
   @Test

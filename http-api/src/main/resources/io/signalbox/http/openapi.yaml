@@ -3490,7 +3490,8 @@ components:
         scope:
           description: >-
             The calls that count towards the budget. Omit it or use `tenant` for all calls. Otherwise, use a string such as
-            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately.
+            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately. A scope that no call can
+            match is refused.
           oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}}}]
         limits:
           type: object
@@ -3500,7 +3501,18 @@ components:
             tokens: {type: integer, minimum: 0}
             money: {type: number, minimum: 0, description: The maximum cost in US dollars.}
             time: {type: string, format: duration, description: The maximum total duration of calls.}
-        period: {type: string, format: duration, description: "The interval after which usage is reset. If omitted, usage is never reset."}
+        period: {type: string, format: duration, description: "The interval after which usage is reset. Weeks, months and years, such as `P1M`, are those of the calendar. If omitted, usage is never reset."}
+        timeZone: {type: string, description: "The time zone in which a period of whole days, weeks, months or years begins, such as `Europe/Berlin`. The default is UTC."}
+        warn:
+          type: object
+          description: Notifies channels once per period when the usage reaches a share of any total in `limits`, and when a model without a price is called.
+          required: [channels]
+          additionalProperties: false
+          properties:
+            percent: {type: integer, minimum: 1, maximum: 100, description: The threshold. The default is 80.}
+            channels: {type: array, minItems: 1, maxItems: 10, items: {type: string}}
+        unpriced: {enum: [report, refuse], description: "Whether a money budget reports or refuses calls of models without a price. The default is `report`."}
+        unpricedModels: {type: array, readOnly: true, items: {type: string}, description: The models without a price that were called in the current period. Their cost is missing from `usage`.}
         rate: {type: object, required: [calls], additionalProperties: false, properties: {calls: {type: integer, minimum: 1}, per: {type: string, format: duration, default: PT1S}, burst: {type: integer, minimum: 1}}}
         concurrency: {type: integer, minimum: 1}
         onLimit: {enum: [fail, wait], default: fail, description: Whether a run fails or waits at the limit. Direct tool calls always fail with 429.}

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -97,7 +98,7 @@ final class TestHttpServer {
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
         (_, _) -> Optional.empty(),
-        ResourceKindRegistry.builtIn(() -> Map.of("ticket", new TicketDetectorSpec())),
+        ResourceKindRegistry.builtIn(() -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         ModelDirectory.EMPTY,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

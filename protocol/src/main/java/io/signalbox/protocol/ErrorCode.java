@@ -94,6 +94,10 @@ public enum ErrorCode {
       Category.ACCESS,
       "The call would exceed a budget's total of money, tokens, calls or time.",
       "Wait for the budget's next period, or raise the budget."),
+  MODEL_NOT_PRICED(
+      Category.ACCESS,
+      "The model has no price, and a money budget that covers the call refuses such models.",
+      "Add the model's price to `signalbox.agents.models.prices`, or call another model."),
   RATE_LIMIT_EXCEEDED(
       Category.ACCESS,
       "The call would exceed a budget's rate limit or concurrency limit.",

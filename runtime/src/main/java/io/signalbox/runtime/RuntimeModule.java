@@ -12,7 +12,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
-import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.run.Outcome;
@@ -187,6 +187,7 @@ public final class RuntimeModule {
                         QuotaEntity.create(
                             context.getEntityId(),
                             catalog.tenantRules(),
+                            database,
                             settings.quota(),
                             clock,
                             context.getShard()))
@@ -267,7 +268,7 @@ public final class RuntimeModule {
       ActorSystem<?> system,
       Database database,
       RuntimeSettings settings,
-      ActorRef<NotificationRequest> sender) {
+      ActorRef<Notification> sender) {
     return spawn(
         system,
         ApprovalNotifier.create(database, settings.notifications(), InstantSource.system(), sender),

@@ -2,6 +2,8 @@ package io.signalbox.agents.notify;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import jakarta.mail.Authenticator;
 import jakarta.mail.Message;
@@ -15,7 +17,7 @@ import jakarta.mail.internet.MimeMessage;
 import java.time.Duration;
 import java.util.Properties;
 
-/** Sends an approval request as a plain-text email with a personal link for the recipient. */
+/** Sends a notification as a plain-text email. An approval request has a personal link. */
 final class EmailNotifier {
   private final Duration timeout;
 
@@ -23,7 +25,16 @@ final class EmailNotifier {
     this.timeout = timeout;
   }
 
-  void send(NotificationRequest notification, String password) throws CallException {
+  void send(Notification notification, String password) throws CallException {
+    switch (notification) {
+      case NotificationRequest it -> send(it, ApprovalSummary.headline(it), bodyText(it), password);
+      case BudgetNotification it ->
+          send(it, it.notice().headline(), it.notice().message() + "\n", password);
+    }
+  }
+
+  private void send(Notification notification, String subject, String text, String password)
+      throws CallException {
     JsonNode config = notification.channel().config();
     try {
       MimeMessage message =
@@ -32,10 +43,9 @@ final class EmailNotifier {
       message.setRecipient(
           Message.RecipientType.TO,
           new InternetAddress(notification.person().orElseThrow().address()));
-      message.setSubject(
-          ApprovalSummary.headline(notification).replaceAll("\\p{Cntrl}", " "), "UTF-8");
+      message.setSubject(subject.replaceAll("\\p{Cntrl}", " "), "UTF-8");
       message.setHeader("Auto-Submitted", "auto-generated");
-      message.setText(bodyText(notification), "UTF-8");
+      message.setText(text, "UTF-8");
       message.saveChanges();
       Transport.send(message);
     } catch (SendFailedException e) {

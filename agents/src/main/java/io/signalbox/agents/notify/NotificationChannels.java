@@ -7,6 +7,8 @@ import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -42,11 +44,15 @@ final class NotificationChannels {
    * Delivers the notification and returns a reference to the posted message, if the channel
    * provides one.
    */
-  Optional<JsonNode> deliver(NotificationRequest notification) throws CallException {
+  Optional<JsonNode> deliver(Notification notification) throws CallException {
     return switch (notification.channel().kind()) {
       case SLACK -> new SlackNotifier(this, settings.slack()).deliver(notification);
       case TEAMS -> {
-        JsonNode card = TeamsApprovalCard.of(notification);
+        JsonNode card =
+            switch (notification) {
+              case NotificationRequest it -> TeamsApprovalCard.of(it);
+              case BudgetNotification it -> TeamsApprovalCard.of(it.notice());
+            };
         requireSuccess(
             post(URI.create(secret(notification, "url")), bytes(card), Map.of(), notification),
             "Teams");
@@ -63,9 +69,14 @@ final class NotificationChannels {
     };
   }
 
-  private void sendWebhook(NotificationRequest notification) throws CallException {
+  private void sendWebhook(Notification notification) throws CallException {
     Instant now = clock.instant();
-    byte[] body = bytes(ApprovalWebhookBody.of(notification, now));
+    byte[] body =
+        bytes(
+            switch (notification) {
+              case NotificationRequest it -> ApprovalWebhookBody.of(it, now);
+              case BudgetNotification it -> BudgetNoticeMessages.webhook(it, now);
+            });
     Map<String, List<String>> headers = new HashMap<>();
     StandardWebhookSigner.sign(secret(notification, "secret"), notification.id(), now, body)
         .forEach((name, value) -> headers.put(name, List.of(value)));
@@ -73,14 +84,14 @@ final class NotificationChannels {
     requireSuccess(post(url, body, headers, notification), "The webhook's receiver");
   }
 
-  private String password(NotificationRequest notification) throws CallException {
+  private String password(Notification notification) throws CallException {
     return notification.channel().config().path("username").asText("").isEmpty()
         ? ""
         : secret(notification, "password");
   }
 
   /** Returns the value of the secret that the channel's config names in this field. */
-  String secret(NotificationRequest notification, String field) throws CallException {
+  String secret(Notification notification, String field) throws CallException {
     String name = notification.channel().config().path(field).asText("");
     String value = secretStore.fields(name).get("");
     if (value == null) {
@@ -95,7 +106,7 @@ final class NotificationChannels {
 
   /** Posts JSON and returns the response, whatever its status. */
   OutboundResponse post(
-      URI url, byte[] body, Map<String, List<String>> headers, NotificationRequest notification)
+      URI url, byte[] body, Map<String, List<String>> headers, Notification notification)
       throws CallException {
     Map<String, List<String>> allHeaders = new HashMap<>(headers);
     allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));

@@ -3,7 +3,7 @@ package io.signalbox.agents.notify;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
-import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.run.Outcome;
 import java.time.InstantSource;
@@ -33,7 +33,7 @@ public final class NotificationDispatcher {
   }
 
   /** Creates the dispatcher of a node. It owns and closes the HTTP transport. */
-  public static Behavior<NotificationRequest> create(
+  public static Behavior<Notification> create(
       NotificationSettings settings,
       java.util.function.Supplier<OutboundHttpTransport> transport,
       SecretStore secretStore,
@@ -42,20 +42,20 @@ public final class NotificationDispatcher {
         _ -> {
           NotificationDispatcher dispatcher =
               new NotificationDispatcher(settings, transport.get(), secretStore, clock);
-          return Behaviors.receive(NotificationRequest.class)
-              .onMessage(NotificationRequest.class, dispatcher::submit)
+          return Behaviors.receive(Notification.class)
+              .onMessage(Notification.class, dispatcher::submit)
               .onSignal(PreRestart.class, _ -> dispatcher.stop())
               .onSignal(PostStop.class, _ -> dispatcher.stop())
               .build();
         });
   }
 
-  private Behavior<NotificationRequest> submit(NotificationRequest notification) {
+  private Behavior<Notification> submit(Notification notification) {
     threads.execute(() -> notification.replyTo().tell(deliverAndReport(notification)));
     return Behaviors.same();
   }
 
-  private DeliveryResult deliverAndReport(NotificationRequest notification) {
+  private DeliveryResult deliverAndReport(Notification notification) {
     try {
       return new DeliveryResult.Delivered(notification.id(), channels.deliver(notification));
     } catch (CallException e) {
@@ -81,7 +81,7 @@ public final class NotificationDispatcher {
     return status == 400 || status == 404 || status == 410 || status == 413 || status == 422;
   }
 
-  private Behavior<NotificationRequest> stop() {
+  private Behavior<Notification> stop() {
     threads.shutdownNow();
     transport.close();
     return Behaviors.same();

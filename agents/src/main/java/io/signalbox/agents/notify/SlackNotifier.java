@@ -7,6 +7,8 @@ import io.signalbox.agents.tool.http.ResponseBodyParser;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import java.net.URI;
@@ -15,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Posts an approval request to a Slack channel and updates the message when the approval is
+ * Posts a notification to a Slack channel, and updates an approval request's message when it is
  * decided.
  */
 final class SlackNotifier {
@@ -27,7 +29,15 @@ final class SlackNotifier {
     this.defaultBaseUrl = defaultBaseUrl;
   }
 
-  Optional<JsonNode> deliver(NotificationRequest notification) throws CallException {
+  Optional<JsonNode> deliver(Notification notification) throws CallException {
+    return switch (notification) {
+      case NotificationRequest it -> deliverApproval(it);
+      case BudgetNotification it -> post(BudgetNoticeMessages.slack(it.notice()), it);
+    };
+  }
+
+  private Optional<JsonNode> deliverApproval(NotificationRequest notification)
+      throws CallException {
     ObjectNode body = SlackApprovalMessage.of(notification);
     if (notification.what() == Topic.SETTLED) {
       JsonNode posted = notification.reference().orElseThrow();
@@ -36,6 +46,10 @@ final class SlackNotifier {
       call("chat.update", body, notification);
       return Optional.empty();
     }
+    return post(body, notification);
+  }
+
+  private Optional<JsonNode> post(ObjectNode body, Notification notification) throws CallException {
     body.put("channel", notification.channel().config().path("channel").asText());
     JsonNode response = call("chat.postMessage", body, notification);
     ObjectNode reference = Json.object();
@@ -44,7 +58,7 @@ final class SlackNotifier {
     return Optional.of(reference);
   }
 
-  private JsonNode call(String method, JsonNode body, NotificationRequest notification)
+  private JsonNode call(String method, JsonNode body, Notification notification)
       throws CallException {
     String base = notification.channel().config().path("baseUrl").asText(defaultBaseUrl.toString());
     OutboundResponse response =

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.quota.BudgetNotice;
 
 /**
  * Renders an approval request as an Adaptive Card for a Teams Workflows webhook. Such a card cannot
@@ -13,18 +14,17 @@ import io.signalbox.protocol.notify.NotificationRequest;
 final class TeamsApprovalCard {
   private TeamsApprovalCard() {}
 
+  /** Renders a notice about a budget, which needs no response. */
+  static JsonNode of(BudgetNotice notice) {
+    ObjectNode envelope = Json.object();
+    addTextBlock(addCard(envelope, notice.headline()).withArrayProperty("body"), notice.message());
+    return envelope;
+  }
+
   static JsonNode of(NotificationRequest notification) {
-    ObjectNode envelope = Json.object().put("type", "message");
-    ObjectNode attachment = envelope.putArray("attachments").addObject();
-    attachment.put("contentType", "application/vnd.microsoft.card.adaptive");
-    attachment.putNull("contentUrl");
-    ObjectNode card = attachment.putObject("content");
-    card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");
-    card.put("type", "AdaptiveCard").put("version", "1.4");
-    ArrayNode body = card.putArray("body");
-    addTextBlock(body, ApprovalSummary.headline(notification))
-        .put("weight", "Bolder")
-        .put("size", "Medium");
+    ObjectNode envelope = Json.object();
+    ObjectNode card = addCard(envelope, ApprovalSummary.headline(notification));
+    ArrayNode body = card.withArrayProperty("body");
     ArrayNode factSet = body.addObject().put("type", "FactSet").putArray("facts");
     ApprovalSummary.fields(notification.approval())
         .forEach(
@@ -42,6 +42,17 @@ final class TeamsApprovalCard {
           body, "Decide with the API or the command line: " + notification.approval().id());
     }
     return envelope;
+  }
+
+  private static ObjectNode addCard(ObjectNode envelope, String headline) {
+    ObjectNode attachment = envelope.put("type", "message").putArray("attachments").addObject();
+    attachment.put("contentType", "application/vnd.microsoft.card.adaptive");
+    attachment.putNull("contentUrl");
+    ObjectNode card = attachment.putObject("content");
+    card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");
+    card.put("type", "AdaptiveCard").put("version", "1.4");
+    addTextBlock(card.putArray("body"), headline).put("weight", "Bolder").put("size", "Medium");
+    return card;
   }
 
   private static ObjectNode addTextBlock(ArrayNode body, String text) {

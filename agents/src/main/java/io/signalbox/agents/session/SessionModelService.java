@@ -109,7 +109,10 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
   static Optional<Duration> limitDelay(ModelAnswer answer) {
     return answer instanceof ModelAnswer.Failed failed
             && failed.limited().filter(LimitExceeded::waits).isPresent()
-        ? failed.retryAfter().map(it -> it.compareTo(MAX_LIMIT_DELAY) < 0 ? it : MAX_LIMIT_DELAY)
+        ? failed
+            .retryAfter()
+            .filter(it -> it.compareTo(MAX_LIMIT_DELAY) < 0)
+            .or(() -> Optional.of(MAX_LIMIT_DELAY))
         : Optional.empty();
   }
 

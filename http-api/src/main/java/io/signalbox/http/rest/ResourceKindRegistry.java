@@ -8,6 +8,7 @@ import io.signalbox.http.rest.governance.ModelRouteKind;
 import io.signalbox.http.rest.governance.PolicyKind;
 import io.signalbox.http.rest.governance.TaintRuleKind;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import java.util.List;
 import java.util.Set;
@@ -29,10 +30,15 @@ public final class ResourceKindRegistry {
     this.kinds = kinds;
   }
 
-  /** Returns the kinds that Signalbox ships with. Add a line here to register a new one. */
-  public static ResourceKindRegistry builtIn(DetectorCatalog detectors) {
+  /**
+   * Returns the kinds that Signalbox ships with. Add a line here to register a new one.
+   *
+   * @param modelProviders the providers that a budget may name; if empty, it may name any
+   */
+  public static ResourceKindRegistry builtIn(
+      DetectorCatalog detectors, Set<String> modelProviders) {
     return new ResourceKindRegistry(List.of())
-        .with(new BudgetKind())
+        .with(new BudgetKind(new BudgetScopeValidator(modelProviders)))
         .with(new ChannelKind())
         .with(new GuardrailKind(detectors))
         .with(new ModelRouteKind())

@@ -82,8 +82,7 @@ public final class SingleTaskRunner {
     String kind = error.type().substring(error.type().lastIndexOf('/') + 1);
     String detail = error.title() + error.detail().map(text -> ": " + text).orElse("");
     if (error.status() == 429) {
-      return ProblemException.of(429, "limited", detail)
-          .retryAfter(error.retryAfter().orElse(DEFAULT_RETRY_AFTER));
+      return limited(error, detail);
     }
     if (error.status() == 403
         && (error.rule().isPresent()
@@ -97,5 +96,18 @@ public final class SingleTaskRunner {
           : ProblemException.invalid(detail);
     }
     return ProblemException.of(502, "bad-gateway", detail);
+  }
+
+  /** A limit of the gateway that states no delay never resets, so a retry would not help. */
+  private static ProblemException limited(WorkflowError error, String detail) {
+    ProblemException problem = ProblemException.of(429, "limited", detail);
+    if (error.rule().isEmpty()) {
+      return problem.retryAfter(error.retryAfter().orElse(DEFAULT_RETRY_AFTER));
+    }
+    return error
+        .retryAfter()
+        .map(problem::retryAfter)
+        .orElse(problem)
+        .withMember("rule", TextNode.valueOf(error.rule().get()));
   }
 }

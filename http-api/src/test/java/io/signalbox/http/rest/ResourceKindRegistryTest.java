@@ -7,12 +7,13 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ResourceKindRegistryTest {
-  private final ResourceKindRegistry builtIn = ResourceKindRegistry.builtIn(Map::of);
+  private final ResourceKindRegistry builtIn = ResourceKindRegistry.builtIn(Map::of, Set.of());
 
   private record NamedKind(String name, String path) implements ResourceKind<String> {
     @Override

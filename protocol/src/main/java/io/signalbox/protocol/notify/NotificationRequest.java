@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A node-local request to deliver one notification once.
+ * A node-local request to deliver one notification about an approval once.
  *
  * @param id the same for every attempt
  * @param person the recipient, if the channel addresses individuals
@@ -27,7 +27,8 @@ public record NotificationRequest(
     Optional<String> link,
     Optional<JsonNode> reference,
     Instant leaseUntil,
-    ActorRef<DeliveryResult> replyTo) {
+    ActorRef<DeliveryResult> replyTo)
+    implements Notification {
   /** The subject of the notification. */
   public enum Topic {
     /** An approval is requested. */

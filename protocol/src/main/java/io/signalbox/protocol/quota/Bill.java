@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *     runs that it starts
  * @param needed the amounts that must be left for the reservation to be granted, if they exceed
  *     {@code most}
+ * @param unpricedModel the called model, if it has no price
  */
 public record Bill(
     String tenant,
@@ -25,7 +26,8 @@ public record Bill(
     Map<String, String> path,
     QuotaAmounts most,
     Optional<List<Map<String, String>>> above,
-    Optional<QuotaAmounts> needed)
+    Optional<QuotaAmounts> needed,
+    Optional<String> unpricedModel)
     implements Sent {
   @JsonCreator
   public Bill {
@@ -35,7 +37,7 @@ public record Bill(
 
   /** Creates a bill that is charged to one path only. */
   public Bill(String tenant, String key, Map<String, String> path, QuotaAmounts most) {
-    this(tenant, key, path, most, Optional.empty(), Optional.empty());
+    this(tenant, key, path, most, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Returns a copy that is granted only if this many times its tokens and cost are left. */
@@ -48,7 +50,7 @@ public record Bill(
         above,
         Optional.of(
             new QuotaAmounts(
-                most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())));
+                most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())), unpricedModel);
   }
 
   /**
@@ -61,7 +63,12 @@ public record Bill(
     List<Map<String, String>> others =
         namespaces.stream().skip(1).distinct().map(it -> ancestorPath(it, root)).toList();
     return new Bill(
-        tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others), needed);
+        tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others), needed, unpricedModel);
+  }
+
+  /** Returns a copy which states that the called model has no price. */
+  public Bill withUnpricedModel(String model) {
+    return new Bill(tenant, key, path, most, above, needed, Optional.of(model));
   }
 
   private Map<String, String> ancestorPath(String namespace, Optional<String> root) {

@@ -1,6 +1,8 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,9 +16,13 @@ import java.util.Optional;
  * @param tokens the input and output tokens per period
  * @param costMicros the cost per period, in millionths of a dollar
  * @param time the total call duration per period
- * @param period the interval after which counting restarts; if absent, it never does
+ * @param period the fixed interval after which counting restarts
  * @param rate the rate limit
  * @param concurrency the maximum number of calls in flight
+ * @param calendar the calendar period after which counting restarts; if it and {@code period} are
+ *     absent, counting never restarts
+ * @param warn the notification channels and the usage at which they are warned
+ * @param unpriced the treatment of models without a price; if absent, they are reported
  */
 public record Budget(
     String name,
@@ -28,7 +34,10 @@ public record Budget(
     Optional<Duration> period,
     Optional<Rate> rate,
     Optional<Integer> concurrency,
-    OnLimit onLimit) {
+    OnLimit onLimit,
+    Optional<CalendarPeriod> calendar,
+    Optional<Warning> warn,
+    Optional<Unpriced> unpriced) {
   public static final String EACH = "*";
   public static final String NAMESPACE = "namespace";
   public static final String KEY = "key";
@@ -42,6 +51,27 @@ public record Budget(
 
   public Budget {
     scope = Map.copyOf(scope);
+  }
+
+  /**
+   * A warning that is sent once per period.
+   *
+   * @param percent the share of any one total at which it is sent
+   */
+  public record Warning(int percent, List<String> channels) {
+    public Warning {
+      channels = List.copyOf(channels);
+    }
+  }
+
+  /** What a money budget does with a call of a model that has no price. */
+  public enum Unpriced {
+    /** The call is made and counts as free, and the model is reported. */
+    @JsonProperty("report")
+    REPORT,
+    /** The call is refused. */
+    @JsonProperty("refuse")
+    REFUSE
   }
 
   /**
@@ -64,5 +94,38 @@ public record Budget(
               String value = path.get(it.getKey());
               return value != null && (it.getValue().equals(EACH) || it.getValue().equals(value));
             });
+  }
+
+  /** Returns whether the budget has a limit on money and the call counts against it. */
+  public boolean limitsCostOf(Bill bill) {
+    return costMicros.isPresent() && bill.paths().anyMatch(this::covers);
+  }
+
+  /** Returns whether calls of models without a price are refused. */
+  public boolean refusesUnpriced() {
+    return unpriced.equals(Optional.of(Unpriced.REFUSE));
+  }
+
+  /**
+   * Returns the start of the period that contains the instant, unless the budget never resets.
+   * Fixed periods follow each other without gaps from the Unix epoch.
+   */
+  public Optional<Instant> periodStart(Instant at) {
+    return calendar.map(it -> it.start(at)).or(() -> period.map(it -> fixedStart(it, at)));
+  }
+
+  /** Returns the end of the period that contains the instant, unless the budget never resets. */
+  public Optional<Instant> periodEnd(Instant at) {
+    return calendar.map(it -> it.end(at)).or(() -> period.map(it -> fixedStart(it, at).plus(it)));
+  }
+
+  /** Returns the period as an ISO 8601 duration, unless the budget never resets. */
+  public Optional<String> periodText() {
+    return calendar.map(CalendarPeriod::text).or(() -> period.map(Duration::toString));
+  }
+
+  private static Instant fixedStart(Duration period, Instant at) {
+    long length = Math.max(1, period.toMillis());
+    return Instant.ofEpochMilli(Math.floorDiv(at.toEpochMilli(), length) * length);
   }
 }

@@ -21,19 +21,38 @@ public sealed interface QuotaReply extends Sent {
   /** The call may be made; it is counted. */
   record Granted(String key) implements QuotaReply {}
 
-  /** A limit is reached; nothing was counted. Nodes that predate error codes send no code. */
-  record Refused(LimitExceeded limit, String detail, Duration retryAfter, Optional<String> code)
-      implements QuotaReply {}
+  /**
+   * A limit is reached; nothing was counted. Nodes that predate error codes send no code.
+   *
+   * @param permanent true if waiting does not help, so that only older nodes use {@code retryAfter}
+   */
+  record Refused(
+      LimitExceeded limit,
+      String detail,
+      Duration retryAfter,
+      Optional<String> code,
+      Optional<Boolean> permanent)
+      implements QuotaReply {
+    /** Returns the delay after which the call may fit, if the limit ever frees capacity. */
+    public Optional<Duration> retryDelay() {
+      return permanent.orElse(false) ? Optional.empty() : Optional.of(retryAfter);
+    }
+  }
 
   /** The entity has too many pending requests. */
   record Busy(Duration retryAfter) implements QuotaReply {}
 
   record Done() implements QuotaReply {}
 
-  /** The usage of a budget, for each value that it counts separately. */
-  record Gauges(List<Gauge> gauges) implements QuotaReply {
+  /**
+   * The usage of a budget, for each value that it counts separately.
+   *
+   * @param unpricedModels the models without a price that were called in the current period
+   */
+  record Gauges(List<Gauge> gauges, Optional<List<String>> unpricedModels) implements QuotaReply {
     public Gauges {
       gauges = List.copyOf(gauges);
+      unpricedModels = unpricedModels.map(List::copyOf);
     }
   }
 

@@ -20,9 +20,7 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
 
   /** Returns a budget that limits the cost of the call, if any does. */
   public Optional<Budget> findMoneyBudget(Bill bill) {
-    return budgets.stream()
-        .filter(budget -> budget.costMicros().isPresent() && bill.paths().anyMatch(budget::covers))
-        .findFirst();
+    return budgets.stream().filter(budget -> budget.limitsCostOf(bill)).findFirst();
   }
 
   /**

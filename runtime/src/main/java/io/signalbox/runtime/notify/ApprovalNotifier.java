@@ -1,7 +1,7 @@
 package io.signalbox.runtime.notify;
 
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
-import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.runtime.storage.Database;
@@ -30,7 +30,7 @@ public final class ApprovalNotifier {
   private final Database database;
   private final NotifySettings settings;
   private final InstantSource clock;
-  private final ActorRef<NotificationRequest> sender;
+  private final ActorRef<Notification> sender;
   private final ActorRef<DeliveryResult> reports;
   private final ApprovalLinks links;
   private final NotificationPreparer preparer;
@@ -54,7 +54,7 @@ public final class ApprovalNotifier {
       Database database,
       NotifySettings settings,
       InstantSource clock,
-      ActorRef<NotificationRequest> sender) {
+      ActorRef<Notification> sender) {
     this.context = context;
     this.database = database;
     this.settings = settings;
@@ -70,7 +70,7 @@ public final class ApprovalNotifier {
       Database database,
       NotifySettings settings,
       InstantSource clock,
-      ActorRef<NotificationRequest> sender) {
+      ActorRef<Notification> sender) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
@@ -171,9 +171,9 @@ public final class ApprovalNotifier {
     context
         .getLog()
         .warn(
-            "{} for approval {} through {} (attempt {}): {}",
+            "{} for {} through {} (attempt {}): {}",
             exhausted ? "Giving up on the notification" : "Will retry the notification",
-            due.approvalId(),
+            due.notice().map(it -> "budget " + it.budget()).orElse("approval " + due.approvalId()),
             due.channelName(),
             due.attempts(),
             reason);

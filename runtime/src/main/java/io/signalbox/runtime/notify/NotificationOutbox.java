@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.storage.FairQueueSql;
 import java.sql.Connection;
@@ -24,7 +25,12 @@ import java.util.Optional;
 final class NotificationOutbox {
   private NotificationOutbox() {}
 
-  /** A due notification, with its approval as the views have it. */
+  /**
+   * A due notification, with its approval as the views have it.
+   *
+   * @param what the topic, if the notification is about an approval
+   * @param notice the notice, if it is about a budget
+   */
   record Due(
       String tenant,
       String id,
@@ -32,7 +38,8 @@ final class NotificationOutbox {
       String approvalId,
       String channelName,
       String recipient,
-      Topic what,
+      Optional<Topic> what,
+      Optional<BudgetNotice> notice,
       int attempts,
       Optional<ApprovalView> approval,
       Optional<NotificationChannel> channel,
@@ -60,7 +67,8 @@ final class NotificationOutbox {
                        exists (select 1 from notification a
                          where a.tenant = t.tenant and a.approval = t.approval
                            and a.channel = t.channel and a.recipient = t.recipient
-                           and a.step = t.step and a.what <> 'settled' and a.state = 'due')
+                           and a.step = t.step and a.what <> 'settled' and a.state = 'due'),
+                       t.notice
                   from taken t
                   left join approval_view v on v.tenant = t.tenant and v.id = t.approval
                   left join lateral (
@@ -82,7 +90,10 @@ final class NotificationOutbox {
                   row.getString(4),
                   row.getString(5),
                   row.getString(6),
-                  Topic.valueOf(row.getString(7).toUpperCase(Locale.ROOT)),
+                  Optional.of(row.getString(7))
+                      .filter(it -> !it.equals("budget"))
+                      .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
+                  read(row.getString(13), BudgetNotice.class),
                   row.getInt(8),
                   read(row.getString(9), ApprovalView.class),
                   read(row.getString(10), NotificationChannel.class),
@@ -100,8 +111,8 @@ final class NotificationOutbox {
     for (String recipient : recipients) {
       update(
           connection,
-          "insert into notification (tenant, run, approval, channel, recipient, what, step)"
-              + " select tenant, run, approval, channel, ?, what, step from notification"
+          "insert into notification (tenant, run, approval, channel, recipient, what, step, notice)"
+              + " select tenant, run, approval, channel, ?, what, step, notice from notification"
               + " where tenant = ? and id = ? on conflict do nothing",
           recipient,
           due.tenant(),
@@ -147,7 +158,8 @@ final class NotificationOutbox {
                (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
         select tenant, gen_random_uuid()::text, 'notification', attempts, reason, run, channel,
                'urn:signalbox:notification', id,
-               json_build_object('approval', approval, 'channel', channel,
+               json_build_object(case what when 'budget' then 'notice' else 'approval' end,
+                                 coalesce(notice, to_json(approval)), 'channel', channel,
                                  'recipient', recipient, 'what', what)
           from gone
         """,

@@ -5,6 +5,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
+import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
@@ -35,24 +37,37 @@ final class NotificationPreparer {
   }
 
   /** A notification that is ready to be sent. */
-  record Ready(NotificationOutbox.Due due, NotificationRequest errand) {}
+  record Ready(NotificationOutbox.Due due, Notification errand) {}
 
   List<Ready> prepare(Connection connection, List<NotificationOutbox.Due> all, Instant now)
       throws SQLException {
     List<Ready> ready = new ArrayList<>();
     for (NotificationOutbox.Due due : all) {
-      Optional<NotificationRequest> request = toRequest(connection, due, now);
+      Optional<Notification> request = toRequest(connection, due, now);
       request.ifPresent(it -> ready.add(new Ready(due, it)));
     }
     return ready;
   }
 
-  private Optional<NotificationRequest> toRequest(
+  private Optional<Notification> toRequest(
       Connection connection, NotificationOutbox.Due due, Instant now) throws SQLException {
     if (due.channel().isEmpty()) {
       NotificationOutbox.moveToDeadLetters(
           connection, due, "there is no channel named " + due.channelName());
       return Optional.empty();
+    }
+    if (due.notice().isPresent()) {
+      NotificationChannel channel = due.channel().get();
+      return hasRecipient(connection, due, channel)
+          ? Optional.of(
+              new BudgetNotification(
+                  due.id(),
+                  channel,
+                  person(channel, due.recipient()),
+                  due.notice().get(),
+                  now.plus(settings.lease()),
+                  reports))
+          : Optional.empty();
     }
     if (due.approval().isEmpty()) {
       // Its run has been deleted.
@@ -61,24 +76,18 @@ final class NotificationPreparer {
     }
     ApprovalView approval = due.approval().get();
     NotificationChannel channel = due.channel().get();
+    Topic topic = due.what().orElseThrow();
     boolean open = approval.status().equals("open");
-    if (due.what() == Topic.SETTLED ? !shouldAnnounceClosure(connection, due, channel) : !open) {
-      if (due.what() != Topic.SETTLED) {
+    if (topic == Topic.SETTLED ? !shouldAnnounceClosure(connection, due, channel) : !open) {
+      if (topic != Topic.SETTLED) {
         NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
       }
       return Optional.empty();
     }
-    if (channel.kind() == Kind.EMAIL && due.recipient().isEmpty()) {
-      NotificationOutbox.splitByRecipient(
-          connection, due, channel.people().stream().map(Person::address).toList());
+    if (!hasRecipient(connection, due, channel)) {
       return Optional.empty();
     }
     Optional<Person> person = person(channel, due.recipient());
-    if (channel.kind() == Kind.EMAIL && person.isEmpty()) {
-      NotificationOutbox.moveToDeadLetters(
-          connection, due, due.recipient() + " is no longer a recipient of " + channel.name());
-      return Optional.empty();
-    }
     Optional<String> link = Optional.empty();
     if (open && person.isPresent()) {
       link =
@@ -91,7 +100,7 @@ final class NotificationPreparer {
             due.id(),
             channel,
             person,
-            due.what(),
+            topic,
             approval,
             summarize(approval),
             link,
@@ -123,6 +132,29 @@ final class NotificationPreparer {
       NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
     }
     return false;
+  }
+
+  /**
+   * Returns whether the notification can be sent as it is. An email to a whole channel is replaced
+   * with one per recipient, and an email to a former recipient becomes a dead letter.
+   */
+  private static boolean hasRecipient(
+      Connection connection, NotificationOutbox.Due due, NotificationChannel channel)
+      throws SQLException {
+    if (channel.kind() != Kind.EMAIL) {
+      return true;
+    }
+    if (due.recipient().isEmpty()) {
+      NotificationOutbox.splitByRecipient(
+          connection, due, channel.people().stream().map(Person::address).toList());
+      return false;
+    }
+    if (channel.person(due.recipient()).isEmpty()) {
+      NotificationOutbox.moveToDeadLetters(
+          connection, due, due.recipient() + " is no longer a recipient of " + channel.name());
+      return false;
+    }
+    return true;
   }
 
   private static Optional<Person> person(NotificationChannel channel, String recipient) {

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import java.time.Duration;
@@ -10,24 +11,18 @@ import java.util.function.LongFunction;
 
 /** Checks whether a call fits into one budget. All methods are pure. */
 final class BudgetLimitChecker {
-  /** The retry delay for a budget without a period, where it is unknown when capacity returns. */
-  private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(60);
 
   private static final Duration CONCURRENCY_RETRY_AFTER = Duration.ofSeconds(1);
 
   private BudgetLimitChecker() {}
 
-  /** The reason that a call does not fit, and the delay after which it may. */
-  record Violation(ErrorCode code, String reason, Duration retryAfter) {}
+  /** The reason that a call does not fit, and the delay after which it may, if it ever will. */
+  record Violation(ErrorCode code, String reason, Optional<Duration> retryAfter) {}
 
   static Optional<Violation> check(
       Budget budget, QuotaCounterId id, QuotaCounter counter, QuotaAmounts max, Instant now) {
     QuotaAmounts projected = counter.committed().plus(max);
-    Duration retryAfter =
-        budget
-            .period()
-            .map(it -> Duration.between(now, QuotaCounterId.startOfPeriod(it, now).plus(it)))
-            .orElse(DEFAULT_RETRY_AFTER);
+    Optional<Duration> retryAfter = budget.periodEnd(now).map(it -> Duration.between(now, it));
     return checkTotal(
             budget.calls(),
             projected.calls(),
@@ -62,12 +57,26 @@ final class BudgetLimitChecker {
         .or(() -> checkConcurrency(budget, counter, now));
   }
 
+  /** Refuses a model without a price if the budget limits its cost and asks for that. */
+  static Optional<Violation> checkPrice(Budget budget, Bill bill) {
+    return bill.unpricedModel()
+        .filter(_ -> budget.refusesUnpriced() && budget.limitsCostOf(bill))
+        .map(
+            model ->
+                new Violation(
+                    ErrorCode.MODEL_NOT_PRICED,
+                    ("budget %s refuses the model %s because it has no price; add its price to"
+                            + " signalbox.agents.models.prices")
+                        .formatted(budget.name(), model),
+                    Optional.empty()));
+  }
+
   private static Optional<Violation> checkTotal(
       Optional<Long> limit,
       long projected,
       LongFunction<String> format,
       Budget budget,
-      Duration retryAfter) {
+      Optional<Duration> retryAfter) {
     return limit
         .filter(max -> projected > max)
         .map(
@@ -78,7 +87,7 @@ final class BudgetLimitChecker {
                         .formatted(
                             budget.name(),
                             format.apply(max),
-                            budget.period().map(it -> " " + QuotaAmountFormat.per(it)).orElse(""),
+                            QuotaAmountFormat.periodSuffix(budget),
                             format.apply(projected)),
                     retryAfter));
   }
@@ -102,7 +111,7 @@ final class BudgetLimitChecker {
                         budget.name(),
                         QuotaAmountFormat.count(rate.calls(), "call"),
                         QuotaAmountFormat.per(rate.per())),
-                Duration.between(burstLimit, projected)))
+                Optional.of(Duration.between(burstLimit, projected))))
         : Optional.empty();
   }
 
@@ -118,6 +127,6 @@ final class BudgetLimitChecker {
                     ErrorCode.RATE_LIMIT_EXCEEDED,
                     "budget %s allows %s at once"
                         .formatted(budget.name(), QuotaAmountFormat.count(max, "call")),
-                    CONCURRENCY_RETRY_AFTER));
+                    Optional.of(CONCURRENCY_RETRY_AFTER)));
   }
 }

@@ -1,7 +1,9 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.quota.Budget;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Locale;
 
 /** Formats the amounts and periods of budgets for error messages, without rounding them. */
 final class QuotaAmountFormat {
@@ -40,5 +42,15 @@ final class QuotaAmountFormat {
   /** Returns a phrase such as "per minute" or "per 30 days". */
   static String per(Duration period) {
     return "per " + duration(period).replaceFirst("^1 ", "");
+  }
+
+  /** Returns a phrase such as " per month", or an empty text if the budget never resets. */
+  static String periodSuffix(Budget budget) {
+    return budget
+        .calendar()
+        .map(it -> count(it.count(), it.unit().name().toLowerCase(Locale.ROOT)))
+        .map(it -> " per " + it.replaceFirst("^1 ", ""))
+        .or(() -> budget.period().map(it -> " " + per(it)))
+        .orElse("");
   }
 }

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.quota.Budget;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +22,12 @@ record QuotaCounterId(String budget, String value, String since) {
             .filter(it -> Budget.EACH.equals(budget.scope().get(it)))
             .map(it -> path.getOrDefault(it, ""))
             .collect(Collectors.joining(","));
-    return new QuotaCounterId(
-        budget.name(),
-        value,
-        budget.period().map(it -> startOfPeriod(it, now).toString()).orElse(""));
+    return new QuotaCounterId(budget.name(), value, periodOf(budget, now));
+  }
+
+  /** Returns the start of the current period as it is stored, or empty if there is none. */
+  static String periodOf(Budget budget, Instant now) {
+    return budget.periodStart(now).map(Instant::toString).orElse("");
   }
 
   static QuotaCounterId of(String id) {
@@ -40,14 +41,5 @@ record QuotaCounterId(String budget, String value, String since) {
 
   Optional<Instant> periodStart() {
     return since.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(since));
-  }
-
-  /**
-   * Returns the start of the current period. Periods follow each other without gaps from the Unix
-   * epoch.
-   */
-  static Instant startOfPeriod(Duration period, Instant now) {
-    long length = Math.max(1, period.toMillis());
-    return Instant.ofEpochMilli(Math.floorDiv(now.toEpochMilli(), length) * length);
   }
 }

@@ -4,6 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEvent;
@@ -14,20 +15,27 @@ import io.signalbox.runtime.quota.QuotaState.Stage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides a batch of quota requests in order. Each request sees the reservations of the earlier
  * ones.
  */
 final class QuotaDecider {
+  /** The retry delay if it is unknown when capacity returns. */
+  private static final Duration RECHECK_DELAY = Duration.ofSeconds(60);
+
   private final List<Budget> budgets;
   private final Bounds bounds;
   private final Instant now;
   private final List<QuotaEvent> events = new ArrayList<>();
+  private final Set<String> settledCounters = new HashSet<>();
   private QuotaState state;
 
   /**
@@ -52,6 +60,11 @@ final class QuotaDecider {
     return state;
   }
 
+  /** Returns the counters whose usage may have grown in this batch. */
+  Set<String> settledCounters() {
+    return Collections.unmodifiableSet(settledCounters);
+  }
+
   private void record(QuotaEvent event) {
     state = state.apply(event, now);
     events.add(event);
@@ -61,6 +74,12 @@ final class QuotaDecider {
     boolean replacing = chargedToOtherCounters(bill);
     if (state.wasGranted(bill.key()) && !replacing) {
       return new QuotaReply.Granted(bill.key());
+    }
+    for (Budget budget : budgets) {
+      Optional<Violation> unpriced = BudgetLimitChecker.checkPrice(budget, bill);
+      if (unpriced.isPresent()) {
+        return refusal(budget, OnLimit.FAIL, unpriced.get());
+      }
     }
     QuotaEvent refund = new QuotaEvent.Returned(bill.key());
     QuotaState baseState = replacing ? state.apply(refund, now) : state;
@@ -74,11 +93,7 @@ final class QuotaDecider {
             BudgetLimitChecker.check(budget, id, counter, bill.needed().orElse(bill.most()), now)
                 .or(() -> checkCounterLimit(id.text()));
         if (violation.isPresent()) {
-          return new QuotaReply.Refused(
-              new LimitExceeded("budget:" + budget.name(), budget.onLimit()),
-              violation.get().reason(),
-              violation.get().retryAfter(),
-              violation.get().code().asField());
+          return refusal(budget, budget.onLimit(), violation.get());
         }
         counters.add(id.text());
         budget
@@ -97,6 +112,15 @@ final class QuotaDecider {
       record(new QuotaEvent.Reserved(bill.key(), bill.most(), counters, rates, permits, until));
     }
     return new QuotaReply.Granted(bill.key());
+  }
+
+  private static QuotaReply refusal(Budget budget, OnLimit onLimit, Violation violation) {
+    return new QuotaReply.Refused(
+        new LimitExceeded("budget:" + budget.name(), onLimit),
+        violation.reason(),
+        violation.retryAfter().orElse(RECHECK_DELAY),
+        violation.code().asField(),
+        Optional.of(violation.retryAfter().isEmpty()));
   }
 
   /**
@@ -134,7 +158,7 @@ final class QuotaDecider {
                 ErrorCode.BUDGET_EXCEEDED,
                 "the tenant has %d counters already (signalbox.runtime.quota.counters)"
                     .formatted(bounds.counters()),
-                Duration.ofSeconds(60)));
+                Optional.of(RECHECK_DELAY)));
   }
 
   void settle(String key, End end, Optional<QuotaAmounts> actual) {
@@ -142,6 +166,7 @@ final class QuotaDecider {
     if (charge == null || charge.stage() == Stage.MADE) {
       return;
     }
+    settledCounters.addAll(charge.counters());
     switch (end) {
       case DONE -> {
         if (charge.stage() == Stage.OPEN) {
@@ -173,7 +198,7 @@ final class QuotaDecider {
           budgets.stream().filter(b -> b.name().equals(id.budget())).findFirst();
       boolean periodOver =
           id.periodStart()
-              .flatMap(began -> budget.flatMap(Budget::period).map(began::plus))
+              .flatMap(began -> budget.flatMap(b -> b.periodEnd(began)))
               .map(ended -> ended.plus(bounds.remember()).isBefore(now))
               .orElse(false);
       if (periodOver && it.getValue().open() == 0) {
@@ -187,7 +212,7 @@ final class QuotaDecider {
             it -> it.getValue().stage() == Stage.OPEN && it.getValue().at().isBefore(lostBefore))
         .map(Map.Entry::getKey)
         .toList()
-        .forEach(key -> record(new QuotaEvent.Kept(key)));
+        .forEach(key -> settle(key, End.UNKNOWN, Optional.empty()));
     record(new QuotaEvent.Swept(now.minus(bounds.remember()), expired));
   }
 }

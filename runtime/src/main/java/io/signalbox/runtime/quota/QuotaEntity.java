@@ -1,18 +1,21 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.QuotaReply.Gauge;
-import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.storage.Database;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -27,6 +30,9 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforc
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the quotas of one tenant. Requests that arrive during a write are decided as one batch,
@@ -36,12 +42,27 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 public final class QuotaEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
         QuotaCommand, JournalRow<QuotaEventBatch>, QuotaEntity.Kept> {
+  private static final Logger LOG = LoggerFactory.getLogger(QuotaEntity.class);
   private static final Duration SETTLE_DELAY = Duration.ofMillis(20);
+  private static final Duration NOTICE_RETRY_DELAY = Duration.ofSeconds(5);
+  private static final QuotaReply UNAVAILABLE = new QuotaReply.Busy(Duration.ofSeconds(2));
 
   /** The state and the digest of the last stored row. */
   public record Kept(QuotaState state, String head) {}
 
-  private record PendingReply(ActorRef<QuotaReply> replyTo, QuotaReply reply) {}
+  /** A reply that is sent once the batch is stored and the reply itself is complete. */
+  private record PendingReply(ActorRef<QuotaReply> replyTo, CompletionStage<QuotaReply> reply) {
+    static Optional<PendingReply> of(ActorRef<QuotaReply> replyTo, QuotaReply reply) {
+      return Optional.of(new PendingReply(replyTo, CompletableFuture.completedStage(reply)));
+    }
+
+    void send() {
+      reply.whenComplete((it, failure) -> replyTo.tell(failure == null ? it : UNAVAILABLE));
+    }
+  }
+
+  /** A write of notices has ended. The list is empty if it failed. */
+  private record NoticesWritten(List<BudgetNoticeTracker.Entry> stored) implements QuotaCommand {}
 
   private record Ready() implements QuotaCommand {}
 
@@ -61,6 +82,8 @@ public final class QuotaEntity
   private final ActorContext<QuotaCommand> context;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final List<QuotaCommand> queue = new ArrayList<>();
+  private final BudgetNoticeTracker notices = new BudgetNoticeTracker();
+  private final BudgetNoticeReporter reporter;
   private boolean ready;
   private boolean loading;
   private boolean flushing;
@@ -70,11 +93,12 @@ public final class QuotaEntity
   public static Behavior<QuotaCommand> create(
       String tenant,
       TenantRulesCache rulebooks,
+      Database database,
       QuotaSettings settings,
       InstantSource clock,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     return Behaviors.setup(
-        context -> new QuotaEntity(tenant, rulebooks, settings, clock, context, shard));
+        context -> new QuotaEntity(tenant, rulebooks, database, settings, clock, context, shard));
   }
 
   /** Returns the message with which the shard stops the entity. */
@@ -85,6 +109,7 @@ public final class QuotaEntity
   private QuotaEntity(
       String tenant,
       TenantRulesCache rulebooks,
+      Database database,
       QuotaSettings settings,
       InstantSource clock,
       ActorContext<QuotaCommand> context,
@@ -94,6 +119,7 @@ public final class QuotaEntity
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2));
     this.tenant = tenant;
     this.rulebooks = rulebooks;
+    this.reporter = new BudgetNoticeReporter(tenant, database, notices);
     this.settings = settings;
     this.clock = clock;
     this.context = context;
@@ -142,9 +168,16 @@ public final class QuotaEntity
         yield flush(stored);
       }
       case NotReady it -> onLoadFailed(it);
+      case NoticesWritten it -> {
+        reporter.writeEnded(it.stored());
+        writeNotices();
+        yield Effect().noReply();
+      }
       case InternalCommand.FLUSH -> flush(stored);
       case InternalCommand.IDLE -> {
-        shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
+        if (!reporter.hasPending()) {
+          shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
+        }
         yield Effect().noReply();
       }
       case InternalCommand.STOP -> Effect().stop().thenNoReply();
@@ -194,42 +227,89 @@ public final class QuotaEntity
     }
     flushing = false;
     Instant now = clock.instant();
-    TenantRules rules = rulebooks.current(tenant);
-    var decider =
-        new QuotaDecider(rules.limits().budgets(), settings.bounds(), stored.state(), now);
+    List<Budget> budgets = rulebooks.current(tenant).limits().budgets();
+    var decider = new QuotaDecider(budgets, settings.bounds(), stored.state(), now);
     List<PendingReply> replies = new ArrayList<>(queue.size());
     for (QuotaCommand command : queue) {
-      decide(decider, command).ifPresent(replies::add);
+      decide(decider, command, budgets, now).ifPresent(replies::add);
     }
     queue.clear();
     if (!now.isBefore(sweepAt) && !decider.events().isEmpty()) {
       decider.sweep();
+      notices.retainCalls(decider.state());
       sweepAt = now.plus(settings.sweepEvery());
     }
+    Runnable afterWrite =
+        () -> {
+          replies.forEach(PendingReply::send);
+          notices.checkThresholds(budgets, decider.state(), decider.settledCounters(), now);
+          writeNotices();
+        };
     if (decider.events().isEmpty()) {
-      replies.forEach(it -> it.replyTo().tell(it.reply()));
+      afterWrite.run();
       return Effect().noReply();
     }
     return Effect()
         .persist(JournalRow.of(new QuotaEventBatch(now, stored.head(), decider.events())))
-        .thenRun((Kept _) -> replies.forEach(it -> it.replyTo().tell(it.reply())))
+        .thenRun((Kept _) -> afterWrite.run())
         .thenNoReply();
   }
 
-  private static Optional<PendingReply> decide(QuotaDecider decider, QuotaCommand command) {
+  private void writeNotices() {
+    reporter.startWrite().ifPresent(write -> write.whenComplete(this::onNoticesWritten));
+  }
+
+  /** Runs outside the actor, so it only sends a message. */
+  private void onNoticesWritten(
+      List<BudgetNoticeTracker.Entry> stored, @Nullable Throwable failure) {
+    if (failure == null) {
+      context.getSelf().tell(new NoticesWritten(stored));
+    } else {
+      LOG.warn("Could not store the budget notices of tenant {}. Retrying.", tenant, failure);
+      context.scheduleOnce(NOTICE_RETRY_DELAY, context.getSelf(), new NoticesWritten(List.of()));
+    }
+  }
+
+  private Optional<PendingReply> decide(
+      QuotaDecider decider, QuotaCommand command, List<Budget> budgets, Instant now) {
     return switch (command) {
-      case QuotaCommand.Reserve it ->
-          Optional.of(new PendingReply(it.replyTo(), decider.reserve(it.bill(), it.until())));
+      case QuotaCommand.Reserve it -> {
+        QuotaReply reply = decider.reserve(it.bill(), it.until());
+        if (reply instanceof QuotaReply.Granted) {
+          notices.onGranted(it.bill());
+        }
+        yield PendingReply.of(it.replyTo(), reply);
+      }
       case QuotaCommand.Settle it -> {
         decider.settle(it.key(), it.end(), it.actual());
-        yield Optional.of(new PendingReply(it.replyTo(), new QuotaReply.Done()));
+        notices
+            .onSettled(it.key(), it.end(), budgets, now)
+            .ifPresent(BudgetNoticeReporter::countUnpricedCall);
+        yield PendingReply.of(it.replyTo(), new QuotaReply.Done());
       }
       case QuotaCommand.Drop it -> {
         decider.drop(it.budget());
-        yield Optional.of(new PendingReply(it.replyTo(), new QuotaReply.Done()));
+        yield Optional.of(
+            new PendingReply(
+                it.replyTo(), reporter.delete(it.budget()).thenApply(_ -> new QuotaReply.Done())));
       }
-      case QuotaCommand.Show it ->
-          Optional.of(new PendingReply(it.replyTo(), show(decider.state(), it.budget())));
+      case QuotaCommand.Show it -> {
+        List<Gauge> gauges = gauges(decider.state(), it.budget());
+        yield budgets.stream()
+            .filter(budget -> budget.name().equals(it.budget()) && budget.costMicros().isPresent())
+            .findFirst()
+            .map(
+                budget ->
+                    new PendingReply(
+                        it.replyTo(),
+                        reporter
+                            .unpricedModels(budget, now)
+                            .thenApply(
+                                models -> new QuotaReply.Gauges(gauges, Optional.of(models)))))
+            .or(
+                () ->
+                    PendingReply.of(it.replyTo(), new QuotaReply.Gauges(gauges, Optional.empty())));
+      }
       default -> Optional.empty();
     };
   }
@@ -238,13 +318,12 @@ public final class QuotaEntity
     loading = false;
     flushing = false;
     context.getLog().warn("The quota entity could not load its tenant's budgets.", it.cause());
-    QuotaReply busy = new QuotaReply.Busy(Duration.ofSeconds(2));
     for (QuotaCommand command : queue) {
       switch (command) {
-        case QuotaCommand.Reserve r -> r.replyTo().tell(busy);
-        case QuotaCommand.Settle s -> s.replyTo().tell(busy);
-        case QuotaCommand.Drop d -> d.replyTo().tell(busy);
-        case QuotaCommand.Show s -> s.replyTo().tell(busy);
+        case QuotaCommand.Reserve r -> r.replyTo().tell(UNAVAILABLE);
+        case QuotaCommand.Settle s -> s.replyTo().tell(UNAVAILABLE);
+        case QuotaCommand.Drop d -> d.replyTo().tell(UNAVAILABLE);
+        case QuotaCommand.Show s -> s.replyTo().tell(UNAVAILABLE);
         default -> {}
       }
     }
@@ -252,23 +331,18 @@ public final class QuotaEntity
     return Effect().noReply();
   }
 
-  private static QuotaReply show(QuotaState state, String budget) {
-    return new QuotaReply.Gauges(
-        state.counters().entrySet().stream()
-            .filter(it -> QuotaCounterId.of(it.getKey()).budget().equals(budget))
-            .sorted(java.util.Map.Entry.comparingByKey())
-            .limit(1000)
-            .map(
-                it -> {
-                  QuotaCounterId id = QuotaCounterId.of(it.getKey());
-                  QuotaCounter counter = it.getValue();
-                  return new Gauge(
-                      id.value(),
-                      id.periodStart(),
-                      counter.used(),
-                      counter.reserved(),
-                      counter.open());
-                })
-            .toList());
+  private static List<Gauge> gauges(QuotaState state, String budget) {
+    return state.counters().entrySet().stream()
+        .filter(it -> QuotaCounterId.of(it.getKey()).budget().equals(budget))
+        .sorted(java.util.Map.Entry.comparingByKey())
+        .limit(1000)
+        .map(
+            it -> {
+              QuotaCounterId id = QuotaCounterId.of(it.getKey());
+              QuotaCounter counter = it.getValue();
+              return new Gauge(
+                  id.value(), id.periodStart(), counter.used(), counter.reserved(), counter.open());
+            })
+        .toList();
   }
 }

@@ -95,7 +95,10 @@ class QuotaLawsTest {
           maybe(Duration.ofSeconds(1 + random.nextInt(90))),
           Optional.empty(),
           maybe(1 + random.nextInt(4)),
-          OnLimit.FAIL);
+          OnLimit.FAIL,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
 
     void play() {
@@ -203,8 +206,8 @@ class QuotaLawsTest {
                       .period()
                       .map(
                           p ->
-                              QuotaCounterId.startOfPeriod(p, now)
-                                  .equals(QuotaCounterId.startOfPeriod(p, it.at())))
+                              now.toEpochMilli() / p.toMillis()
+                                  == it.at().toEpochMilli() / p.toMillis())
                       .orElse(true))
           .map(Told::drawn)
           .reduce(QuotaAmounts.NONE, QuotaAmounts::plus);
@@ -220,8 +223,8 @@ class QuotaLawsTest {
                       .period()
                       .map(
                           p ->
-                              QuotaCounterId.startOfPeriod(p, now)
-                                  .equals(QuotaCounterId.startOfPeriod(p, it.at())))
+                              now.toEpochMilli() / p.toMillis()
+                                  == it.at().toEpochMilli() / p.toMillis())
                       .orElse(true))
           .count();
     }
@@ -267,7 +270,10 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            OnLimit.FAIL);
+            OnLimit.FAIL,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var deciding = new QuotaDecider(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
     for (String child : List.of("one", "two")) {
       assertThat(deciding.reserve(bill(child), BEGIN)).isInstanceOf(QuotaReply.Granted.class);
@@ -288,7 +294,10 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            OnLimit.FAIL);
+            OnLimit.FAIL,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var deciding = new QuotaDecider(List.of(each), BOUNDS, QuotaState.EMPTY, BEGIN);
     deciding.reserve(ofTool("spent", "earlier"), BEGIN);
     deciding.reserve(ofTool("first", "lost"), BEGIN);
@@ -329,7 +338,10 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            OnLimit.FAIL);
+            OnLimit.FAIL,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var deciding = new QuotaDecider(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
     Bill first = new Bill("default", "first", Map.of(), new QuotaAmounts(1, 0, 0, 0));
     Bill second = new Bill("default", "second", Map.of(), new QuotaAmounts(1, 0, 0, 0));
@@ -354,7 +366,10 @@ class QuotaLawsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            OnLimit.FAIL);
+            OnLimit.FAIL,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var before = new QuotaDecider(List.of(one), BOUNDS, QuotaState.EMPTY, BEGIN);
     before.reserve(new Bill("default", "made", Map.of(), new QuotaAmounts(1, 0, 0, 0)), BEGIN);
     before.reserve(new Bill("default", "doubt", Map.of(), new QuotaAmounts(1, 0, 0, 0)), BEGIN);

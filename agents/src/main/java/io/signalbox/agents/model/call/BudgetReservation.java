@@ -76,9 +76,7 @@ record BudgetReservation(
         return model.apply(limit(offer));
       }
       Optional<Outcome.Failed> refusal =
-          modelAccounts
-              .quotas()
-              .reserve(
+          modelAccounts.reserve(
                   isLast ? bill.get() : bill.get().withHeadroom(HEADROOM),
                   context.call().leaseUntil());
       if (refusal.isEmpty()) {

@@ -24,6 +24,7 @@ import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -131,7 +132,7 @@ public record ModelAccounting(
     if (!tenantLimits.hasBudgetFor(bill)) {
       return model.get();
     }
-    Optional<Outcome.Failed> refusal = quotas.reserve(bill, clock.instant().plus(maxCallDuration));
+    Optional<Outcome.Failed> refusal = reserve(bill, clock.instant().plus(maxCallDuration));
     if (refusal.isPresent()) {
       Outcome.Failed failure = refusal.get();
       return new ModelAnswer.Failed(
@@ -139,6 +140,20 @@ public record ModelAccounting(
           .withCode(failure.errorCode());
     }
     return callAndSettle(bill, model);
+  }
+
+  /**
+   * Reserves quota for a model call, and returns the failure if that is not possible. If the model
+   * has no price, each money budget that covers the call reports or refuses it.
+   */
+  public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
+    String model = bill.path().getOrDefault(Budget.MODEL, "");
+    boolean unpriced = usesTokens(model) && prices.find(model).isEmpty();
+    return quotas.reserve(unpriced ? bill.withUnpricedModel(model) : bill, until);
+  }
+
+  private static boolean usesTokens(String model) {
+    return !model.startsWith("scripted/") && !model.startsWith("a2a/");
   }
 
   private ModelAnswer callAndSettle(Bill bill, Supplier<ModelAnswer> model) {
@@ -196,14 +211,14 @@ public record ModelAccounting(
 
   private QuotaAmounts maxAmounts(ModelRequest request) {
     String model = request.agent().model();
-    if (model.startsWith("scripted/") || model.startsWith("a2a/")) {
+    if (!usesTokens(model)) {
       return new QuotaAmounts(1, 0, 0, maxCallDuration.toMillis());
     }
     var usage = estimate.estimate(request);
     return new QuotaAmounts(
         1,
         usage.inputTokens() + usage.outputTokens(),
-        prices.of(model).applyTo(usage).costMicros(),
+        prices.maxCostMicros(model, usage.inputTokens(), usage.outputTokens()),
         maxCallDuration.toMillis());
   }
 

@@ -56,6 +56,14 @@ public record ModelsSettings(
         egressSettings.hosts(), egressSettings.networks(), egressSettings.loopback(), trusted);
   }
 
+  /** Returns every name that can precede a model, including built-in providers not yet set up. */
+  public Set<String> providerNames() {
+    Set<String> names = new TreeSet<>(providers.keySet());
+    names.addAll(ProviderRegistry.BUILT_IN.kinds());
+    names.addAll(Set.of("scripted", "a2a"));
+    return names;
+  }
+
   public static ModelsSettings from(Config config) {
     return from(config, ProviderRegistry.BUILT_IN, System.getenv());
   }

@@ -116,16 +116,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
             return Optional.empty();
           }
           case QuotaReply.Refused refusal -> {
-            return Optional.of(
-                new Outcome.Failed(
-                        "communication",
-                        429,
-                        refusal.detail(),
-                        Optional.of(refusal.retryAfter()),
-                        Optional.empty(),
-                        Optional.of(refusal.limit()))
-                    .withCode(
-                        LegacyErrorPhrases.resolveQuotaRefusal(refusal.code(), refusal.detail())));
+            return Optional.of(toFailure(refusal));
           }
           case QuotaReply.Busy busy -> {
             reason = "it is overloaded";
@@ -143,6 +134,18 @@ public final class QuotaAccounting implements QuotaPrefetcher {
       }
     }
     return Optional.of(unreachable(reason));
+  }
+
+  private static Outcome.Failed toFailure(QuotaReply.Refused refusal) {
+    ErrorCode code = LegacyErrorPhrases.resolveQuotaRefusal(refusal.code(), refusal.detail());
+    return new Outcome.Failed(
+            "communication",
+            code == ErrorCode.MODEL_NOT_PRICED ? 422 : 429,
+            refusal.detail(),
+            refusal.retryDelay(),
+            Optional.empty(),
+            Optional.of(refusal.limit()))
+        .withCode(code);
   }
 
   /**

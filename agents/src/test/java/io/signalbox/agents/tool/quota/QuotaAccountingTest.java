@@ -88,7 +88,8 @@ class QuotaAccountingTest {
             new LimitExceeded("budget:b", OnLimit.FAIL),
             detail,
             Duration.ZERO,
-            Optional.ofNullable(sentCode)));
+            Optional.ofNullable(sentCode),
+            Optional.empty()));
     assertThat(accounts.reserve(ORDER.bill().orElseThrow(), Instant.EPOCH).orElseThrow().code())
         .contains(code);
   }
@@ -105,7 +106,11 @@ class QuotaAccountingTest {
   void aCallWhoseEarlyReservationWasRefusedReservesAgainWhenDispatched() {
     refusals.add(
         new QuotaReply.Refused(
-            new LimitExceeded("budget:b", OnLimit.FAIL), "full", Duration.ZERO, Optional.empty()));
+            new LimitExceeded("budget:b", OnLimit.FAIL),
+            "full",
+            Duration.ZERO,
+            Optional.empty(),
+            Optional.empty()));
     accounts.prefetch(ORDER);
     assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
     assertThat(told).containsExactly("reserve", "reserve", "DONE");

@@ -5,6 +5,7 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetJson;
+import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.Budget;
@@ -14,7 +15,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.concurrent.CompletionStage;
 
 /** Budgets and rate limits. Reading one budget includes its usage. */
-public record BudgetKind() implements ResourceKind<Budget> {
+public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Budget> {
 
   @Override
   public String name() {
@@ -33,7 +34,7 @@ public record BudgetKind() implements ResourceKind<Budget> {
 
   @Override
   public Budget parse(String name, JsonFieldReader fields) {
-    return BudgetJson.parse(name, fields);
+    return BudgetJson.parse(name, fields, scopes);
   }
 
   @Override

@@ -165,16 +165,13 @@ public final class SummaryRoutes {
             .map(it -> it.used().plus(it.reserved()))
             .reduce(QuotaAmounts.NONE, QuotaAmounts::plus);
     ObjectNode budgetJson = Json.object().put("name", budget.name());
-    budget.period().ifPresent(it -> budgetJson.put("period", it.toString()));
+    budget.periodText().ifPresent(it -> budgetJson.put("period", it));
     budgetJson.set("limits", BudgetJson.limitsToJson(budget));
     return budgetJson.set("used", BudgetJson.amountsToJson(used));
   }
 
   private static boolean isCurrentPeriod(Budget budget, QuotaReply.Gauge gauge, Instant now) {
-    return budget
-        .period()
-        .map(it -> gauge.since().filter(since -> since.plus(it).isAfter(now)).isPresent())
-        .orElse(true);
+    return gauge.since().equals(budget.periodStart(now));
   }
 
   /** Prefers the agent's own budget, then a per-agent budget, then the tenant's. */

@@ -16,16 +16,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Converts budgets to and from the JSON of requests and responses. */
 public final class BudgetJson {
   private static final BigDecimal MILLION = BigDecimal.valueOf(1_000_000);
   private static final long MAX_AMOUNT = 1_000_000_000_000_000L;
+  private static final int DEFAULT_WARNING_PERCENT = 80;
+  private static final int MAX_CHANNELS = 10;
+  private static final Pattern CHANNEL = Pattern.compile("[!-~]{1,128}");
 
   private BudgetJson() {}
 
-  public static Budget parse(String name, JsonFieldReader fields) {
-    fields.ignore("usage");
+  public static Budget parse(String name, JsonFieldReader fields, BudgetScopeValidator scopes) {
+    fields.ignore("usage", "unpricedModels");
     Map<String, String> scope = parseScope(fields);
     boolean hasLimits = fields.any("limits").isPresent();
     JsonFieldReader limits =
@@ -34,26 +39,47 @@ public final class BudgetJson {
     Optional<Long> tokens = wholeNumber(limits, "tokens");
     Optional<Long> money = parseMoneyMicros(limits);
     Optional<Duration> time = positiveDuration(limits, "time");
-    Optional<Duration> period = positiveDuration(fields, "period");
+    BudgetPeriodParser.Parsed period = BudgetPeriodParser.parse(fields);
     Optional<Rate> rate = fields.object("rate").map(_ -> parseRate(fields.nestedObject("rate")));
     Optional<Integer> concurrency =
         fields.any("concurrency").map(_ -> fields.integer("concurrency", 1, 1, 1_000_000));
     OnLimit onLimit = OnLimit.parse(fields.choice("onLimit", List.of("fail", "wait")));
-    if (calls.isEmpty()
-        && tokens.isEmpty()
-        && money.isEmpty()
-        && time.isEmpty()
-        && rate.isEmpty()
-        && concurrency.isEmpty()) {
+    Optional<Budget.Warning> warn =
+        fields.object("warn").map(_ -> parseWarning(fields.nestedObject("warn")));
+    Optional<Budget.Unpriced> unpriced =
+        Optional.of(Budget.Unpriced.REFUSE)
+            .filter(_ -> fields.choice("unpriced", List.of("report", "refuse")).equals("refuse"));
+    boolean hasTotal = Stream.of(calls, tokens, money, time).anyMatch(Optional::isPresent);
+    if (warn.isPresent() && !hasTotal) {
+      fields.addError("warn", "needs a total in limits to which its percentage can refer");
+    }
+    if (unpriced.isPresent() && money.isEmpty()) {
+      fields.addError("unpriced", "can be refuse only if the budget sets limits.money");
+    }
+    if (!hasTotal && rate.isEmpty() && concurrency.isEmpty()) {
       fields.addError(
           "limits",
           "must set calls, tokens, money or time, unless the budget has rate or concurrency");
     }
-    if (scope.containsValue(Budget.EACH) && period.isEmpty() && hasLimits) {
+    if (scope.containsValue(Budget.EACH) && period.neverResets() && hasLimits) {
       fields.addError("period", "is required if each value of the scope has its own budget");
     }
+    scopes.findErrors(scope).forEach(it -> fields.addError("scope", it));
     fields.validate();
-    return new Budget(name, scope, calls, tokens, money, time, period, rate, concurrency, onLimit);
+    return new Budget(
+        name,
+        scope,
+        calls,
+        tokens,
+        money,
+        time,
+        period.fixed(),
+        rate,
+        concurrency,
+        onLimit,
+        period.calendar(),
+        warn,
+        unpriced);
   }
 
   /**
@@ -86,6 +112,16 @@ public final class BudgetJson {
           }
         });
     return scope;
+  }
+
+  private static Budget.Warning parseWarning(JsonFieldReader warn) {
+    List<String> channels = warn.texts("channels").stream().distinct().toList();
+    if (channels.isEmpty()
+        || channels.size() > MAX_CHANNELS
+        || channels.stream().anyMatch(it -> !CHANNEL.matcher(it).matches())) {
+      warn.addError("channels", "must name 1 to " + MAX_CHANNELS + " notification channels");
+    }
+    return new Budget.Warning(warn.integer("percent", DEFAULT_WARNING_PERCENT, 1, 100), channels);
   }
 
   private static Rate parseRate(JsonFieldReader rate) {
@@ -142,7 +178,10 @@ public final class BudgetJson {
     if (!limits.isEmpty()) {
       text.set("limits", limits);
     }
-    budget.period().ifPresent(it -> text.put("period", it.toString()));
+    budget.periodText().ifPresent(it -> text.put("period", it));
+    budget.calendar().ifPresent(it -> text.put("timeZone", it.zone().getId()));
+    budget.warn().ifPresent(it -> text.set("warn", Json.tree(it)));
+    budget.unpriced().ifPresent(it -> text.set("unpriced", Json.tree(it)));
     budget
         .rate()
         .ifPresent(
@@ -177,6 +216,10 @@ public final class BudgetJson {
       item.set("reserved", amountsToJson(gauge.reserved()));
       item.put("open", gauge.open());
     }
+    gauges
+        .unpricedModels()
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> budget.set("unpricedModels", Json.tree(it)));
     return budget;
   }
 

@@ -251,14 +251,18 @@ public final class DecisionContext {
   }
 
   WorkflowError error(TaskExecution execution, Outcome.Failed failure) {
-    return WorkflowError.standard(
+    WorkflowError error =
+        WorkflowError.standard(
             failure.kind(),
             failure.status(),
             title(failure.kind()),
             failure.detail(),
-            execution.task())
-        .withCode(failure.errorCode())
-        .withRetryAfter(failure.limited().flatMap(_ -> failure.retryAfter()));
+            execution.task());
+    return failure
+        .limited()
+        .map(limit -> error.withRule(limit.rule()).withRetryAfter(failure.retryAfter()))
+        .orElse(error)
+        .withCode(failure.errorCode());
   }
 
   private static String title(String kind) {

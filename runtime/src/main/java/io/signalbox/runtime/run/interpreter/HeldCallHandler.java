@@ -20,7 +20,8 @@ import java.util.Set;
 
 /** Holds unsent calls until a freeze ends or a limit has capacity. */
 final class HeldCallHandler {
-  private static final Duration DEFAULT_DELAY = Duration.ofSeconds(10);
+  /** The interval at which a call checks whether a budget that never resets has been raised. */
+  private static final Duration DEFAULT_DELAY = Duration.ofSeconds(60);
 
   private final DecisionContext context;
 

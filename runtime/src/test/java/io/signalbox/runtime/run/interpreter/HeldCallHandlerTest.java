@@ -100,7 +100,10 @@ class HeldCallHandlerTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    OnLimit.FAIL)),
+                    OnLimit.FAIL,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty())),
             List.of());
     return play.start("{}").lastSent().bill();
   }

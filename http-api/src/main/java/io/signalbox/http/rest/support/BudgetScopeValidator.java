@@ -1,0 +1,81 @@
+package io.signalbox.http.rest.support;
+
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.Budget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds budget scopes that no call can match. Only new budgets are checked, so stored ones still
+ * load.
+ *
+ * @param providers the names of the model providers, or none if they are not known
+ */
+public record BudgetScopeValidator(Set<String> providers) {
+  /** The kinds of principal that can start a run. */
+  private static final List<String> PRINCIPAL_KINDS =
+      List.of("service", "user", "agent", "hook", "schedule", "event", "system");
+
+  public BudgetScopeValidator {
+    providers = Set.copyOf(providers);
+  }
+
+  /** Returns the reasons why the scope never matches, as continuations of the field's name. */
+  public List<String> findErrors(Map<String, String> scope) {
+    List<String> errors = new ArrayList<>();
+    new TreeMap<>(scope)
+        .forEach(
+            (dimension, value) ->
+                findError(dimension, value)
+                    .ifPresent(
+                        it -> errors.add("never matches " + dimension + ":" + value + ": " + it)));
+    if (scope.containsKey(Budget.TOOL) && scope.containsKey(Budget.MODEL)) {
+      errors.add("never matches, because no call has both a tool and a model: use two budgets");
+    }
+    return errors;
+  }
+
+  private Optional<String> findError(String dimension, String value) {
+    if (value.equals(Budget.EACH) || value.isBlank()) {
+      return Optional.empty();
+    }
+    if (value.contains(Budget.EACH)) {
+      return Optional.of("patterns are not supported, so write a whole name or * alone");
+    }
+    if (!value.equals(value.strip())) {
+      return Optional.of("remove the spaces around the name");
+    }
+    return switch (dimension) {
+      case Budget.KEY -> findKeyError(value);
+      case Budget.MODEL -> findModelError(value);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> findKeyError(String principal) {
+    String[] parts = principal.split(":", 2);
+    return parts.length == 2 && PRINCIPAL_KINDS.contains(parts[0]) && !parts[1].isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "write the principal as KIND:NAME, such as key:service:billing, where KIND is one of "
+                + PRINCIPAL_KINDS);
+  }
+
+  private Optional<String> findModelError(String model) {
+    if (model.startsWith(ModelRoute.PREFIX)) {
+      return Optional.of("a call counts for the model that its route chose, so name that model");
+    }
+    String[] parts = model.split("/", 2);
+    if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
+      return Optional.of("write the model as PROVIDER/MODEL, such as model:openai/gpt-5-mini");
+    }
+    return providers.isEmpty() || providers.contains(parts[0])
+        ? Optional.empty()
+        : Optional.of("the provider must be one of " + new TreeSet<>(providers));
+  }
+}

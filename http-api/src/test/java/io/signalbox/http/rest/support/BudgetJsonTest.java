@@ -1,0 +1,95 @@
+package io.signalbox.http.rest.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BudgetJsonTest {
+  private static ObjectNode object(String fields) throws Exception {
+    return (ObjectNode) Json.MAPPER.readTree("{" + fields.replace('`', '"') + "}");
+  }
+
+  /** Parses a money budget with the given fields, stores it and returns it as the API does. */
+  private static ObjectNode roundTrip(String fields) throws Exception {
+    Budget budget =
+        BudgetJson.parse(
+            "b",
+            JsonFieldReader.of(object("`limits`:{`money`:5}").setAll(object(fields))),
+            new BudgetScopeValidator(Set.of("openai", "bedrock")));
+    return BudgetJson.toJson(Json.MAPPER.treeToValue(Json.tree(budget), Budget.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          `period`:`P1M` | `period`:`P1M`,`timeZone`:`UTC`
+          `period`:`P12M` | `period`:`P1Y`
+          `period`:`P2W` | `period`:`P2W`
+          `period`:`P1D` | `period`:`PT24H`
+          `period`:`P1D`,`timeZone`:`Asia/Tokyo` | `period`:`P1D`,`timeZone`:`Asia/Tokyo`
+          `period`:`P1M`,`scope`:`key:*` | `scope`:{`key`:`*`}
+          `warn`:{`channels`:[`ops`,`ops`]} | `warn`:{`percent`:80,`channels`:[`ops`]}
+          `unpriced`:`refuse` | `unpriced`:`refuse`
+          """)
+  void aBudgetIsReturnedInAFormThatCanBeSentAgain(String sent, String expected) throws Exception {
+    ObjectNode returned = roundTrip(sent);
+    assertThat(returned.properties()).containsAll(object(expected).properties());
+    String again = returned.deepCopy().without("name").toString();
+    assertThat(roundTrip(again.substring(1, again.length() - 1))).isEqualTo(returned);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          `period`:`P0M` | ten years
+          `period`:`P999999999Y` | ten years
+          `period`:`PT0S` | ten years
+          `period`:`P1M2D` | whole weeks, months or years
+          `period`:`PT1H`,`timeZone`:`UTC` | needs a period of whole days
+          `timeZone`:`UTC` | needs a period of whole days
+          `period`:`P1M`,`timeZone`:`Mars` | not Mars
+          `warn`:{`percent`:50} | notification channels
+          `warn`:{`percent`:0,`channels`:[`ops`]} | from 1 to 100
+          `warn`:{`channels`:[`ops`]},`limits`:{},`concurrency`:1 | needs a total
+          `unpriced`:`refuse`,`limits`:{`calls`:1} | limits.money
+          `unpriced`:`free` | must be one of
+          `scope`:`key:support` | KIND:NAME
+          `scope`:`key:team:support` | KIND:NAME
+          `scope`:`key:service:*` | patterns are not supported
+          `scope`:`model:gpt-5` | PROVIDER/MODEL
+          `scope`:`model:openai/*` | patterns are not supported
+          `scope`:`model:route/fast` | its route chose
+          `scope`:`model:opnai/gpt-5` | one of [bedrock, openai]
+          `scope`:`agent: clerk` | remove the spaces
+          `scope`:{`tool`:`t`,`model`:`openai/m`} | both a tool and a model
+          """)
+  void anImpossibleBudgetIsRefusedWithTheRemedy(String fields, String message) {
+    assertThatThrownBy(() -> roundTrip(fields)).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key:service:support",
+        "key:schedule:default/nightly",
+        "model:bedrock/anthropic.claude-v2:1",
+        "tool:call:http"
+      })
+  void aScopeThatCanMatchIsAccepted(String scope) throws Exception {
+    String[] parts = scope.split(":", 2);
+    assertThat(roundTrip("`scope`:`" + scope + "`").path("scope").path(parts[0]).asText())
+        .isEqualTo(parts[1]);
+  }
+}

@@ -1,0 +1,22 @@
+package io.signalbox.protocol.notify;
+
+import io.signalbox.protocol.approval.NotificationChannel;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A node-local request to deliver one message from the outbox through a channel. */
+public sealed interface Notification permits NotificationRequest, BudgetNotification {
+  /** Returns the message's id, which is the same for every attempt. */
+  String id();
+
+  NotificationChannel channel();
+
+  /** Returns the recipient, if the channel addresses individuals. */
+  Optional<NotificationChannel.Person> person();
+
+  /** Returns the time after which nothing may be sent. */
+  Instant leaseUntil();
+
+  ActorRef<NotificationRequest.DeliveryResult> replyTo();
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.protocol.quota;
+
+import org.jspecify.annotations.NullMarked;

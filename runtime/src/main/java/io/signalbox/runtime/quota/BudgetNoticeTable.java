@@ -1,0 +1,99 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The notices that budgets have given. A notice and its messages in the outbox are inserted in one
+ * transaction, and a notice that exists is not inserted again.
+ */
+final class BudgetNoticeTable {
+  /** The most unpriced models to report per budget and period, because callers choose the names. */
+  static final int MAX_UNPRICED_MODELS = 100;
+
+  private BudgetNoticeTable() {}
+
+  /** Stores the notices and returns those that are new. */
+  static List<BudgetNoticeTracker.Entry> insert(
+      Connection connection, String tenant, List<BudgetNoticeTracker.Entry> entries)
+      throws SQLException {
+    Sql.update(
+        connection,
+        "delete from budget_notice where tenant = ? and ends_at < now() - interval '1 day'",
+        tenant);
+    List<BudgetNoticeTracker.Entry> inserted = new ArrayList<>();
+    for (BudgetNoticeTracker.Entry entry : entries) {
+      if (insertIfNew(connection, tenant, entry)) {
+        inserted.add(entry);
+        for (String channel : entry.channels()) {
+          Sql.update(
+              connection,
+              "insert into notification (tenant, run, approval, channel, what, notice)"
+                  + " values (?, '', gen_random_uuid()::text, ?, 'budget', ?::json)",
+              tenant,
+              channel,
+              Json.tree(entry.notice()).toString());
+        }
+      }
+    }
+    return inserted;
+  }
+
+  private static boolean insertIfNew(
+      Connection connection, String tenant, BudgetNoticeTracker.Entry entry) throws SQLException {
+    BudgetNoticeTracker.Key key = entry.key();
+    return Sql.update(
+            connection,
+            """
+            insert into budget_notice (tenant, budget, kind, period, subject, ends_at)
+            select tenant, budget, kind, period, subject, nullif(ends_at, '')::timestamptz
+              from (values (?, ?, ?, ?, ?, ?)) as fresh (tenant, budget, kind, period, subject, ends_at)
+             where kind <> 'unpriced'
+                or ? > (select count(*) from budget_notice n
+                         where (n.tenant, n.budget, n.kind, n.period)
+                             = (fresh.tenant, fresh.budget, fresh.kind, fresh.period))
+            on conflict do nothing
+            """,
+            tenant,
+            key.budget(),
+            key.kind().name().toLowerCase(Locale.ROOT),
+            key.period(),
+            key.subject(),
+            entry.until().map(Instant::toString).orElse(""),
+            MAX_UNPRICED_MODELS)
+        == 1;
+  }
+
+  /** Returns the unpriced models that were called under the budget in the period. */
+  static List<String> unpricedModels(
+      Connection connection, String tenant, String budget, String period) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select subject from budget_notice"
+                + " where tenant = ? and budget = ? and kind = 'unpriced' and period = ?")) {
+      statement.setString(1, tenant);
+      statement.setString(2, budget);
+      statement.setString(3, period);
+      List<String> models = new ArrayList<>();
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          models.add(rows.getString(1));
+        }
+      }
+      return models;
+    }
+  }
+
+  static int delete(Connection connection, String tenant, String budget) throws SQLException {
+    return Sql.update(
+        connection, "delete from budget_notice where tenant = ? and budget = ?", tenant, budget);
+  }
+}

@@ -1,0 +1,214 @@
+package io.signalbox.runtime.quota;
+
+import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetNotice;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/**
+ * Finds the notices that a tenant's budgets cause, and holds them until they are stored. A warning
+ * follows from the journalled counters alone, so a new tracker finds any that its predecessor did
+ * not store. Only the quota entity may call it.
+ */
+final class BudgetNoticeTracker {
+  /** The most notices to hold, and the most stored ones to remember. */
+  private static final int MAX_NOTICES = 10_000;
+
+  /**
+   * Identifies a notice, so that it is sent only once.
+   *
+   * @param period the start of the period, or empty
+   * @param subject the model, or the scope value together with the threshold
+   */
+  record Key(String budget, BudgetNotice.Kind kind, String period, String subject) {}
+
+  /**
+   * A notice to store.
+   *
+   * @param until the end of its period, if the budget has one
+   */
+  record Entry(Key key, BudgetNotice notice, List<String> channels, Optional<Instant> until) {}
+
+  private final Map<Key, Entry> pending = new LinkedHashMap<>();
+  private final Set<Key> stored =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder().maximumSize(MAX_NOTICES).<Key, Boolean>build().asMap());
+
+  /** The calls of unpriced models that have not been settled, by call key. */
+  private final Map<String, Bill> unpricedCalls = new HashMap<>();
+
+  private List<Budget> checkedBudgets = List.of();
+
+  void onGranted(Bill bill) {
+    if (bill.unpricedModel().isPresent()) {
+      unpricedCalls.put(bill.key(), bill);
+    }
+  }
+
+  /**
+   * Returns the unpriced model that the call used, if any. A call that the provider rejected is not
+   * reported, because its model may not even exist.
+   */
+  Optional<String> onSettled(String key, End end, List<Budget> budgets, Instant now) {
+    Bill bill = unpricedCalls.remove(key);
+    if (bill == null || end == End.FAILED) {
+      return Optional.empty();
+    }
+    String model = bill.unpricedModel().orElseThrow();
+    budgets.stream().filter(it -> it.limitsCostOf(bill)).forEach(it -> addUnpriced(it, model, now));
+    return Optional.of(model);
+  }
+
+  /** Forgets the calls that ended without a settlement. */
+  void retainCalls(QuotaState state) {
+    unpricedCalls.keySet().retainAll(state.calls().keySet());
+  }
+
+  /**
+   * Finds the counters that have reached their threshold. All counters are checked the first time
+   * and after a change of the budgets, and otherwise only the given ones.
+   */
+  void checkThresholds(
+      List<Budget> budgets, QuotaState state, Collection<String> changed, Instant now) {
+    Collection<String> ids = budgets.equals(checkedBudgets) ? changed : state.counters().keySet();
+    checkedBudgets = budgets;
+    for (Budget budget : budgets) {
+      if (budget.warn().isPresent()) {
+        String period = QuotaCounterId.periodOf(budget, now);
+        for (String text : ids) {
+          QuotaCounterId id = QuotaCounterId.of(text);
+          if (id.budget().equals(budget.name()) && id.since().equals(period)) {
+            checkThreshold(budget, id, state.counter(text).used(), now);
+          }
+        }
+      }
+    }
+  }
+
+  private void checkThreshold(Budget budget, QuotaCounterId id, QuotaAmounts used, Instant now) {
+    int percent = budget.warn().orElseThrow().percent();
+    List<Total> totals = totals(budget, used);
+    Optional<Total> reached = totals.stream().filter(it -> it.reaches(percent)).findFirst();
+    if (reached.isEmpty()) {
+      return;
+    }
+    // The limits are part of the key, so that a raised limit has a warning of its own.
+    String subject =
+        id.value() + " " + percent + "% of " + totals.stream().map(Total::limit).toList();
+    Key key = new Key(budget.name(), BudgetNotice.Kind.THRESHOLD, id.since(), subject);
+    if (isNew(key)) {
+      Optional<String> value = Optional.of(id.value()).filter(it -> !it.isEmpty());
+      String message =
+          "Budget %s has used %s%s. Its warning threshold is %d%% of %s%s."
+              .formatted(
+                  budget.name(),
+                  reached.get().format().apply(reached.get().used()),
+                  value.map(it -> " for " + it).orElse(""),
+                  percent,
+                  reached.get().format().apply(reached.get().limit()),
+                  QuotaAmountFormat.periodSuffix(budget));
+      add(key, budget, value, Optional.empty(), message, now);
+    }
+  }
+
+  private record Total(long limit, long used, LongFunction<String> format) {
+    boolean reaches(int percent) {
+      return used > 0 && used >= Math.ceilDiv(limit * percent, 100);
+    }
+  }
+
+  private static List<Total> totals(Budget budget, QuotaAmounts used) {
+    return Stream.of(
+            budget
+                .costMicros()
+                .map(max -> new Total(max, used.costMicros(), QuotaAmountFormat::dollars)),
+            budget
+                .tokens()
+                .map(
+                    max -> new Total(max, used.tokens(), n -> QuotaAmountFormat.count(n, "token"))),
+            budget
+                .calls()
+                .map(max -> new Total(max, used.calls(), n -> QuotaAmountFormat.count(n, "call"))),
+            budget
+                .time()
+                .map(
+                    max ->
+                        new Total(
+                            max.toMillis(),
+                            used.millis(),
+                            n -> QuotaAmountFormat.duration(Duration.ofMillis(n)))))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private void addUnpriced(Budget budget, String model, Instant now) {
+    Key key =
+        new Key(
+            budget.name(), BudgetNotice.Kind.UNPRICED, QuotaCounterId.periodOf(budget, now), model);
+    if (isNew(key)) {
+      String message =
+          ("The model %s has no price, so budget %s counts its calls as free. Add its price to"
+                  + " signalbox.agents.models.prices, or set the budget's field unpriced to refuse.")
+              .formatted(model, budget.name());
+      add(key, budget, Optional.empty(), Optional.of(model), message, now);
+    }
+  }
+
+  private boolean isNew(Key key) {
+    return !stored.contains(key) && !pending.containsKey(key) && pending.size() < MAX_NOTICES;
+  }
+
+  private void add(
+      Key key,
+      Budget budget,
+      Optional<String> value,
+      Optional<String> model,
+      String message,
+      Instant now) {
+    pending.put(
+        key,
+        new Entry(
+            key,
+            new BudgetNotice(
+                budget.name(), key.kind(), value, model, budget.periodStart(now), message),
+            budget.warn().map(Budget.Warning::channels).orElse(List.of()),
+            budget.periodEnd(now)));
+  }
+
+  /** Returns the notices that are not known to be stored, oldest first. */
+  Stream<Entry> pending() {
+    return pending.values().stream();
+  }
+
+  boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  void markStored(List<Entry> entries) {
+    for (Entry entry : entries) {
+      if (pending.remove(entry.key(), entry)) {
+        stored.add(entry.key());
+      }
+    }
+  }
+
+  /** Forgets a deleted budget, so that a later one with the same name has its own notices. */
+  void forget(String budget) {
+    pending.keySet().removeIf(it -> it.budget().equals(budget));
+    stored.removeIf(it -> it.budget().equals(budget));
+  }
+}
