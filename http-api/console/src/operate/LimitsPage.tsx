@@ -12,7 +12,7 @@ import { usePages } from './usePages'
 type Budget = Schemas['Budget']
 
 const scoped = (scope: Budget['scope']) => (!scope || scope === 'tenant' ? 'everything' : typeof scope === 'string' ? scope.replace(':', ' ') : Object.entries(scope).map(([kind, value]) => (value === '*' ? `each ${kind}` : `${kind} ${value}`)).join(', '))
-const PERIODS: Record<string, string | undefined> = { '1 hour': 'PT1H', '1 day': 'P1D', '1 week': 'P7D', '30 days': 'P30D', 'all time': undefined }
+const PERIODS: Record<string, string | undefined> = { '1 hour': 'PT1H', '1 day': 'P1D', '1 week': 'P7D', 'calendar week': 'P1W', 'calendar month': 'P1M', '30 days': 'P30D', 'all time': undefined }
 
 export default function LimitsPage() {
   const budgets = usePages(['/v1/budgets'], (cursor, signal) => unwrap(gateway.GET('/v1/budgets', { params: { query: { cursor } }, signal })))
@@ -28,7 +28,9 @@ export default function LimitsPage() {
         ]} />
       </Card>}
       <Card title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={put}
-        fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'Scope', value: 'tenant', hint: 'tenant, agent:NAME, tool:NAME, model:NAME or namespace:NAME' }, { name: 'money', label: 'Cost (USD)' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'Period', options: Object.keys(PERIODS), value: '1 day' }, { name: 'onLimit', label: 'When the limit is reached', options: ['fail', 'wait'], value: 'fail' }]} />}>
+        fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'Scope', value: 'tenant', hint: 'tenant, key:service:NAME, model:PROVIDER/MODEL, agent:NAME, tool:NAME or namespace:NAME' }, { name: 'money', label: 'Cost (USD)' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'Period', options: Object.keys(PERIODS), value: '1 day' }, { name: 'timeZone', label: 'Time zone', hint: 'For periods of a day or longer, such as Europe/Berlin. The default is UTC.' },
+          { name: 'warn', label: 'Channels to warn', hint: 'Names of notification channels, separated by commas.' }, { name: 'percent', label: 'Warning threshold (%)', hint: 'The default is 80.' },
+          { name: 'unpriced', label: 'Models without a price', options: ['report', 'refuse'], value: 'report' }, { name: 'onLimit', label: 'When the limit is reached', options: ['fail', 'wait'], value: 'fail' }]} />}>
         <Table label="Budgets" rows={budgets.rows} of={({ name: budget }) => budget!} more={budgets.more} empty={budgets.ready ? 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.' : '…'} columns={[
           { name: 'Name', show: ({ name: budget }) => budget }, { name: 'Scope', show: ({ scope }) => scoped(scope) }, { name: 'Limit', show: limits },
           { name: 'Used', show: ({ name: budget }) => <Used name={budget!} /> },
@@ -40,25 +42,33 @@ export default function LimitsPage() {
   )
 }
 
-const interval = (iso: string) => duration(iso).replace(/^1 (\w+)$/, '$1')
+const CALENDAR_UNITS: Record<string, string | undefined> = { W: 'week', M: 'month', Y: 'year' }
 
-function limits({ limits: most = {}, period, rate, concurrency }: Budget): string {
+function interval(iso: string) {
+  const [, count, letter = ''] = /^P(\d+)([WMY])$/.exec(iso) ?? []
+  const unit = CALENDAR_UNITS[letter]
+  return (unit ? formatCount(Number(count), unit) : duration(iso)).replace(/^1 (\w+)$/, '$1')
+}
+
+function limits({ limits: most = {}, period, timeZone, warn, rate, concurrency }: Budget): string {
   const said = [most.money !== undefined && dollars(most.money), most.calls !== undefined && formatCount(most.calls, 'call'), most.tokens !== undefined && formatCount(most.tokens, 'token'), most.time && duration(most.time)].filter(Boolean).join(', ')
-  return [said && `${said}${period ? ` per ${interval(period)}` : ' in total'}`, rate && `${formatCount(rate.calls, 'call')} ${rate.per ? `per ${interval(rate.per)}` : 'per second'}`, concurrency && `${concurrency} concurrent`].filter(Boolean).join('; ')
+  return [said && `${said}${period ? ` per ${interval(period)}${timeZone ? ` (${timeZone})` : ''}` : ' in total'}`, rate && `${formatCount(rate.calls, 'call')} ${rate.per ? `per ${interval(rate.per)}` : 'per second'}`, concurrency && `${concurrency} concurrent`, warn && `warns at ${warn.percent} %`].filter(Boolean).join('; ')
 }
 
 function Used({ name: budget }: { name: string }) {
-  const usage = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data?.usage ?? []
+  const { usage = [], unpricedModels = [] } = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data ?? {}
   if (usage.length === 0) return <span className="quiet">None</span>
-  return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {formatCount(used.calls, 'call')}</li>)}</ul>
+  return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {formatCount(used.calls, 'call')}</li>)}{unpricedModels.length > 0 && <li>Not counted, because no price is set: {unpricedModels.join(', ')}</li>}</ul>
 }
 
 function formatCount(count: number, noun: string) {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
 }
 
-function put({ name: budget, scope, money, calls, tokens, period, onLimit }: FormValues) {
+function put({ name: budget, scope, money, calls, tokens, period, timeZone = '', warn = '', percent, unpriced, onLimit }: FormValues) {
   const number = (text = '') => (text.trim() === '' ? undefined : Number(text))
-  const body = { ...(scope && scope !== 'tenant' && { scope }), limits: { money: number(money), calls: number(calls), tokens: number(tokens) }, period: PERIODS[period!], onLimit: onLimit as 'fail' | 'wait' }
+  const channels = warn.split(',').map((channel) => channel.trim()).filter(Boolean)
+  const warning = channels.length > 0 || number(percent) !== undefined ? { channels, percent: number(percent) } : undefined
+  const body = { ...(scope && scope !== 'tenant' && { scope }), limits: { money: number(money), calls: number(calls), tokens: number(tokens) }, period: PERIODS[period!], timeZone: timeZone.trim() || undefined, warn: warning, unpriced, onLimit: onLimit as 'fail' | 'wait' }
   return unwrap(gateway.PUT('/v1/budgets/{name}', { params: { path: { name: budget! } }, body: JSON.parse(JSON.stringify(body)) as Budget }))
 }

@@ -113,6 +113,12 @@ class ModelEndpointJourney {
     JsonNode denied = ask(team, "openai/m", "a").expect(403).json().path("error");
     assertThat(denied.path("code").asText()).isEqualTo("permission_denied");
     assertThat(denied.path("message").asText()).contains("model:openai/m:call");
+    crews.put(
+        "roles/named", "permissions: ['model:openai/m:call', 'model:bedrock/a.b-v2:1@c:call']");
+    Client named = client.keyFor("service:named", "named");
+    ask(named, "openai/m", "a").expect(200);
+    ask(named, "m", "a").expect(200);
+    ask(named, "openai/other", "a").expect(403);
     assertThat(team.get("/v1/models").json().findValuesAsText("id")).containsExactly("team");
     String run =
         team.post(

@@ -69,22 +69,4 @@ public final class ChatFormat {
   public static boolean isEmbeddingRequest(JsonNode request) {
     return !request.has("messages");
   }
-
-  /** Returns the permission that is required to call the named model or route. */
-  public static String permission(String model) {
-    return "model:" + model + ":call";
-  }
-
-  /**
-   * Explains how to allow calls to a model whose name contains a slash, which a role's permissions
-   * cannot contain. The result is empty for any other name.
-   */
-  public static Optional<String> routeRequiredMessage(String model) {
-    return model.contains("/")
-        ? Optional.of(
-            "The caller may not call "
-                + model
-                + ", and a role cannot grant a name that contains a slash. Create a model route, grant the permission model:ROUTE:call, and send the route's name as the model.")
-        : Optional.empty();
-  }
 }

@@ -1,18 +1,25 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.protocol.llm.TokenUsage;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The prices of models. Every model name has the form {@code provider/model}.
+ * The prices of models, which are the operator's and otherwise those that Signalbox ships with.
+ * Every model name has the form {@code provider/model}.
  *
  * @param byModel the operator's prices, keyed by model or by a wildcard for all models of a
  *     provider
  */
 public record ModelPriceTable(Map<String, ModelPrice> byModel) {
   private static final ModelPrice FREE = new ModelPrice(0, 0);
+
+  /** The providers at which a call names a deployment or a versioned id instead of the model. */
+  private static final Set<String> UNLISTED_PROVIDERS = Set.of("azure", "bedrock");
 
   public ModelPriceTable {
     byModel = Map.copyOf(byModel);
@@ -46,9 +53,24 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel) {
     return candidates(model).flatMap(it -> it.maxOutputTokens().stream()).findFirst();
   }
 
+  /** Returns the provider's models that have a shipped price and can be called by that name. */
+  public List<String> shippedModels(String provider) {
+    return UNLISTED_PROVIDERS.contains(provider)
+        ? List.of()
+        : ShippedModelPrices.BY_MODEL.keySet().stream()
+            .filter(it -> it.startsWith(provider + "/"))
+            .sorted()
+            .toList();
+  }
+
   /** Returns the entries that match the model, in order of precedence. */
   private Stream<ModelPrice> candidates(String model) {
-    String provider = model.substring(0, Math.max(0, model.indexOf('/')));
-    return Stream.of(model, provider + "/*").flatMap(it -> Stream.ofNullable(byModel.get(it)));
+    int slash = model.indexOf('/');
+    String provider = model.substring(0, Math.max(0, slash));
+    List<String> names = ShippedModelPrices.namesOf(provider, model.substring(slash + 1));
+    return Stream.concat(
+            Stream.concat(Stream.of(model, provider + "/*"), names.stream()).map(byModel::get),
+            names.stream().map(ShippedModelPrices.BY_MODEL::get))
+        .filter(Objects::nonNull);
   }
 }

@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.ModelCallPermissionCheck.Result;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
@@ -27,34 +28,52 @@ public final class ModelCallHandler {
   static void begin(DecisionContext context, TaskExecution execution, JsonNode with) {
     RunStartInfo startInfo = context.state().startInfo();
     String model = with.path("model").asText();
-    TenantRoles tenantRoles = context.rules.accessRules().roles();
-    boolean denied =
-        startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-            && startInfo
-                .caller()
-                .flatMap(Caller::roles)
-                .filter(
-                    roles ->
-                        !tenantRoles
-                            .rights(tenantRoles.rolesOf(startInfo.startedBy(), roles))
-                            .allowsInAnyNamespace(ChatFormat.permission(model)))
-                .isPresent();
-    if (denied) {
-      context.approvals.refuse(
-          execution,
-          new PolicyDecision.Refused(
-              "permission:" + ChatFormat.permission(model),
-              ChatFormat.routeRequiredMessage(model)
-                  .orElseGet(
-                      () ->
-                          "%s lacks the permission %s, which is required to call %s"
-                              .formatted(
-                                  startInfo.startedBy(), ChatFormat.permission(model), model)),
-              List.of()));
-    } else {
-      context.calls.dispatch(
-          execution, CallKind.MODEL, model, with, Optional.empty(), OnUnknownOutcome.IDEMPOTENT);
+    Result result =
+        directCallerRights(startInfo, context.rules.accessRules().roles())
+            .map(
+                rights ->
+                    ModelCallPermissionCheck.check(
+                        rights, context.rules.modelRoutes().keySet(), model, with.path("request")))
+            .orElseGet(() -> new Result.Allowed(model));
+    switch (result) {
+      case Result.Allowed(String target) ->
+          context.calls.dispatch(
+              execution,
+              CallKind.MODEL,
+              target,
+              with,
+              Optional.empty(),
+              OnUnknownOutcome.IDEMPOTENT);
+      case Result.Denied(String permission) ->
+          context.approvals.refuse(
+              execution,
+              new PolicyDecision.Refused(
+                  "permission:" + permission,
+                  "%s lacks the permission %s, which this call of %s requires"
+                      .formatted(startInfo.startedBy(), permission, model),
+                  List.of()));
     }
+  }
+
+  /**
+   * Returns the permissions that limit the call. A tenant's workflow has none, because its author
+   * was allowed to deploy it.
+   */
+  private static Optional<Permissions> directCallerRights(
+      RunStartInfo startInfo, TenantRoles roles) {
+    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)) {
+      return Optional.empty();
+    }
+    Optional<Permissions> behalf =
+        startInfo
+            .caller()
+            .flatMap(Caller::behalf)
+            .map(it -> roles.rights(roles.rolesOf(it.id(), it.roles())));
+    return startInfo
+        .caller()
+        .flatMap(Caller::roles)
+        .map(names -> roles.rights(roles.rolesOf(startInfo.startedBy(), names)))
+        .map(own -> behalf.map(own::intersect).orElse(own));
   }
 
   /**

@@ -1,0 +1,59 @@
+package io.signalbox.agents.model.provider;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The list prices in {@code model-prices.conf}, and the rules that match a model name to them. */
+final class ShippedModelPrices {
+  /** The prices, keyed by {@code provider/model}. */
+  static final Map<String, ModelPrice> BY_MODEL = load();
+
+  /** Bedrock's regional inference profiles. The profiles global and us-gov have other prices. */
+  private static final Pattern REGION = Pattern.compile("^(?:us|eu|apac|jp|au|ca|in)\\.");
+
+  /** Bedrock's model versions, as in {@code -v1:0} and {@code -1:0}. */
+  private static final Pattern VERSION = Pattern.compile("-(?:v\\d+(?::\\d+)?|\\d+:\\d+)$");
+
+  /** Four digits are not a snapshot, because Mistral's releases differ in price. */
+  private static final Pattern SNAPSHOT =
+      Pattern.compile("[-@](?:\\d{4}-\\d\\d-\\d\\d|\\d{8}|00\\d|latest|default)$");
+
+  private ShippedModelPrices() {}
+
+  private static Map<String, ModelPrice> load() {
+    Config all =
+        ConfigFactory.parseResources(
+            ShippedModelPrices.class,
+            "model-prices.conf",
+            ConfigParseOptions.defaults().setAllowMissing(false));
+    Map<String, ModelPrice> prices = new HashMap<>();
+    for (String provider : all.root().keySet()) {
+      ModelPrice.readAll(all.getConfig(provider))
+          .forEach((model, price) -> prices.put(provider + "/" + model, price));
+    }
+    return Map.copyOf(prices);
+  }
+
+  /**
+   * Returns the names under which a model's price may be listed, from the most to the least
+   * specific. A path before the name, as in an ARN or in {@code models/gemini-2.5-pro}, is ignored.
+   */
+  static List<String> namesOf(String provider, String model) {
+    String name = model.substring(model.lastIndexOf('/') + 1);
+    boolean isBedrock = provider.equals("bedrock");
+    String anyRegion = isBedrock ? REGION.matcher(name).replaceFirst("") : name;
+    String anyVersion =
+        isBedrock ? VERSION.matcher(anyRegion).replaceFirst("") : anyRegion.replace("-v2@", "@");
+    return Stream.of(
+            model, name, anyRegion, anyVersion, SNAPSHOT.matcher(anyVersion).replaceFirst(""))
+        .distinct()
+        .map(it -> provider + "/" + it)
+        .toList();
+  }
+}

@@ -1,0 +1,69 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.model.ModelNames;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.thread.ModelCallReference;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Checks a direct model call against its caller's permissions. The model endpoints make the same
+ * check, but a caller can also start the workflow {@code ask-model} itself. All methods are pure.
+ */
+final class ModelCallPermissionCheck {
+  /** The result of the check. */
+  sealed interface Result {
+    /** The call may be made under this name. */
+    record Allowed(String model) implements Result {}
+
+    /** The caller lacks this permission. */
+    record Denied(String permission) implements Result {}
+  }
+
+  private ModelCallPermissionCheck() {}
+
+  static Result check(Permissions rights, Set<String> routes, String model, JsonNode request) {
+    Optional<ModelCallReference> reference = ModelCallReference.find(request);
+    List<String> meanings =
+        routes.contains(model)
+            ? List.of(ModelRoute.PREFIX + model)
+            : ModelNames.candidates(
+                reference.map(ModelCallReference::api).orElse(ModelApi.CHAT), model);
+    List<String> permitted =
+        meanings.stream().filter(it -> ModelPermissions.allows(rights, model, it)).toList();
+    if (permitted.isEmpty()) {
+      return new Result.Denied(ModelPermissions.permission(model));
+    }
+    Optional<String> tool =
+        providerTools(request)
+            .filter(type -> !ModelPermissions.allowsProviderTool(rights, type))
+            .findFirst();
+    if (tool.isPresent()) {
+      return new Result.Denied(ModelPermissions.providerToolPermission(tool.get()));
+    }
+    // The executor chooses among the meanings. Unless all are permitted, it gets a permitted one.
+    return new Result.Allowed(permitted.equals(meanings) ? model : permitted.getFirst());
+  }
+
+  /** A stored request has no such tools here, because its endpoint checked them. */
+  private static Stream<String> providerTools(JsonNode request) {
+    if (!(request instanceof ObjectNode fields)) {
+      return Stream.empty();
+    }
+    ObjectNode options = Json.object().setAll(fields);
+    options.remove(List.of("messages", "input", ModelCallReference.FIELD));
+    return options.isEmpty()
+        ? Stream.empty()
+        : ClientCodecs.of(ModelApi.CHAT).hostedTools(RawJson.of(options)).stream();
+  }
+}
