@@ -117,8 +117,12 @@ class BudgetJourney {
   }
 
   private void channel(String kind, String address, String config) throws Exception {
-    String channel = "{kind: %s, people: [{%s principal: 'user:olga'}], config: {%s}}";
-    client.put("/v1/channels/" + kind, channel.formatted(kind, address, config)).expect(201);
+    client
+        .put(
+            "/v1/channels/" + kind,
+            "{kind: %s, people: [{%s principal: 'user:olga'}], config: {%s}}"
+                .formatted(kind, address, config))
+        .expect(201);
   }
 
   @Test

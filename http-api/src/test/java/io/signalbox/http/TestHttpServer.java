@@ -98,7 +98,8 @@ final class TestHttpServer {
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
         (_, _) -> Optional.empty(),
-        ResourceKindRegistry.builtIn(() -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
+        ResourceKindRegistry.builtIn(
+            () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         ModelDirectory.EMPTY,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

@@ -50,7 +50,8 @@ public record Bill(
         above,
         Optional.of(
             new QuotaAmounts(
-                most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())), unpricedModel);
+                most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())),
+        unpricedModel);
   }
 
   /**
@@ -63,7 +64,13 @@ public record Bill(
     List<Map<String, String>> others =
         namespaces.stream().skip(1).distinct().map(it -> ancestorPath(it, root)).toList();
     return new Bill(
-        tenant, key, path, most, others.isEmpty() ? Optional.empty() : Optional.of(others), needed, unpricedModel);
+        tenant,
+        key,
+        path,
+        most,
+        others.isEmpty() ? Optional.empty() : Optional.of(others),
+        needed,
+        unpricedModel);
   }
 
   /** Returns a copy which states that the called model has no price. */

@@ -37,7 +37,7 @@ class CalendarPeriodTest {
       CalendarPeriod period =
           new CalendarPeriod(
               1 + random.nextInt(3),
-              CalendarPeriod.Unit.values()[random.nextInt(3)],
+              List.of(CalendarPeriod.Unit.values()).get(random.nextInt(3)),
               ZoneId.of(zones.get(random.nextInt(zones.size()))));
       Instant at = Instant.ofEpochSecond(1_750_000_000L + random.nextInt(100_000_000));
       Instant end = period.end(at);

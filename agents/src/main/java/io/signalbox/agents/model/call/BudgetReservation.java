@@ -77,8 +77,7 @@ record BudgetReservation(
       }
       Optional<Outcome.Failed> refusal =
           modelAccounts.reserve(
-                  isLast ? bill.get() : bill.get().withHeadroom(HEADROOM),
-                  context.call().leaseUntil());
+              isLast ? bill.get() : bill.get().withHeadroom(HEADROOM), context.call().leaseUntil());
       if (refusal.isEmpty()) {
         return callAndSettle(bill.get(), () -> model.apply(limit(offer)));
       }
