@@ -8,8 +8,10 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.model.ModelNames;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -74,20 +76,11 @@ public final class ModelDispatcher implements ModelClient {
    * own provider has no credentials.
    */
   public String qualify(ModelApi clientApi, String name) {
-    if (name.indexOf('/') >= 0) {
-      return name;
-    }
-    String ofApi =
-        switch (clientApi) {
-          case ANTHROPIC, GEMINI, BEDROCK, OLLAMA -> clientApi.id();
-          case CHAT, RESPONSES, EMBEDDINGS -> "openai";
-        };
-    String ofFamily =
-        name.startsWith("claude-") ? "anthropic" : name.startsWith("gemini-") ? "gemini" : ofApi;
-    ProviderEndpoint family = providers.get(ofFamily);
-    boolean isUsable =
-        !ofApi.equals("openai") || (family != null && family.config().hasCredentials());
-    return (isUsable ? ofFamily : ofApi) + "/" + name;
+    List<String> candidates = ModelNames.candidates(clientApi, name);
+    ProviderEndpoint vendor = providers.get(candidates.getFirst().split("/", 2)[0]);
+    return vendor != null && vendor.config().hasCredentials()
+        ? candidates.getFirst()
+        : candidates.getLast();
   }
 
   /** Has the model answer a client's request, in any API. It never throws. */
