@@ -63,6 +63,11 @@ public record HttpEndpoint(
     return new HttpEndpoint("DELETE", pattern, Access.KEY, handler, Optional.empty(), false);
   }
 
+  /** Returns the same endpoint with another handler. */
+  public HttpEndpoint withHandler(Handler other) {
+    return new HttpEndpoint(method, pattern, access, other, named, isUrgent);
+  }
+
   public HttpEndpoint unauthenticated() {
     return new HttpEndpoint(method, pattern, Access.OPEN, handler, named, isUrgent);
   }

@@ -49,6 +49,7 @@ import io.signalbox.http.rest.workflow.ScheduleRoutes;
 import io.signalbox.http.rest.workflow.WorkflowRoutes;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
@@ -88,7 +89,9 @@ public record RestEndpoints(
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
     SlackDecisionHandler slack = new SlackDecisionHandler(modules, decisions);
     QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
-    RunHistoryStream stream = new RunHistoryStream(system, modules, timeouts);
+    ModelContentInliner modelContent =
+        new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
+    RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
             new CurrentCallerRoutes().endpoints(),
@@ -113,7 +116,7 @@ public record RestEndpoints(
             new WebhookRoutes(hooks, modules.events(), clock, slack::handle).endpoints(),
             new ApprovalRoutes(modules, decisions, clock).endpoints(),
             new StandingGrantRoutes(modules, clock).endpoints(),
-            new ApprovalLinkRoutes(modules, decisions).endpoints(),
+            new ApprovalLinkRoutes(modules, decisions, modelContent).endpoints(),
             new ScheduleRoutes(modules).endpoints(),
             new ToolRoutes(modules, taskRunner, toolHealth).endpoints(),
             new AgentRoutes(modules, sessions, taskRunner).endpoints(),
@@ -135,6 +138,7 @@ public record RestEndpoints(
             new AuditRoutes(audit, clock).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
+        .map(modelContent::wrap)
         .toList();
   }
 

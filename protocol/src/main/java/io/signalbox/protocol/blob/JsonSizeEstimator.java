@@ -6,10 +6,11 @@ import java.util.Map;
 /**
  * Estimates the serialized size of a JSON tree in bytes. Counting stops once the limit is exceeded.
  */
-final class JsonSizeEstimator {
+public final class JsonSizeEstimator {
   private JsonSizeEstimator() {}
 
-  static long estimate(JsonNode node, long limit) {
+  /** Returns the size, or any larger number than the limit if the size exceeds it. */
+  public static long estimate(JsonNode node, long limit) {
     long size = shallowSize(node);
     if (node.isObject()) {
       for (Map.Entry<String, JsonNode> field : node.properties()) {

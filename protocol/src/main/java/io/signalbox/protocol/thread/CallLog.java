@@ -76,6 +76,9 @@ public interface CallLog {
   /** A thread with its totals, and a page of its calls from oldest to newest. */
   record Transcript(ObjectNode thread, Page calls) {}
 
+  /** A call and its response body, which is in the API of the call. */
+  record PastResponse(ModelCallRecord call, JsonNode body) {}
+
   /** Lists calls, newest first. */
   Page listCalls(Visibility visibility, CallFilter filter, PageRequest page);
 
@@ -97,5 +100,5 @@ public interface CallLog {
   Optional<ClientRequest> loadRequestOf(RunId run, StoredRequest reference);
 
   /** Loads a response body, but only if a call of this run received it. */
-  Optional<JsonNode> loadResponseOf(RunId run, ModelCallReference.StoredResponse reference);
+  Optional<PastResponse> loadResponseOf(RunId run, ModelCallReference.StoredResponse reference);
 }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.thread;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -155,7 +154,8 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
   }
 
   @Override
-  public Optional<JsonNode> loadResponseOf(RunId run, ModelCallReference.StoredResponse reference) {
+  public Optional<PastResponse> loadResponseOf(
+      RunId run, ModelCallReference.StoredResponse reference) {
     SqlConditions where =
         new SqlConditions(run.tenant())
             .and("run = ?", run.id())

@@ -5,6 +5,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -238,7 +239,9 @@ public final class PostgresThreadStore implements ThreadStore {
     SqlConditions where =
         new SqlConditions(tenant)
             .and("response_key = ?", CallInsert.responseKey(tenant, thread, responseId));
-    return database.callOrRefuse(it -> ThreadContentReader.findResponse(it, keys, where));
+    return database
+        .callOrRefuse(it -> ThreadContentReader.findResponse(it, keys, where))
+        .map(CallLog.PastResponse::body);
   }
 
   @Override
@@ -257,7 +260,10 @@ public final class PostgresThreadStore implements ThreadStore {
                       ? Optional.empty()
                       : loadRequest(connection, tenant, caller, request.get()),
                   ThreadContentReader.findResponse(
-                      connection, keys, new SqlConditions(tenant).and("id = ?", call.get().id()))));
+                          connection,
+                          keys,
+                          new SqlConditions(tenant).and("id = ?", call.get().id()))
+                      .map(CallLog.PastResponse::body)));
         });
   }
 

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.thread;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
@@ -152,7 +152,7 @@ final class ThreadContentReader {
   }
 
   /** Loads the response body of the newest call that meets the conditions. */
-  static Optional<JsonNode> findResponse(
+  static Optional<CallLog.PastResponse> findResponse(
       Connection connection, ContentKeyStore keys, SqlConditions where) throws SQLException {
     Optional<ModelCallRecord> call = ModelCallRows.findNewest(connection, where);
     Optional<UUID> thread =
@@ -161,6 +161,9 @@ final class ThreadContentReader {
         thread.isEmpty() ? Optional.empty() : open(connection, keys, thread.get());
     return reader.isEmpty()
         ? Optional.empty()
-        : reader.get().loadResponse(call.orElseThrow()).map(RequestBlock::parse);
+        : reader
+            .get()
+            .loadResponse(call.orElseThrow())
+            .map(it -> new CallLog.PastResponse(call.orElseThrow(), it.parse()));
   }
 }

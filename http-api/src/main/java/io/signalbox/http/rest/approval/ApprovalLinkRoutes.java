@@ -9,6 +9,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
@@ -34,10 +35,13 @@ public final class ApprovalLinkRoutes {
 
   private final ModuleClients modules;
   private final ApprovalDecisionService decisions;
+  private final ModelContentInliner modelContent;
 
-  public ApprovalLinkRoutes(ModuleClients modules, ApprovalDecisionService decisions) {
+  public ApprovalLinkRoutes(
+      ModuleClients modules, ApprovalDecisionService decisions, ModelContentInliner modelContent) {
     this.modules = modules;
     this.decisions = decisions;
+    this.modelContent = modelContent;
   }
 
   public List<HttpEndpoint> endpoints() {
@@ -68,7 +72,8 @@ public final class ApprovalLinkRoutes {
     RunId run = ApprovalIds.runOf(link.tenant(), link.approval());
     return modules
         .runs()
-        .askApproval(run, replyTo -> new RunCommand.GetApproval(link.approval(), replyTo));
+        .askApproval(run, replyTo -> new RunCommand.GetApproval(link.approval(), replyTo))
+        .thenCompose(view -> modelContent.inline(run, view));
   }
 
   private CompletionStage<ApiResponse> decide(ApiCall call) {

@@ -2,6 +2,7 @@ package io.signalbox.http.rest.run;
 
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.rest.support.RequestTimeouts;
+import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.view.ViewQuery;
@@ -36,14 +37,20 @@ public final class RunHistoryStream {
 
   private final ActorSystem<?> system;
   private final ModuleClients modules;
+  private final ModelContentInliner modelContent;
   private final RequestTimeouts timeouts;
 
   /** The progress of the stream. */
   private record StreamPosition(long after, Duration delay, boolean ended, int failures) {}
 
-  public RunHistoryStream(ActorSystem<?> system, ModuleClients modules, RequestTimeouts timeouts) {
+  public RunHistoryStream(
+      ActorSystem<?> system,
+      ModuleClients modules,
+      ModelContentInliner modelContent,
+      RequestTimeouts timeouts) {
     this.system = system;
     this.modules = modules;
+    this.modelContent = modelContent;
     this.timeouts = timeouts;
   }
 
@@ -80,7 +87,10 @@ public final class RunHistoryStream {
 
   private CompletionStage<ViewQuery.Reply.Events> loadBlobs(
       RunId run, ViewQuery.Reply.Events events) {
-    return modules.blobInliner().inline(run.tenant(), events);
+    return modules
+        .blobInliner()
+        .inline(run.tenant(), events)
+        .thenCompose(it -> modelContent.inline(run, it));
   }
 
   private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> advance(

@@ -1,0 +1,185 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
+import io.signalbox.protocol.blob.JsonValueWalker;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.chat.ChatCompletions;
+import io.signalbox.protocol.llm.codec.ClientResponses;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * Puts the requests and responses of model calls back into runs, histories and approvals, whose
+ * journals hold only references. A reference is resolved only for the run that made the call, so a
+ * forged one reveals nothing. References beyond the byte limit of a response stay as they are.
+ */
+public record ModelContentInliner(CallLog log, BlobInliner blobs) {
+  private static final String METADATA_FIELD = "signalbox";
+
+  /** Makes the endpoints that show runs or approvals resolve references. Others are unchanged. */
+  public HttpEndpoint wrap(HttpEndpoint endpoint) {
+    boolean ofRun = endpoint.pattern().startsWith("/v1/runs/{id}");
+    if (!ofRun && !endpoint.pattern().startsWith("/v1/approvals")) {
+      return endpoint;
+    }
+    HttpEndpoint.Handler withBlobs = blobs.wrap(endpoint.handler());
+    return endpoint.withHandler(
+        call ->
+            withBlobs
+                .handle(call)
+                .thenCompose(
+                    response -> {
+                      if (!(response instanceof ApiResponse.JsonResponse document)) {
+                        return CompletableFuture.<ApiResponse>completedStage(response);
+                      }
+                      return ofRun
+                          ? this.<ApiResponse>inline(
+                              new RunId(call.tenant(), call.path("id")), document)
+                          : this.<ApiResponse>inline(
+                              document, (it, body) -> it.inApprovals(call.tenant(), body));
+                    }));
+  }
+
+  /** Returns a copy of one run's data in which the references to its own calls are resolved. */
+  public <T> CompletionStage<T> inline(RunId run, T value) {
+    return inline(value, (it, node) -> it.resolve(run, node));
+  }
+
+  private <T> CompletionStage<T> inline(T value, BiFunction<Resolver, JsonNode, JsonNode> change) {
+    List<JsonNode> documents = new ArrayList<>();
+    var _ =
+        JsonValueWalker.map(
+            value,
+            node -> {
+              documents.add(node);
+              return node;
+            });
+    if (documents.stream().noneMatch(ModelContentInliner::hasReference)) {
+      return CompletableFuture.completedStage(value);
+    }
+    return Blocking.runOnVirtualThread(
+        () -> {
+          Resolver resolver = new Resolver(log, blobs.maxBytes());
+          documents.forEach(resolver::fits);
+          return JsonValueWalker.map(value, node -> change.apply(resolver, node));
+        });
+  }
+
+  private static boolean hasReference(JsonNode node) {
+    return node.findValue(ModelCallReference.FIELD) != null
+        || node.findValue(ModelCallReference.RESPONSE_FIELD) != null;
+  }
+
+  /** Resolves the references of one response. Every occurrence counts against the limit. */
+  private static final class Resolver {
+    private static final int MAX_LOOKUPS = 4_000;
+
+    private final CallLog log;
+    private final Map<List<Object>, Optional<JsonNode>> loaded = new HashMap<>();
+    private long remaining;
+
+    Resolver(CallLog log, long maxBytes) {
+      this.log = log;
+      this.remaining = maxBytes;
+    }
+
+    /** Counts a value, and returns whether it is within the limit. */
+    boolean fits(JsonNode value) {
+      remaining -= JsonSizeEstimator.estimate(value, Math.max(0, remaining));
+      return remaining >= 0;
+    }
+
+    /** Resolves one approval or a page of them. The gateway itself sets an approval's run. */
+    JsonNode inApprovals(String tenant, JsonNode body) {
+      if (!(body.get("items") instanceof ArrayNode items)) {
+        return resolve(new RunId(tenant, body.path("run").asText()), body);
+      }
+      ObjectNode page = Json.object().setAll((ObjectNode) body);
+      ArrayNode resolved = page.putArray("items");
+      items.forEach(it -> resolved.add(resolve(new RunId(tenant, it.path("run").asText()), it)));
+      return page;
+    }
+
+    JsonNode resolve(RunId run, JsonNode node) {
+      if (node.isArray()) {
+        ArrayNode copy = Json.MAPPER.createArrayNode();
+        node.forEach(it -> copy.add(resolve(run, it)));
+        return copy;
+      }
+      if (!node.isObject()) {
+        return node;
+      }
+      if (node.has(ModelCallReference.FIELD) || node.has(ModelCallReference.RESPONSE_FIELD)) {
+        return request(run, node).or(() -> response(run, node)).filter(this::fits).orElse(node);
+      }
+      ObjectNode copy = Json.object();
+      node.forEachEntry((name, value) -> copy.set(name, resolve(run, value)));
+      return copy;
+    }
+
+    private Optional<JsonNode> request(RunId run, JsonNode node) {
+      return ModelCallReference.find(node)
+          .map(ModelCallReference::stored)
+          .flatMap(
+              it ->
+                  load(run, it, () -> log.loadRequestOf(run, it).map(sent -> sent.body().tree())));
+    }
+
+    private Optional<JsonNode> response(RunId run, JsonNode summary) {
+      return StoredResponse.find(summary)
+          .flatMap(
+              it -> load(run, it, () -> log.loadResponseOf(run, it).map(past -> toChat(it, past))))
+          .map(
+              body -> {
+                ObjectNode completion = Json.object().setAll((ObjectNode) body);
+                Optional.ofNullable(summary.get(METADATA_FIELD))
+                    .ifPresent(it -> completion.set(METADATA_FIELD, it));
+                return completion;
+              });
+    }
+
+    private static JsonNode toChat(StoredResponse reference, CallLog.PastResponse response) {
+      ModelCallRecord call = response.call();
+      return call.api() == ModelApi.CHAT || call.api() == ModelApi.EMBEDDINGS
+          ? response.body()
+          : ChatCompletions.of(
+              new ResponseIdentity(reference.id(), call.model(), call.result().startedAt()),
+              ClientResponses.decode(call.api(), response.body()));
+    }
+
+    private Optional<JsonNode> load(
+        RunId run, Object reference, Supplier<Optional<JsonNode>> loader) {
+      if (remaining <= 0 || loaded.size() >= MAX_LOOKUPS) {
+        return Optional.empty();
+      }
+      try {
+        return loaded.computeIfAbsent(List.of(run, reference), _ -> loader.get());
+      } catch (RefusalException _) {
+        // The database is unreachable. An action such as a cancellation has already succeeded.
+        remaining = 0;
+        return Optional.empty();
+      }
+    }
+  }
+}
