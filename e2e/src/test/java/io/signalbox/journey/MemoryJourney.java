@@ -17,6 +17,8 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.EmbeddingCallLogger;
+import io.signalbox.runtime.thread.PostgresThreadStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -296,6 +298,7 @@ class MemoryJourney {
           "/embeddings",
           it -> {
             ObjectNode answer = Json.object();
+            answer.putObject("usage").put("prompt_tokens", 7);
             Json.MAPPER
                 .readTree(it.body())
                 .path("input")
@@ -328,6 +331,11 @@ class MemoryJourney {
               new Database(pool, Runnable::run),
               ContentKeyStore.of(config),
               AgentsSettings.from(config, Optional.empty()).embeddings(),
+              new EmbeddingCallLogger(
+                  new PostgresThreadStore(
+                      new Database(pool, Runnable::run), ContentKeyStore.of(config)),
+                  (_, usage) -> Optional.of(2 * usage.input()),
+                  "other"),
               MemorySettings.from(config.getConfig("signalbox.runtime.memories")));
       Function<String, Long> best =
           query ->
@@ -339,6 +347,13 @@ class MemoryJourney {
                   .id();
       long plum = add("agent:two", "text: a plum");
       assertThat(best.apply("pear")).isEqualTo(plum);
+      assertThat(client.get("/v1/usage?by=key,model").expect(200).json().path("items"))
+          .anySatisfy(
+              it ->
+                  assertThat(
+                          Stream.of("key", "model", "calls", "inputTokens", "costMicros")
+                              .map(name -> it.path(name).asText()))
+                      .containsExactly("system:memory", "openai/other", "1", "7", "14"));
       long pear = add("agent:two", "text: a pear");
       assertThat(best.apply("pear")).isEqualTo(pear);
       Eventually.get(

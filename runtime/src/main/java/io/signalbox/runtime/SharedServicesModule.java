@@ -14,6 +14,7 @@ import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
@@ -53,10 +54,17 @@ public final class SharedServicesModule {
     sharding.init(
         Entity.of(ConversationEntity.KEY, it -> ConversationEntity.create(it.getEntityId()))
             .withRole(NodeRole.RUNTIME.text()));
-    PostgresMemoryStore memories = new PostgresMemoryStore(database, keys, embeddings, settings);
+    PostgresThreadStore threads = new PostgresThreadStore(database, keys);
+    PostgresMemoryStore memories =
+        new PostgresMemoryStore(
+            database,
+            keys,
+            embeddings,
+            new EmbeddingCallLogger(threads, pricing, embeddings.model()),
+            settings);
     KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);
     JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher);
-    PostgresThreadStore threads = new PostgresThreadStore(database, keys);
+
     scheduleMaintenance(system, "threads", threads::runMaintenance);
     scheduleMaintenance(system, "memories", memories::runMaintenance);
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {

@@ -1,7 +1,10 @@
 package io.signalbox.protocol.memory;
 
 import io.signalbox.protocol.RefusalException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** An embedding model. Calls block and may throw {@link RefusalException}. */
 public interface TextEmbeddingModel {
@@ -10,4 +13,12 @@ public interface TextEmbeddingModel {
 
   /** Returns one vector for each text. */
   List<float[]> of(List<String> texts);
+
+  /** Like {@link #of(List)}, and reports each request that a remote server answered. */
+  default List<float[]> of(List<String> texts, Consumer<RemoteCall> calls) {
+    return of(texts);
+  }
+
+  /** One request to an embedding server, with the HTTP status and the tokens that it reported. */
+  record RemoteCall(int status, long inputTokens, Instant startedAt, Duration latency) {}
 }

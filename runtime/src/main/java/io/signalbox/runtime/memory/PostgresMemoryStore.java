@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +40,7 @@ public final class PostgresMemoryStore implements MemoryService {
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
+  private final BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls;
   private final MemorySettings settings;
   private final Map<MemoryScope, CachedIndex> indexes;
   private volatile boolean reembeddingComplete;
@@ -55,7 +57,9 @@ public final class PostgresMemoryStore implements MemoryService {
       Database database,
       ContentKeyStore keys,
       TextEmbeddingModel embeddingModel,
+      BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls,
       MemorySettings settings) {
+    this.embeddingCalls = embeddingCalls;
     this.database = database;
     this.keys = keys;
     this.embeddingModel = embeddingModel;
@@ -81,7 +85,7 @@ public final class PostgresMemoryStore implements MemoryService {
                         it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep)))
             .toList();
     List<byte[]> vectors =
-        embed(notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
+        embed(scope, notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
     return database.callOrRefuse(
         connection ->
             MemoryScopeRows.lock(connection, keys, scope)
@@ -101,7 +105,7 @@ public final class PostgresMemoryStore implements MemoryService {
    */
   public Database.Work<?> prepareReplace(
       MemoryScope scope, String document, List<MemoryNote> passages) {
-    List<byte[]> vectors = embed(passages.stream().map(MemoryTextAnalyzer::searchableText));
+    List<byte[]> vectors = embed(scope, passages.stream().map(MemoryTextAnalyzer::searchableText));
     return connection -> {
       MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
       rows.forget("document = ?", document);
@@ -113,12 +117,13 @@ public final class PostgresMemoryStore implements MemoryService {
     };
   }
 
-  private List<byte[]> embed(Stream<String> texts) {
+  private List<byte[]> embed(MemoryScope scope, Stream<String> texts) {
     return embeddingModel
         .of(
             texts
                 .map(it -> it.substring(0, Math.min(it.length(), MAX_EMBEDDED_CHARACTERS)))
-                .toList())
+                .toList(),
+            call -> embeddingCalls.accept(scope, call))
         .stream()
         .map(QuantizedVectors::quantize)
         .toList();
@@ -129,7 +134,10 @@ public final class PostgresMemoryStore implements MemoryService {
     if (query.text().isBlank()) {
       throw RefusalException.invalid("The query is empty.");
     }
-    byte[] vector = embed(Stream.of(query.text())).getFirst();
+    if (scopes.isEmpty()) {
+      return List.of();
+    }
+    byte[] vector = embed(scopes.getFirst(), Stream.of(query.text())).getFirst();
     return scopes.stream()
         .flatMap(it -> search(it, query, vector).stream())
         .sorted(Comparator.comparing((Memory it) -> it.score().orElseThrow()).reversed())
@@ -302,7 +310,7 @@ public final class PostgresMemoryStore implements MemoryService {
   private void reembedBatch(MemoryScope scope) {
     List<Memory> batch = read(scope, "model <> ? limit 256", embeddingModel.model());
     List<byte[]> vectors =
-        embed(batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
+        embed(scope, batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
     database.callOrRefuse(
         connection -> {
           MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);

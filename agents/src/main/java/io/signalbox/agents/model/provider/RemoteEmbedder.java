@@ -16,10 +16,14 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -56,13 +60,19 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
 
   @Override
   public List<float[]> of(List<String> texts) {
+    return of(texts, _ -> {});
+  }
+
+  @Override
+  public List<float[]> of(List<String> texts, Consumer<RemoteCall> calls) {
     return texts.stream()
         .gather(Gatherers.windowFixed(BATCH_SIZE))
-        .flatMap(this::embedBatch)
+        .flatMap(batch -> embedBatch(batch, calls))
         .toList();
   }
 
-  private Stream<float[]> embedBatch(List<String> texts) {
+  private Stream<float[]> embedBatch(List<String> texts, Consumer<RemoteCall> calls) {
+    Instant startedAt = InstantSource.system().instant();
     try {
       var response =
           transport.send(
@@ -71,10 +81,15 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
               headers,
               Json.object().put("model", model).set("input", Json.tree(texts)).toString(),
               provider.timeout());
-      JsonNode data =
-          response.status() == 200
-              ? ProviderJson.parse(response.body()).path("data")
-              : Json.object();
+      JsonNode body =
+          response.status() == 200 ? ProviderJson.parse(response.body()) : Json.object();
+      calls.accept(
+          new RemoteCall(
+              response.status(),
+              body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong()),
+              startedAt,
+              Duration.between(startedAt, InstantSource.system().instant())));
+      JsonNode data = body.path("data");
       if (data.size() != texts.size()
           || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
         String reason =
