@@ -4,13 +4,14 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -73,35 +74,54 @@ final class RequestComparer {
   /** Counts the leading blocks that say the same. A moved cache marker is no difference. */
   private int sharedBlocks(RequestHeads one, RequestHeads other, RequestPart part)
       throws SQLException {
-    SegmentLink[] first = segmentOfEachBlock(one, part);
-    SegmentLink[] second = segmentOfEachBlock(other, part);
-    int shared = 0;
-    while (shared < Math.min(first.length, second.length)
-        && (first[shared].id().equals(second[shared].id())
-            || fingerprint(first[shared], shared, one.kept())
-                .equals(fingerprint(second[shared], shared, other.kept())))) {
+    ChainWalk first = new ChainWalk(one, part);
+    ChainWalk second = new ChainWalk(other, part);
+    while (!first.segment.equals(second.segment)) {
+      (first.position() >= second.position() ? first : second).toParent();
+    }
+    int shared = Math.min(first.end, second.end);
+    while (shared < Math.min(one.length(part), other.length(part))
+        && fingerprint(first.segmentOf(shared), shared, one.kept())
+            .equals(fingerprint(second.segmentOf(shared), shared, other.kept()))) {
       shared++;
     }
     return shared;
   }
 
-  private SegmentLink[] segmentOfEachBlock(RequestHeads request, RequestPart part)
-      throws SQLException {
-    SegmentLink[] segments = new SegmentLink[request.length(part)];
-    int end = segments.length;
-    Optional<UUID> next = request.head(part).map(RequestHeads.Head::segment);
-    // A head usually continues known segments. If it does not, its ancestors are loaded at once.
-    for (int batch = 1; next.isPresent(); batch = segments.length) {
-      if (!links.containsKey(next.get())) {
-        Sql.query(connection, ANCESTORS, RequestComparer::readLink, next.get(), batch)
+  /** Walks a chain from its last segment towards its first. */
+  private final class ChainWalk {
+    private final NavigableMap<Integer, SegmentLink> visited = new TreeMap<>();
+    private Optional<SegmentLink> segment = Optional.empty();
+
+    /** The number of the chain's blocks up to the end of its share of the current segment. */
+    private int end;
+
+    ChainWalk(RequestHeads request, RequestPart part) throws SQLException {
+      moveTo(request.head(part).map(RequestHeads.Head::segment), request.length(part));
+    }
+
+    int position() {
+      return segment.map(SegmentLink::position).orElse(-1);
+    }
+
+    void toParent() throws SQLException {
+      moveTo(segment.flatMap(SegmentLink::parent), position());
+    }
+
+    private void moveTo(Optional<UUID> id, int blocks) throws SQLException {
+      if (id.isPresent() && !links.containsKey(id.get())) {
+        // The further a walk has gone, the more ancestors it will probably need.
+        Sql.query(connection, ANCESTORS, RequestComparer::readLink, id.get(), visited.size() + 1)
             .forEach(it -> links.put(it.id(), it));
       }
-      SegmentLink link = Objects.requireNonNull(links.get(next.get()));
-      Arrays.fill(segments, link.position(), end, link);
-      end = link.position();
-      next = link.parent();
+      segment = id.map(links::get);
+      segment.ifPresent(it -> visited.put(it.position(), it));
+      end = blocks;
     }
-    return segments;
+
+    SegmentLink segmentOf(int block) {
+      return Objects.requireNonNull(visited.floorEntry(block)).getValue();
+    }
   }
 
   private static SegmentLink readLink(ResultSet row) throws SQLException {
