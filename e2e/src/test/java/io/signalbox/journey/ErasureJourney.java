@@ -91,6 +91,35 @@ class ErasureJourney {
         .json();
   }
 
+  @Test
+  void aThreadIsErasedWithItsRunsAndItsKey() throws Exception {
+    Client.Reply reply =
+        client
+            .post("/v1/chat/completions", "{model: m, messages: [{role: user, content: hello}]}")
+            .expect(200);
+    String thread = reply.header("Signalbox-Thread");
+    String run = reply.header("Signalbox-Run");
+    assertThat(DatabaseDump.everything(GATEWAY.database()))
+        .hasEntrySatisfying("content_key", it -> assertThat(it).contains("thread|"));
+    JsonNode erased = erase("thread: '" + thread + "'").path("erased");
+    assertThat(erased.findValuesAsText("run")).containsExactly(run);
+    assertThat(erased.at("/1/complete").asBoolean()).isTrue();
+    client.get("/v1/threads/" + thread).problem(404);
+    assertThat(DatabaseDump.everything(GATEWAY.database()).get("content_key"))
+        .doesNotContain("thread|");
+
+    Client.Reply again =
+        client
+            .post("/v1/chat/completions", "{model: m, messages: [{role: user, content: hello}]}")
+            .expect(200);
+    client.get("/v1/threads/" + thread).expect(200);
+    erase("runs: ['" + again.header("Signalbox-Run") + "']");
+    Eventually.get(
+        "the thread goes with its last run",
+        () -> client.get("/v1/threads/" + thread).status(),
+        it -> it == 404);
+  }
+
   private void deploy() throws Exception {
     client
         .put(

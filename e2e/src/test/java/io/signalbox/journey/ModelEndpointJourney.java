@@ -285,7 +285,7 @@ class ModelEndpointJourney {
         .expect(200);
     String erasure = "{thread: order-4711, reason: asked}";
     JsonNode partly = client.post("/v1/audit/erasures", erasure).expect(200).json();
-    assertThat(partly.path("refused").findValuesAsText("run")).containsExactly(runs.getFirst());
+    assertThat(partly.path("refused").toString()).contains("The legal hold order");
     assertThat(
             client
                 .get(path)
@@ -351,7 +351,10 @@ class ModelEndpointJourney {
       Thread.startVirtualThread(
           () -> {
             try {
-              held.complete(ask(client, "m", "a ripe quince"));
+              held.complete(
+                  client.post(
+                      "/jobs/held/v1/chat/completions",
+                      "{model: m, messages: [{role: user, content: a ripe quince}]}"));
             } catch (Exception e) {
               held.completeExceptionally(e);
             }
@@ -367,8 +370,8 @@ class ModelEndpointJourney {
       assertThat(
               client.get("/v1/approvals/" + approval.path("id").asText()).json().path("arguments"))
           .isEqualTo(approval.path("arguments"));
-      client.post("/v1/runs/" + approval.path("run").asText() + "/cancel", "{}").expect(200);
-      assertThat(held.get(60, TimeUnit.SECONDS).status()).isNotEqualTo(200);
+      client.post("/v1/runs/" + approval.path("run").asText() + "/cancel", "{}").expect(202);
+      assertThat(held.get(60, TimeUnit.SECONDS).response().body()).contains("error");
     } finally {
       client.send("DELETE", "/v1/guardrails/held", "").expect(204);
     }

@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -185,26 +186,40 @@ public final class ContentEraser {
                 result.put("more", true);
               }
               List<ThreadErasure.ThreadRun> batch = runs.stream().limit(MAX_RUNS).toList();
-              return forEachInSequence(batch.iterator(), run -> eraseRun(request, run.id(), result))
-                  .thenCompose(_ -> removeThreadContent(request, found.get().id(), batch, result));
+              List<String> removable = new ArrayList<>();
+              return forEachInSequence(
+                      batch.iterator(),
+                      run ->
+                          eraseRun(request, run.id(), result)
+                              .thenCompose(_ -> mayLoseContent(run, result))
+                              .thenApply(
+                                  may -> {
+                                    if (may) {
+                                      removable.add(run.id().id());
+                                    }
+                                    return Done.getInstance();
+                                  }))
+                  .thenCompose(
+                      _ -> removeThreadContent(request, found.get().id(), removable, result));
             });
   }
 
-  /**
-   * Removes the content of the runs that were just erased, and of ended runs that have no key to
-   * destroy. The audit entry is written first, because those runs record nothing themselves.
-   */
+  /** An ended run that has no key to destroy also loses its content in the thread. */
+  private CompletionStage<Boolean> mayLoseContent(ThreadErasure.ThreadRun run, ObjectNode result) {
+    boolean erased = result.path("erased").findValuesAsText("run").contains(run.id().id());
+    if (erased || run.isHeld() || run.isIdle()) {
+      return CompletableFuture.completedStage(erased || !run.isHeld());
+    }
+    // The views may not know yet that the run has ended.
+    return sharding
+        .entityRefFor(RunCommand.KEY, run.id().text())
+        .<RunReply>ask(RunCommand.Get::new, TIMEOUT)
+        .thenApply(reply -> reply instanceof RunReply.Is it && it.run().status().ended());
+  }
+
+  /** The audit entry is written first, because a run without a key records no erasure itself. */
   private CompletionStage<Done> removeThreadContent(
-      ErasureRequest request,
-      String thread,
-      List<ThreadErasure.ThreadRun> runs,
-      ObjectNode result) {
-    List<String> erased = result.path("erased").findValuesAsText("run");
-    List<String> removable =
-        runs.stream()
-            .filter(it -> erased.contains(it.id().id()) || (it.isIdle() && !it.isHeld()))
-            .map(it -> it.id().id())
-            .toList();
+      ErasureRequest request, String thread, List<String> removable, ObjectNode result) {
     if (removable.isEmpty()) {
       return DONE;
     }

@@ -62,9 +62,7 @@ public record ThreadRoutes(CallLog log) {
   private ApiResponse transcript(ApiCall call) {
     String id = call.path("id");
     CallLog.Transcript transcript =
-        Optional.of(id)
-            .filter(it -> it.indexOf('\0') < 0)
-            .flatMap(_ -> log.readThread(visibility(call), id, call.caller().id(), page(call)))
+        log.readThread(visibility(call), id, call.caller().id(), page(call))
             .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
     ObjectNode body = Json.object().setAll(transcript.thread());
     body.putArray("items").addAll(transcript.calls().items());
