@@ -46,6 +46,25 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void modelOptionsReachTheModelOfARoute() throws Exception {
+    crews.put("model-routes/thinkers", "{models: [{model: openai/m}]}");
+    crews.put(
+        "agents/thinker",
+        "{model: route/thinkers, modelOptions: {reasoningEffort: high, temperature: 0.5}}");
+    MODEL.answers(
+        it ->
+            StubOpenAiModel.says(
+                it.body().contains("\"reasoning_effort\":\"high\"")
+                        && it.body().contains("\"temperature\":0.5")
+                    ? "steered"
+                    : "plain"));
+    assertThat(crews.reply("thinker", "s", "go")).isEqualTo("steered");
+    client
+        .put("/v1/agents/thinker", "{model: openai/m, modelOptions: {reasoningEffort: hard}}")
+        .problem(422);
+  }
+
+  @Test
   void theNextModelIsAskedWhereOneFails() throws Exception {
     crews.put("agents/routed", "{model: openai/gone, fallbacks: [openai/m]}");
     MODEL.answers(

@@ -156,7 +156,8 @@ final class ForwardedCall implements ProviderRequester {
 
   @Override
   public long inputTokens() {
-    return PromptProfile.of(request.body()).tokens();
+    // A request has the same tokens whether or not its response is streamed.
+    return PromptProfile.of(request.body().without("stream").without("stream_options")).tokens();
   }
 
   private ProviderResult toResult(ReceivedResponse response, TokenUsage tokens) {
