@@ -27,7 +27,10 @@ public final class GatewayProcess implements AutoCloseable {
   // build.
   private static final String STARTUP_CACHE = System.getProperty("signalbox.cache", "");
 
-  private static final int STOP_SECONDS = 60;
+  private static final String LAUNCHER = System.getProperty("signalbox.launcher", "");
+
+  // This exceeds the longest stop timeout that a benchmark configures.
+  private static final int STOP_SECONDS = 120;
 
   private final Process process;
   private final URI address;
@@ -68,7 +71,22 @@ public final class GatewayProcess implements AutoCloseable {
       List<String> flags,
       String... arguments)
       throws IOException {
-    Files.createDirectories(data);
+    List<String> command = javaCommand(classPath, flags);
+    command.addAll(
+        List.of(
+            "--db-url",
+            "postgresql://"
+                + database.user()
+                + ":"
+                + database.password()
+                + "@127.0.0.1:"
+                + database.port()
+                + "/"
+                + database.name()));
+    return launch(new ProcessBuilder(command), data, arguments);
+  }
+
+  private static List<String> javaCommand(String classPath, List<String> flags) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
     command.addAll(
@@ -90,25 +108,47 @@ public final class GatewayProcess implements AutoCloseable {
     if (flags.contains("-XX:+UseG1GC")) { // G1 sizes its young generation itself.
       command.removeAll(List.of("-XX:+UseSerialGC", "-Xmn640m"));
     }
-    command.addAll(List.of("-cp", classPath, "io.signalbox.boot.Main", "--data", data.toString()));
-    command.addAll(
-        List.of(
-            "--db-url",
-            "postgresql://"
-                + database.user()
-                + ":"
-                + database.password()
-                + "@127.0.0.1:"
-                + database.port()
-                + "/"
-                + database.name()));
+    command.addAll(List.of("-cp", classPath, "io.signalbox.boot.Main"));
+    return command;
+  }
+
+  /**
+   * Starts the gateway with {@code ./signalbox start}, so that it has a user's JVM options, the
+   * embedded database and encryption at rest. If the launcher did not start this benchmark, as in a
+   * test, the gateway gets the JVM options of the other benchmarks.
+   *
+   * @param flags JVM flags in addition to the launcher's
+   */
+  public static GatewayProcess startAsUser(Path data, List<String> flags, String... arguments)
+      throws IOException {
+    if (LAUNCHER.isEmpty()) {
+      return launch(new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags)), data, arguments);
+    }
+    ProcessBuilder builder = new ProcessBuilder(LAUNCHER, "start", "--foreground");
+    if (!flags.isEmpty()) {
+      builder
+          .environment()
+          .compute(
+              "SIGNALBOX_JAVA_OPTS",
+              (_, own) -> (own == null ? "-Xmx1g" : own) + " " + String.join(" ", flags));
+    }
+    return launch(builder, data, arguments);
+  }
+
+  private static GatewayProcess launch(ProcessBuilder builder, Path data, String... arguments)
+      throws IOException {
+    Files.createDirectories(data);
+    List<String> command = new ArrayList<>(builder.command());
+    command.addAll(List.of("--data", data.toString()));
+
     if (!List.of(arguments).contains("--port")) {
       command.addAll(List.of("--port", "0"));
     }
     command.addAll(List.of(arguments));
     Path errors = data.resolve("errors");
     Process process =
-        new ProcessBuilder(command)
+        builder
+            .command(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
             .start();
     // Stop the process even if the benchmark is aborted.

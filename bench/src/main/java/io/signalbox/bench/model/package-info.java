@@ -1,6 +1,4 @@
-/**
- * A benchmark of the latency that the model endpoint adds to a call, compared with other proxies.
- */
+/** A benchmark of the model endpoint under agent traffic, compared with two other gateways. */
 @NullMarked
 package io.signalbox.bench.model;
 

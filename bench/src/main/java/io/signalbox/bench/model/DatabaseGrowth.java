@@ -1,0 +1,98 @@
+package io.signalbox.bench.model;
+
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.traffic.CallTally;
+import io.signalbox.bench.traffic.TrafficGenerator;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * How much the database grew during one conversation.
+ *
+ * @param tables the bytes by table, largest first, with indexes, TOAST and dead rows
+ */
+record DatabaseGrowth(
+    int turns,
+    CallTally.Totals calls,
+    long conversationBytes,
+    long bytes,
+    Map<String, Long> tables) {
+  private static final int STABLE_SECONDS = 3;
+  private static final int MAX_SECONDS = 30;
+  private static final String SIZES =
+      """
+      select relname, pg_total_relation_size(oid) from pg_class
+      where relkind = 'r' and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)\
+      """;
+
+  /** Returns the target: three times the conversation plus 6 kB per call. */
+  long allowedBytes() {
+    return 3 * conversationBytes + 6_000L * turns;
+  }
+
+  /** Measures a short and a long conversation in a gateway that has served nothing else. */
+  static List<DatabaseGrowth> measure(
+      SignalboxUnderTest gateway, TrafficGenerator traffic, boolean quick)
+      throws IOException, InterruptedException {
+    // Otherwise the result would depend on when a vacuum happens to make space reusable.
+    gateway.database().execute("alter system set autovacuum = off");
+    gateway.database().execute("select pg_reload_conf()");
+    // This allocates the first page of every table and index that a call writes to.
+    traffic.conversation(20, 1_000);
+    DatabaseGrowth first = measure(gateway, traffic, 200, 1_000);
+    return quick ? List.of(first) : List.of(first, measure(gateway, traffic, 2_000, 150));
+  }
+
+  private static DatabaseGrowth measure(
+      SignalboxUnderTest gateway, TrafficGenerator traffic, int turns, int turnBytes)
+      throws IOException, InterruptedException {
+    ProgressLog.print("signalbox: a conversation of " + turns + " turns");
+    Map<String, Long> before = readSettledSizes(gateway);
+    TrafficGenerator.ConversationTotals conversation = traffic.conversation(turns, turnBytes);
+    Map<String, Long> growth = readSettledSizes(gateway);
+    growth.replaceAll((table, size) -> size - before.getOrDefault(table, 0L));
+    Map<String, Long> tables = new LinkedHashMap<>();
+    growth.entrySet().stream()
+        .filter(it -> it.getValue() != 0)
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .forEach(it -> tables.put(it.getKey(), it.getValue()));
+    long bytes = tables.values().stream().mapToLong(Long::longValue).sum();
+    return new DatabaseGrowth(turns, conversation.calls(), conversation.bytes(), bytes, tables);
+  }
+
+  /** Returns the sizes once the views are current and no table has grown for a few seconds. */
+  private static Map<String, Long> readSettledSizes(SignalboxUnderTest gateway)
+      throws IOException, InterruptedException {
+    gateway.settle();
+    try (Connection connection = gateway.database().connect()) {
+      Map<String, Long> sizes = readSizes(connection);
+      for (int waited = 0, stable = 0; stable < STABLE_SECONDS && waited < MAX_SECONDS; waited++) {
+        Thread.sleep(1_000);
+        Map<String, Long> next = readSizes(connection);
+        stable = next.equals(sizes) ? stable + 1 : 0;
+        sizes = next;
+      }
+      return sizes;
+    } catch (SQLException e) {
+      throw new IOException("The sizes of the tables cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private static Map<String, Long> readSizes(Connection connection) throws SQLException {
+    Map<String, Long> sizes = new TreeMap<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(SIZES)) {
+      while (rows.next()) {
+        sizes.merge(rows.getString(1), rows.getLong(2), Long::sum);
+      }
+    }
+    return sizes;
+  }
+}

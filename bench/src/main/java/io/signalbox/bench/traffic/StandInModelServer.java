@@ -1,0 +1,190 @@
+package io.signalbox.bench.traffic;
+
+import io.signalbox.bench.kit.ProgressLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A model on loopback that speaks the Chat Completions API. It answers a plain request at once, and
+ * a streaming request at the pace that was last set.
+ */
+public final class StandInModelServer implements AutoCloseable {
+  /** The text of every token of a stream. */
+  static final String TOKEN = "tok ";
+
+  /** The text of every answer that is not streamed. */
+  static final String ANSWER = "done";
+
+  static final String END_OF_STREAM = "data: [DONE]";
+
+  private static final String ENVELOPE =
+      "{\"id\":\"c\",\"created\":1,\"model\":\"gpt-4o\",\"object\":";
+  private static final byte[] STREAM_HEAD =
+      bytes(
+          "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n");
+  private static final byte[] TOKEN_CHUNK =
+      bytes(
+          chunk(
+              event(
+                  "[{\"index\":0,\"delta\":{\"role\":\"assistant\",\"content\":\""
+                      + TOKEN
+                      + "\"},\"finish_reason\":null}]")));
+
+  private final ServerSocket listener = new ServerSocket(0, 4096, InetAddress.getLoopbackAddress());
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final AtomicLong calls = new AtomicLong();
+  private volatile TokenPace pace = TokenPace.AGENT;
+
+  private StandInModelServer() throws IOException {}
+
+  public static StandInModelServer start() throws IOException {
+    StandInModelServer server = new StandInModelServer();
+    server.threads.execute(server::accept);
+    return server;
+  }
+
+  /** Returns the server's address, without a path. */
+  public URI address() {
+    return URI.create("http://127.0.0.1:" + listener.getLocalPort());
+  }
+
+  /** Sets the pace of the streams that start from now on. */
+  public void setPace(TokenPace next) {
+    pace = next;
+  }
+
+  /** Returns the number of calls received so far. */
+  public long calls() {
+    return calls.get();
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Socket socket = listener.accept();
+        threads.execute(() -> serve(socket));
+      }
+    } catch (IOException | RejectedExecutionException e) {
+      if (!listener.isClosed()) {
+        ProgressLog.print("The stand-in model no longer accepts connections: " + e);
+      }
+    }
+  }
+
+  private void serve(Socket socket) {
+    try (socket) {
+      socket.setTcpNoDelay(true);
+      HttpMessageReader reader = new HttpMessageReader(socket.getInputStream());
+      OutputStream out = socket.getOutputStream();
+      while (true) {
+        HttpMessageReader.Head head = reader.readHead();
+        RequestScanner request = new RequestScanner();
+        reader.readBody(head, request);
+        if (!head.line().contains("/chat/completions ")) {
+          out.write(bytes("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"));
+          continue;
+        }
+        calls.incrementAndGet();
+        if (request.streams) {
+          stream(out, request.bytes, pace);
+        } else {
+          answer(out, request.bytes);
+        }
+      }
+    } catch (IOException | InterruptedException _) {
+      // The client has closed the connection, or the server is stopping.
+    }
+  }
+
+  /** Measures a request and finds its stream flag, without keeping it. */
+  private static final class RequestScanner implements HttpMessageReader.BodySink {
+    private static final String FLAG = "\"stream\":true";
+
+    private String tail = "";
+    private int bytes;
+    private boolean streams;
+
+    @Override
+    public void accept(byte[] piece, int offset, int length) {
+      bytes += length;
+      if (!streams) {
+        String text = tail.concat(new String(piece, offset, length, StandardCharsets.ISO_8859_1));
+        streams = text.contains(FLAG);
+        tail = text.substring(Math.max(0, text.length() - FLAG.length()));
+      }
+    }
+  }
+
+  private static void answer(OutputStream out, int requestBytes) throws IOException {
+    String body =
+        ENVELOPE
+            + "\"chat.completion\",\"choices\":[{\"index\":0,\"message\":{\"role\":\"assistant\","
+            + "\"content\":\""
+            + ANSWER
+            + "\"},\"finish_reason\":\"stop\"}]"
+            + usage(requestBytes, 1)
+            + "}";
+    out.write(
+        bytes(
+            "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length()
+                + "\r\n\r\n"
+                + body));
+  }
+
+  private static void stream(OutputStream out, int requestBytes, TokenPace pace)
+      throws IOException, InterruptedException {
+    long first = System.nanoTime() + pace.firstToken().toNanos();
+    DueTime.await(first);
+    out.write(STREAM_HEAD);
+    for (int i = 0; i < pace.tokens(); i++) {
+      DueTime.await(first + i * pace.interval().toNanos());
+      out.write(TOKEN_CHUNK);
+    }
+    out.write(
+        bytes(
+            chunk(event("[{\"index\":0,\"delta\":{},\"finish_reason\":\"stop\"}]"))
+                + chunk(event("[]" + usage(requestBytes, pace.tokens())))
+                + chunk(END_OF_STREAM + "\n\n")
+                + chunk("")));
+  }
+
+  private static String usage(int requestBytes, int tokens) {
+    int prompt = requestBytes / 4;
+    return ",\"usage\":{\"prompt_tokens\":"
+        + prompt
+        + ",\"completion_tokens\":"
+        + tokens
+        + ",\"total_tokens\":"
+        + (prompt + tokens)
+        + "}";
+  }
+
+  private static String event(String choices) {
+    return "data: " + ENVELOPE + "\"chat.completion.chunk\",\"choices\":" + choices + "}\n\n";
+  }
+
+  private static String chunk(String text) {
+    return Integer.toHexString(text.length()) + "\r\n" + text + "\r\n";
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    // Interrupting a virtual thread closes the socket on which it waits.
+    threads.shutdownNow();
+  }
+}
