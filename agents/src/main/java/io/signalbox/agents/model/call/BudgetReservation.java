@@ -155,7 +155,7 @@ record BudgetReservation(
                 modelAccounts
                     .prices()
                     .maxCostMicros(model, most.inputTokens(), most.outputTokens()),
-                modelAccounts.maxCallDuration().toMillis()))
+                modelAccounts.reservedMillis()))
         .withAncestors(origin.namespaces(), origin.root());
   }
 

@@ -8,6 +8,8 @@ import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.quota.ModelCallRules;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The directory of the models that this node's settings and the tenants' routes define. */
 public record ConfiguredModelDirectory(
@@ -21,7 +23,12 @@ public record ConfiguredModelDirectory(
 
   @Override
   public Set<String> listed() {
-    return settings.prices().byModel().keySet();
+    Stream<String> shipped =
+        settings.providers().entrySet().stream()
+            .filter(it -> it.getValue().hasCredentials())
+            .flatMap(it -> settings.prices().shippedModels(it.getKey()).stream());
+    return Stream.concat(settings.prices().byModel().keySet().stream(), shipped)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   @Override

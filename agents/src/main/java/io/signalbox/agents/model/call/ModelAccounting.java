@@ -51,7 +51,16 @@ public record ModelAccounting(
     AgentCallLogger callLogger,
     InstantSource clock) {
   private static final Duration FREEZE_RETRY_AFTER = Duration.ofMillis(500);
+
+  /** Few calls take longer, and reserving the full limit would exhaust most time budgets. */
+  private static final Duration MAX_RESERVED_TIME = Duration.ofMinutes(5);
+
   private static final Duration LIMITS_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Returns the time that a call reserves. A longer call is charged in full afterwards. */
+  long reservedMillis() {
+    return Math.min(maxCallDuration.toMillis(), MAX_RESERVED_TIME.toMillis());
+  }
 
   /** Returns the model's answer, or a failure that states why the model was not called. */
   public ModelAnswer callWithinBudget(
@@ -212,14 +221,14 @@ public record ModelAccounting(
   private QuotaAmounts maxAmounts(ModelRequest request) {
     String model = request.agent().model();
     if (!usesTokens(model)) {
-      return new QuotaAmounts(1, 0, 0, maxCallDuration.toMillis());
+      return new QuotaAmounts(1, 0, 0, reservedMillis());
     }
     var usage = estimate.estimate(request);
     return new QuotaAmounts(
         1,
         usage.inputTokens() + usage.outputTokens(),
         prices.maxCostMicros(model, usage.inputTokens(), usage.outputTokens()),
-        maxCallDuration.toMillis());
+        reservedMillis());
   }
 
   /** If a provider reports no usage, the whole reservation is charged. */

@@ -1,7 +1,10 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.chat.ChatDialect;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,6 +21,8 @@ final class ApiFallbacks {
       Pattern.compile(
           "(?i)not supported (with|in|by) the responses api|responses api is (enabled only|not)"
               + "|does not support (the )?responses|responses operation does not work");
+
+  private static final Duration AT_ONCE = Duration.ofSeconds(3);
 
   private ApiFallbacks() {}
 
@@ -37,6 +42,20 @@ final class ApiFallbacks {
           case ANTHROPIC, GEMINI, OLLAMA, EMBEDDINGS -> Optional.empty();
         };
     return next.filter(it -> apis.contains(it.api()));
+  }
+
+  /**
+   * Returns the operation to try after a server closed the connection without a response. Some
+   * servers treat an unknown path that way. This is assumed only if it happened at once, and only
+   * where the gateway itself guessed that the server has the Responses API.
+   */
+  static Optional<ProviderOperation> afterSilentClose(
+      ProviderOperation closed, ProviderConfig provider, Duration elapsed) {
+    boolean wasGuessed =
+        closed.api() == ModelApi.RESPONSES
+            && provider.settings().apis().isEmpty()
+            && provider.adapter().chatDialect(closed.model()) == ChatDialect.COMPATIBLE;
+    return in(ModelApi.CHAT, closed).filter(_ -> wasGuessed && elapsed.compareTo(AT_ONCE) < 0);
   }
 
   /** Returns whether the server does not have the endpoint that was called. */

@@ -9,16 +9,21 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Has a model answer one request. If the provider refuses the API that was chosen, another of its
  * APIs is tried once. An instance serves one call on one thread.
  */
 final class ProviderInvocation {
+  private static final Logger LOG = LoggerFactory.getLogger(ProviderInvocation.class);
   private static final int MAX_ADJUSTMENTS = 3;
   private static final Set<Integer> MALFORMED = Set.of(400, 422);
 
@@ -61,8 +66,20 @@ final class ProviderInvocation {
 
   private Accepted openWithFallback(ProviderOperation operation)
       throws IOException, ProviderCallException {
+    long startedAt = System.nanoTime();
     try {
       return open(operation);
+    } catch (NoHttpResponseException closed) {
+      ProviderOperation next =
+          ApiFallbacks.afterSilentClose(
+                  operation,
+                  connection.provider().config(),
+                  Duration.ofNanos(System.nanoTime() - startedAt))
+              .orElseThrow(() -> closed);
+      LOG.warn(
+          "{} closed the connection at /responses without an answer, so the request is sent as a chat completion. If it lacks that API, set its `apis` to [chat].",
+          connection.provider().name());
+      return open(next);
     } catch (ProviderCallException refused) {
       ProviderOperation next = fallback(operation, refused).orElseThrow(() -> refused);
       try {
