@@ -15,10 +15,12 @@ public final class InMemoryPseudonymStore implements PseudonymStore {
   private record Key(RunId run, SensitiveValue value) {}
 
   private final Map<Key, String> names = new HashMap<>();
+  private int requests;
 
   @Override
   public synchronized CompletionStage<Map<SensitiveValue, String>> assign(
       RunId run, Collection<SensitiveValue> values) {
+    requests++;
     Map<SensitiveValue, String> found = new HashMap<>();
     for (SensitiveValue value : values) {
       String fresh =
@@ -27,6 +29,17 @@ public final class InMemoryPseudonymStore implements PseudonymStore {
       found.put(value, known == null ? fresh : known);
     }
     return CompletableFuture.completedStage(found);
+  }
+
+  @Override
+  public CompletionStage<Map<SensitiveValue, String>> assign(
+      RunId run, CallScope call, Collection<SensitiveValue> values) {
+    return assign(call.inJob() ? run : new RunId(run.tenant(), "thread-" + call.thread()), values);
+  }
+
+  /** Returns the number of requests for pseudonyms so far. */
+  public synchronized int requests() {
+    return requests;
   }
 
   @Override

@@ -7,9 +7,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +21,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks what the endpoints of all model APIs have in common, against stub providers. */
+/**
+ * Checks what the endpoints of all model APIs have in common, against stub providers. It is longer
+ * than 300 lines because its tests share one gateway, which is slow to start.
+ */
 class NativeModelApisJourney {
   private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
   private static final RecordingService PROVIDERS = MODEL.outside();
@@ -162,6 +168,75 @@ class NativeModelApisJourney {
           .contains("freeze");
     } finally {
       client.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/v1/chat/completions, false, true",
+    "/v1/chat/completions, true, true",
+    "/v1/responses, false, true",
+    "/v1/responses, true, true",
+    "/v1/messages, false, true",
+    "/v1/messages, true, true",
+    "/jobs/guarded/v1/messages, true, true",
+    "/v1beta/models/openai/m:generateContent, false, true",
+    "/v1beta/models/openai/m:streamGenerateContent?alt=sse, false, true",
+    "/v1/embeddings, false, false",
+    "/v1/messages/count_tokens, false, false",
+    "/v1beta/models/gemini-x:countTokens, false, false"
+  })
+  void guardrailsApplyAtEveryEndpoint(String path, boolean stream, boolean replies)
+      throws Exception {
+    boolean counts = path.contains("count");
+    String provider =
+        counts
+            ? path.contains("gemini") ? "/gemini" : "/anthropic"
+            : replies ? "/chat" : "/embeddings";
+    String body =
+        path.contains("v1beta")
+            ? "{contents: [{role: user, parts: [{text: 'TEXT'}]}]}"
+            : "{model: %s, %s%s}"
+                .formatted(
+                    counts ? "claude-x" : "openai/m",
+                    stream ? "stream: true, " : "",
+                    path.contains("messages") || path.contains("chat")
+                        ? "max_tokens: 9, messages: [{role: user, content: 'TEXT'}]"
+                        : "input: 'TEXT'");
+    String numbers =
+        "{\"input_tokens\":3,\"totalTokens\":3,\"data\":[{\"index\":0,\"embedding\":[1]}]}";
+    PROVIDERS.on(
+        provider,
+        _ ->
+            replies
+                ? StubOpenAiModel.message(
+                    "{content: Ask bob@firm.example, tool_calls: [{id: c, function: {name: mail,"
+                        + " arguments: '{\"id\": \"bob@firm.example\"}'}}]}")
+                : RecordingService.Said.json(200, numbers));
+    crews.put(
+        "guardrails/all",
+        "checks: [{detector: email, 'on': [input, output], action: redact},"
+            + " {detector: words, any: [forbidden], 'on': [input], action: block}]");
+    try {
+      Set<String> pseudonyms = new HashSet<>();
+      for (String text : List.of("Greet ada@firm.example", "Thank ada@firm.example")) {
+        String reply =
+            client
+                .post(path, body.replace("TEXT", text), "Signalbox-Thread", "guarded")
+                .expect(200)
+                .response()
+                .body();
+        assertThat(reply).doesNotContain("@firm");
+        assertThat(reply.contains("Ask [EMAIL_")).isEqualTo(replies);
+        String sent = PROVIDERS.received(provider).getLast().body();
+        assertThat(sent).contains(text.substring(0, 6) + "[EMAIL_").doesNotContain("@firm");
+        pseudonyms.add(sent.substring(sent.indexOf("[EMAIL_")).split("]", 2)[0]);
+      }
+      assertThat(pseudonyms).as("A token count has no thread.").hasSize(counts ? 2 : 1);
+      client.post(path, body.replace("TEXT", "forbidden")).expect(403);
+      assertThat(PROVIDERS.received(provider).getLast().body()).doesNotContain("forbidden");
+    } finally {
+      client.send("DELETE", "/v1/guardrails/all", "").expect(204);
     }
   }
 

@@ -41,7 +41,9 @@ public interface DetectorDescriptor extends DetectorSpec {
     return true;
   }
 
-  /** Returns whether the system and assistant messages of a chat request are inspected too. */
+  /**
+   * Returns whether the instructions and the model's own messages in a request are inspected too.
+   */
   default boolean inspectsOwnMessages() {
     return true;
   }

@@ -54,13 +54,17 @@ public final class GuardrailEvaluator {
    *
    * @param redactions the spans to redact before the content is passed on, by the JSON pointer of
    *     their text
+   * @param isConclusive false if a detector failed or ran out of time, so that another evaluation
+   *     may have another result
    */
   public record Evaluation(
       Verdict verdict,
       List<GuardrailFinding> findings,
-      Map<String, List<DetectorMatch>> redactions) {
+      Map<String, List<DetectorMatch>> redactions,
+      boolean isConclusive) {
     /** The result when there are no findings or no check applies. */
-    public static final Evaluation CLEAN = new Evaluation(Verdict.PASSED, List.of(), Map.of());
+    public static final Evaluation CLEAN =
+        new Evaluation(Verdict.PASSED, List.of(), Map.of(), true);
 
     public Evaluation {
       findings = List.copyOf(findings);
@@ -104,24 +108,47 @@ public final class GuardrailEvaluator {
 
   /** Inspects all texts in the content. */
   public Evaluation evaluate(GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
-    if (!guardrails.inspects(stage)) {
-      return Evaluation.CLEAN;
-    }
-    JsonTextExtractor.Texts texts = JsonTextExtractor.extract(content, maxCharacters);
-    int characters = texts.all().stream().mapToInt(it -> it.text().length()).sum();
-    InspectionScope scope = new InspectionScope(characters, Instant.now().plus(timeout));
-    List<LocatedFinding> found = new ArrayList<>();
-    for (Guardrail rule : guardrails.rules()) {
-      for (GuardrailCheck check : rule.checks()) {
-        if (check.on().contains(stage) && detectors.inspectsContent(check)) {
-          evaluate(stage, rule, check, texts.all(), scope, found);
-          if (!texts.complete()) {
-            found.add(uninspectedFinding(rule, check, stage, ""));
+    return newBatch().evaluate(stage, guardrails, content);
+  }
+
+  /** Starts the time limit for several pieces of content that belong together. */
+  public Batch newBatch() {
+    return new Batch();
+  }
+
+  /**
+   * Evaluates pieces of content on one thread. The size limit applies to each piece and the time
+   * limit to all of them. A detector that has failed is not asked again.
+   */
+  public final class Batch {
+    private final Instant deadline = Instant.now().plus(timeout);
+    private final Map<GuardrailCheck, String> failures = new HashMap<>();
+
+    private Batch() {}
+
+    /** Inspects all texts in one piece of content. */
+    public Evaluation evaluate(
+        GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+      if (!guardrails.inspects(stage)) {
+        return Evaluation.CLEAN;
+      }
+      JsonTextExtractor.Texts texts = JsonTextExtractor.extract(content, maxCharacters);
+      int characters = texts.all().stream().mapToInt(it -> it.text().length()).sum();
+      InspectionScope scope = new InspectionScope(characters, deadline);
+      List<LocatedFinding> found = new ArrayList<>();
+      boolean isConclusive = true;
+      for (Guardrail rule : guardrails.rules()) {
+        for (GuardrailCheck check : rule.checks()) {
+          if (check.on().contains(stage) && detectors.inspectsContent(check)) {
+            isConclusive &= runCheck(stage, rule, check, texts.all(), scope, found, failures);
+            if (!texts.complete()) {
+              found.add(uninspectedFinding(rule, check, stage, ""));
+            }
           }
         }
       }
+      return verdict(found, guardrails.cleared(), isConclusive);
     }
-    return verdict(found, guardrails.cleared());
   }
 
   /** Returns a finding for uninspected text, which is treated as if the check had matched. */
@@ -140,14 +167,21 @@ public final class GuardrailEvaluator {
   private record LocatedFinding(
       GuardrailFinding finding, Optional<DetectorMatch> redaction, String place) {}
 
-  private void evaluate(
+  /** Adds the findings of one check, and returns whether its detector read every text. */
+  private boolean runCheck(
       GuardrailStage stage,
       Guardrail rule,
       GuardrailCheck check,
       List<JsonTextExtractor.Text> texts,
       InspectionScope scope,
-      List<LocatedFinding> found) {
+      List<LocatedFinding> found,
+      Map<GuardrailCheck, String> failures) {
     for (JsonTextExtractor.Text text : texts) {
+      String failure = failures.get(check);
+      if (failure != null) {
+        found.add(failureFinding(rule, check, stage, text, failure));
+        return false;
+      }
       try {
         scope.checkDeadline();
         for (DetectorMatch hit : detectors.detect(check, stage, text, scope)) {
@@ -166,16 +200,26 @@ public final class GuardrailEvaluator {
         }
       } catch (InspectionTimeoutException e) {
         found.add(uninspectedFinding(rule, check, stage, text.pointer()));
-        return;
+        return false;
       } catch (DetectorUnavailableException e) {
-        found.add(
-            new LocatedFinding(
-                finding(rule, check.detector(), e.rule(), stage, text.pointer(), rule.onError()),
-                Optional.empty(),
-                text.location()));
-        return;
+        failures.put(check, e.rule());
+        found.add(failureFinding(rule, check, stage, text, e.rule()));
+        return false;
       }
     }
+    return true;
+  }
+
+  private static LocatedFinding failureFinding(
+      Guardrail rule,
+      GuardrailCheck check,
+      GuardrailStage stage,
+      JsonTextExtractor.Text text,
+      String failure) {
+    return new LocatedFinding(
+        finding(rule, check.detector(), failure, stage, text.pointer(), rule.onError()),
+        Optional.empty(),
+        text.location());
   }
 
   private static GuardrailFinding finding(
@@ -189,7 +233,8 @@ public final class GuardrailEvaluator {
         rule.name(), detector, ruleName, stage, place, action, Optional.empty());
   }
 
-  private static Evaluation verdict(List<LocatedFinding> found, boolean cleared) {
+  private static Evaluation verdict(
+      List<LocatedFinding> found, boolean cleared, boolean isConclusive) {
     GuardrailAction mostSevere =
         found.stream()
             .map(it -> it.finding().action())
@@ -215,6 +260,6 @@ public final class GuardrailEvaluator {
         cleared || mostSevere.compareTo(GuardrailAction.ASK) < 0
             ? Verdict.PASSED
             : mostSevere == GuardrailAction.ASK ? Verdict.HELD : Verdict.BLOCKED;
-    return new Evaluation(verdict, findings, redactions);
+    return new Evaluation(verdict, findings, redactions, isConclusive);
   }
 }

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.ThreadFixture.StoredCall;
+import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.protocol.thread.UsageQuery;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.guardrail.PostgresPseudonymStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.thread.ThreadCleaner;
+import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreadCleanerTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   @TempDir static Path folder;
+  private static final PseudonymStore.SensitiveValue ADA =
+      new PseudonymStore.SensitiveValue("email", "ada@firm.example");
 
   private final ThreadFixture threads;
 
@@ -61,6 +67,53 @@ class ThreadCleanerTest {
     String run = "(select cast(? as text) as tenant, cast(? as text) as run)";
     sql(ThreadCleaner.schedule(run, reason), threads.tenant, call.run().id());
     clean();
+  }
+
+  private String pseudonym(StoredCall call, boolean inJob) {
+    PseudonymStore.CallScope scope =
+        new PseudonymStore.CallScope(call.reference().thread(), call.reference().digest(), inJob);
+    return Objects.requireNonNull(
+        Blocking.await(pseudonyms().assign(call.run(), scope, List.of(ADA))).get(ADA));
+  }
+
+  private PseudonymStore pseudonyms() {
+    return new PostgresPseudonymStore(threads.database, threads.keys);
+  }
+
+  private Set<String> runsWith(String value) {
+    return threads.database.callOrRefuse(
+        it -> new ThreadPseudonyms(threads.keys, it).findRuns(threads.tenant, value, 10));
+  }
+
+  @Test
+  void aThreadsPseudonymsAreStableAndGoWithItsLastRun() {
+    StoredCall first = threads.store(threads.store, Optional.of("a"), chat("one"), true);
+    StoredCall second = threads.store(threads.store, Optional.of("a"), chat("two"), false);
+    String name = pseudonym(first, false);
+    assertThat(pseudonym(second, false)).isEqualTo(name);
+    assertThat(runsWith(ADA.value()))
+        .containsExactlyInAnyOrder(first.run().id(), second.run().id());
+    assertThat(runsWith("bob@firm.example")).isEmpty();
+    assertThat(pseudonym(threads.store(chat("other")), false)).isNotEqualTo(name);
+    remove(first, "erased");
+    assertThat(pseudonym(second, false)).isEqualTo(name);
+    remove(second, "deleted");
+    assertThat(pseudonym(second, false)).isNotEqualTo(name);
+    assertThat(threads.number("select count(*) from thread_pseudonym")).isEqualTo(1);
+  }
+
+  @Test
+  void aJobCanRevealAValueUnlessItsRequestKeepsOnlyMetadata() {
+    StoredCall kept = threads.store(chat("one"));
+    String name = pseudonym(kept, true);
+    assertThat(Blocking.await(pseudonyms().resolve(kept.run(), Set.of(name))))
+        .containsEntry(name, ADA);
+    StoredCall bare = threads.store(threads.store, Optional.empty(), chat("two"), false);
+    Set<String> names = Set.of(pseudonym(bare, true));
+    assertThat(Blocking.await(pseudonyms().resolve(bare.run(), names))).isEmpty();
+    // A tool's result that has the same value stores it under the same pseudonym.
+    Blocking.await(pseudonyms().assign(bare.run(), List.of(ADA)));
+    assertThat(Blocking.await(pseudonyms().resolve(bare.run(), names))).containsValue(ADA);
   }
 
   @Test

@@ -1,18 +1,56 @@
 package io.signalbox.protocol.guardrail;
 
 import io.signalbox.protocol.RunId;
+import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * Stores the values behind a run's pseudonyms separately from journals and logs, so that they can
- * be erased. A value has one pseudonym within a run and a different one in every other run.
+ * be erased. A value has one pseudonym within a run and a different one in every other run. Model
+ * calls outside a job share the pseudonyms of their thread instead.
  */
 public interface PseudonymStore {
   /** A value to redact, and its kind. */
-  record SensitiveValue(String kind, String value) {}
+  record SensitiveValue(String kind, String value) {
+    private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
+    private static final int RANDOM_LENGTH = 10; // 50 bits, enough to be unique in a run or thread.
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Returns a random pseudonym, which reveals only the kind. */
+    public String newPseudonym() {
+      StringBuilder text = new StringBuilder("[").append(kind.toUpperCase(Locale.ROOT)).append('_');
+      for (int i = 0; i < RANDOM_LENGTH; i++) {
+        text.append(ALPHABET.charAt(RANDOM.nextInt(ALPHABET.length())));
+      }
+      return text.append(']').toString();
+    }
+  }
+
+  /**
+   * A model call whose request is in a thread.
+   *
+   * @param request the digest of the stored request
+   * @param inJob whether the call's run is a job
+   */
+  record CallScope(String thread, String request, boolean inJob) {}
+
+  /** Returns pseudonyms that are used once and never stored. */
+  static Map<SensitiveValue, String> unstored(Set<SensitiveValue> values) {
+    return values.stream().collect(Collectors.toMap(it -> it, SensitiveValue::newPseudonym));
+  }
+
+  /**
+   * Returns the pseudonym of each value in a model call. In a job they are the run's, which its
+   * tools share, and the values are stored unless the request keeps only metadata. Otherwise they
+   * are the thread's, and no value is stored.
+   */
+  CompletionStage<Map<SensitiveValue, String>> assign(
+      RunId run, CallScope call, Collection<SensitiveValue> values);
 
   /**
    * Returns the pseudonym of each value. The pseudonyms are stored by the time the stage completes.

@@ -16,6 +16,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -48,6 +49,9 @@ record ErasureTargetFinder(ContentKeyStore keys, Connection connection) {
     }
     if (request.value().isPresent()) {
       found.addAll(findByValue(request.tenant(), request.value().get(), max + 1));
+      found.addAll(
+          new ThreadPseudonyms(keys, connection)
+              .findRuns(request.tenant(), request.value().get(), max + 1));
     }
     return found.stream().limit(max + 1L).map(id -> new RunId(request.tenant(), id)).toList();
   }

@@ -5,23 +5,28 @@ import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Stores pseudonyms and their values in a dedicated table. Pseudonyms are random, so a journal
@@ -29,9 +34,16 @@ import java.util.concurrent.CompletionStage;
  * encrypted with it and become unreadable when it is erased.
  */
 public final class PostgresPseudonymStore implements PseudonymStore {
-  private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
-  private static final int RANDOM_LENGTH = 10; // 50 bits, enough to be unique within a run.
-  private static final SecureRandom RANDOM = new SecureRandom();
+  /** The update returns an existing row, and adds the value if that row has none. */
+  private static final String UPSERT =
+      """
+      insert into pseudonym as p (tenant, run, pseudonym, kind, digest, value, closed)
+      select ?, ?, pseudonym, kind, decode(digest, 'hex'), value, nullif(decode(closed, 'hex'), '')
+      from unnest(?, ?, ?, ?, ?) as v (pseudonym, kind, digest, value, closed) order by kind, digest
+      on conflict (tenant, run, kind, digest) do update
+        set value = greatest(p.value, excluded.value), closed = coalesce(p.closed, excluded.closed)
+      returning kind || encode(digest, 'hex'), pseudonym
+      """;
 
   private final Database database;
   private final ContentKeyStore keys;
@@ -46,36 +58,49 @@ public final class PostgresPseudonymStore implements PseudonymStore {
       RunId run, Collection<SensitiveValue> values) {
     return values.isEmpty()
         ? CompletableFuture.completedStage(Map.of())
-        : database.call(connection -> store(connection, run, new LinkedHashSet<>(values)));
+        : database.call(connection -> store(connection, run, new LinkedHashSet<>(values), true));
+  }
+
+  @Override
+  public CompletionStage<Map<SensitiveValue, String>> assign(
+      RunId run, CallScope call, Collection<SensitiveValue> values) {
+    Set<SensitiveValue> distinct = new LinkedHashSet<>(values);
+    return database.call(
+        connection -> {
+          ThreadPseudonyms threads = new ThreadPseudonyms(keys, connection);
+          return call.inJob()
+              ? store(connection, run, distinct, threads.keepsContent(run, call))
+              : threads.assign(call.thread(), distinct);
+        });
   }
 
   private Map<SensitiveValue, String> store(
-      Connection connection, RunId run, Set<SensitiveValue> values) throws SQLException {
-    Map<SensitiveValue, String> assigned = new HashMap<>();
+      Connection connection, RunId run, Set<SensitiveValue> values, boolean keepValues)
+      throws SQLException {
     Optional<ContentCipher> cipher = keys.of(connection, "run|" + run.text());
-    // The update changes nothing, but makes the statement return an existing row.
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "insert into pseudonym (tenant, run, pseudonym, kind, digest, value, closed)"
-                + " values (?, ?, ?, ?, ?, ?, ?)"
-                + " on conflict (tenant, run, kind, digest) do update set kind = excluded.kind"
-                + " returning pseudonym")) {
-      for (SensitiveValue value : values) {
-        insert.setString(1, run.tenant());
-        insert.setString(2, run.id());
-        insert.setString(3, newPseudonym(value.kind()));
-        insert.setString(4, value.kind());
-        insert.setBytes(
-            5, cipher.map(key -> key.hmac(value.value())).orElse(digest(value.value())));
-        insert.setString(6, cipher.isPresent() ? "" : value.value());
-        insert.setBytes(7, cipher.map(key -> encrypt(key, value)).orElse(null));
-        try (ResultSet row = insert.executeQuery()) {
-          row.next();
-          assigned.put(value, row.getString(1));
-        }
-      }
-    }
-    return assigned;
+    HexFormat hex = HexFormat.of();
+    Function<SensitiveValue, String> digest =
+        it -> hex.formatHex(cipher.map(key -> key.hmac(it.value())).orElse(digest(it.value())));
+    Function<SensitiveValue, String> encrypted =
+        it -> cipher.filter(_ -> keepValues).map(key -> hex.formatHex(encrypt(key, it))).orElse("");
+    List<SensitiveValue> rows = List.copyOf(values);
+    Map<String, String> stored = new HashMap<>();
+    Sql.query(
+            connection,
+            UPSERT,
+            row -> Map.entry(row.getString(1), row.getString(2)),
+            run.tenant(),
+            run.id(),
+            Sql.textArray(connection, rows, SensitiveValue::newPseudonym),
+            Sql.textArray(connection, rows, SensitiveValue::kind),
+            Sql.textArray(connection, rows, digest::apply),
+            Sql.textArray(connection, rows, it -> keepValues && cipher.isEmpty() ? it.value() : ""),
+            Sql.textArray(connection, rows, encrypted::apply))
+        .forEach(it -> stored.put(it.getKey(), it.getValue()));
+    return rows.stream()
+        .collect(
+            Collectors.toMap(
+                it -> it, it -> Objects.requireNonNull(stored.get(it.kind() + digest.apply(it)))));
   }
 
   @Override
@@ -90,7 +115,8 @@ public final class PostgresPseudonymStore implements PseudonymStore {
     try (PreparedStatement select =
         connection.prepareStatement(
             "select pseudonym, kind, value, closed from pseudonym"
-                + " where tenant = ? and run = ? and pseudonym = any (?)")) {
+                + " where tenant = ? and run = ? and pseudonym = any (?)"
+                + " and (closed is not null or value <> '')")) {
       select.setString(1, run.tenant());
       select.setString(2, run.id());
       select.setArray(3, connection.createArrayOf("text", pseudonyms.toArray()));
@@ -109,14 +135,6 @@ public final class PostgresPseudonymStore implements PseudonymStore {
       }
       return found;
     }
-  }
-
-  private static String newPseudonym(String kind) {
-    StringBuilder text = new StringBuilder("[").append(kind.toUpperCase(Locale.ROOT)).append('_');
-    for (int i = 0; i < RANDOM_LENGTH; i++) {
-      text.append(ALPHABET.charAt(RANDOM.nextInt(ALPHABET.length())));
-    }
-    return text.append(']').toString();
   }
 
   private static byte[] encrypt(ContentCipher key, SensitiveValue value) {

@@ -60,7 +60,8 @@ final class ThreadPruner {
       with gone as (delete from model_thread t where id = ?
           and not exists (select 1 from model_request r where r.thread = t.id)
           and not exists (select 1 from model_call c where c.thread = t.id and response is not null)
-        returning id)
+        returning id),
+        pseudonyms as (delete from thread_pseudonym where thread in (select id from gone))
       delete from content_key where persistence_id in (select 'thread|' || id from gone)
       """;
 

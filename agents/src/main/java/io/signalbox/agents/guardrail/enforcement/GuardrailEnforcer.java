@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,8 @@ public final class GuardrailEnforcer {
   private final PseudonymStore pseudonyms;
   private final Duration timeout;
 
-  private GuardrailEnforcer(
+  /** Creates an enforcer that waits up to the timeout for the pseudonym store. */
+  public GuardrailEnforcer(
       GuardrailEvaluator evaluator, PseudonymStore pseudonyms, Duration timeout) {
     this.evaluator = evaluator;
     this.pseudonyms = pseudonyms;
@@ -101,15 +103,12 @@ public final class GuardrailEnforcer {
     var evaluation = evaluator.evaluate(stage, guardrails, content);
     JsonNode redacted = content;
     if (evaluation.verdict() == Verdict.PASSED && !evaluation.redactions().isEmpty()) {
-      try {
-        var names =
-            await(
-                pseudonyms.assign(run, Redactor.valuesToRedact(content, evaluation.redactions())));
-        redacted = Redactor.apply(content, evaluation.redactions(), names);
-      } catch (TimeoutException | ExecutionException e) {
-        LOG.warn("Could not assign pseudonyms for run {}. The content is blocked.", run, e);
+      var names =
+          assign(run, Optional.empty(), Redactor.valuesToRedact(content, evaluation.redactions()));
+      if (names.isEmpty()) {
         return redactionFailed(content, guardrails, stage, microsSince(startNanos));
       }
+      redacted = Redactor.apply(content, evaluation.redactions(), names.get());
     }
     long elapsedMicros = microsSince(startNanos);
     GuardrailMetrics.recordEvaluation(stage, evaluation.verdict(), elapsedMicros);
@@ -119,8 +118,26 @@ public final class GuardrailEnforcer {
         evaluation.describeFindings());
   }
 
+  GuardrailEvaluator evaluator() {
+    return evaluator;
+  }
+
+  /** Returns the pseudonyms of the values, or nothing if the store does not respond. */
+  Optional<Map<SensitiveValue, String>> assign(
+      RunId run, Optional<PseudonymStore.CallScope> call, Set<SensitiveValue> values) {
+    try {
+      return Optional.of(
+          await(
+              call.map(it -> pseudonyms.assign(run, it, values))
+                  .orElseGet(() -> pseudonyms.assign(run, values))));
+    } catch (TimeoutException | ExecutionException e) {
+      LOG.warn("Could not assign pseudonyms for run {}. The content is blocked.", run, e);
+      return Optional.empty();
+    }
+  }
+
   /** Blocks content that could not be redacted. */
-  private static Inspection redactionFailed(
+  static Inspection redactionFailed(
       JsonNode content, AppliedGuardrails guardrails, GuardrailStage stage, long micros) {
     var finding =
         new GuardrailFinding(
@@ -192,7 +209,7 @@ public final class GuardrailEnforcer {
     }
   }
 
-  private static long microsSince(long startNanos) {
+  static long microsSince(long startNanos) {
     return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
   }
 }

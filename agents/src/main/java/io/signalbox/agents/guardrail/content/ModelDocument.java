@@ -1,0 +1,198 @@
+package io.signalbox.agents.guardrail.content;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.model.ChatFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A request or response of any model API, divided into messages for inspection. It works on its own
+ * copy, and serves one inspection on one thread.
+ */
+public final class ModelDocument {
+  private final ObjectNode root;
+  private final List<MessageContent> messages = new ArrayList<>();
+  private final List<ContentPosition> logprobs = new ArrayList<>();
+  private int lastModelTurn = -1;
+
+  private ModelDocument(ObjectNode root) {
+    this.root = root;
+  }
+
+  /** Reads a request. Its options and tool definitions are not even parsed. */
+  public static ModelDocument ofRequest(RawJson body) {
+    ModelDocument document = new ModelDocument(Json.object());
+    for (String name : body.names()) {
+      if (!isRequestOption(ContentPosition.key(name))) {
+        document.root.set(name, parse(body, body.span(name).orElseThrow()));
+      }
+    }
+    document.readRequest(ContentPosition.root(document.root));
+    return document;
+  }
+
+  /** Reads a response. None of it counts as the model's own earlier words. */
+  public static ModelDocument ofResponse(ModelApi api, ObjectNode body) {
+    ModelDocument document = new ModelDocument(body.deepCopy());
+    for (ContentPosition field : ContentPosition.root(document.root).children()) {
+      String key = field.key();
+      boolean isEcho =
+          api == ModelApi.RESPONSES
+              && (isRequestOption(key) || key.equals("instructions") || key.equals("prompt"));
+      if (ContentVocabulary.REPLIES.contains(key)) {
+        document.readMessages(field, _ -> MessageWalker.Source.USER);
+      } else if (!isEcho
+          && !ContentVocabulary.OPTIONS.contains(key)
+          && !ContentVocabulary.RESPONSE_METADATA.contains(key)) {
+        document.read(-1, it -> it.readUnknown(field, MessageWalker.Source.USER));
+      }
+    }
+    return document;
+  }
+
+  private static boolean isRequestOption(String key) {
+    return ContentVocabulary.OPTIONS.contains(key)
+        || ContentVocabulary.REQUEST_OPTIONS.contains(key);
+  }
+
+  private static JsonNode parse(RawJson body, RawJson.Span span) {
+    try {
+      return ContentEncoding.EXACT_JSON.readTree(body.bytes(), span.start(), span.length());
+    } catch (IOException | NumberFormatException _) {
+      throw RefusalException.invalid("The body has a JSON value that guardrails cannot read.");
+    }
+  }
+
+  private void readRequest(ContentPosition request) {
+    for (ContentPosition field : request.children()) {
+      String key = field.key();
+      if (ContentVocabulary.CONVERSATIONS.contains(key)) {
+        readMessages(field, this::source);
+      } else if (ContentVocabulary.INSTRUCTIONS.contains(key)) {
+        for (ContentPosition part : elements(field)) {
+          read(-1, it -> it.readMessage(part, MessageWalker.Source.OWN));
+        }
+      } else if (key.equals("generatecontentrequest") && field.value().isObject()) {
+        readRequest(field);
+      } else if (!isRequestOption(key)) {
+        read(-1, it -> it.readUnknown(field, MessageWalker.Source.USER));
+      }
+    }
+  }
+
+  private MessageWalker.Source source(ContentPosition message) {
+    String role = message.value().path("role").asText();
+    boolean isOwn =
+        role.isEmpty()
+            ? ContentVocabulary.OWN_ITEMS.contains(message.type())
+            : ContentVocabulary.OWN_ROLES.contains(role);
+    if (isOwn && !ChatFormat.isInstruction(message.value())) {
+      lastModelTurn = messages.size();
+    }
+    return isOwn ? MessageWalker.Source.OWN : MessageWalker.Source.USER;
+  }
+
+  private static List<ContentPosition> elements(ContentPosition field) {
+    return field.value().isArray() ? field.children() : List.of(field);
+  }
+
+  private void readMessages(
+      ContentPosition field, Function<ContentPosition, MessageWalker.Source> source) {
+    for (ContentPosition message : elements(field)) {
+      read(messages.size(), it -> it.readMessage(message, source.apply(message)));
+    }
+  }
+
+  private void read(int index, Consumer<MessageWalker> reader) {
+    MessageWalker walker = new MessageWalker();
+    reader.accept(walker);
+    if (!walker.own().isEmpty()) {
+      messages.add(new MessageContent(walker.own(), true, index));
+    }
+    if (!walker.untrusted().isEmpty()) {
+      messages.add(new MessageContent(walker.untrusted(), false, index));
+    }
+    logprobs.addAll(walker.logprobs());
+  }
+
+  /** Returns the content in the order of the document. */
+  public List<MessageContent> messages() {
+    return Collections.unmodifiableList(messages);
+  }
+
+  /** Returns whether the request has a turn of the model after this message. */
+  public boolean isAnswered(MessageContent message) {
+    return message.index() < lastModelTurn;
+  }
+
+  /** Returns the request with redacted content. All other messages and fields keep their bytes. */
+  public RawJson redactRequest(RawJson body, Map<MessageContent, JsonNode> redacted) {
+    List<String> before = root.propertyStream().map(Map.Entry::getKey).toList();
+    Map<RawJson.Span, JsonNode> replacements =
+        new TreeMap<>(Comparator.comparingInt(RawJson.Span::start));
+    for (ContentPosition changed : write(redacted)) {
+      List<ContentPosition> path = changed.path();
+      String name = path.getFirst().name();
+      List<RawJson.Span> elements = body.elements(name);
+      if (path.size() > 1 && !elements.isEmpty() && elements.size() == root.path(name).size()) {
+        int index = Integer.parseInt(path.get(1).name());
+        replacements.put(elements.get(index), root.path(name).path(index));
+      } else if (root.has(name)) {
+        replacements.put(body.span(name).orElseThrow(), root.path(name));
+      }
+    }
+    RawJson result = splice(body, replacements);
+    // The name of an unknown field may itself have been redacted.
+    for (String name : before) {
+      result = root.has(name) ? result : result.without(name);
+    }
+    for (Map.Entry<String, JsonNode> it : root.properties()) {
+      result = before.contains(it.getKey()) ? result : result.with(it.getKey(), it.getValue());
+    }
+    return result;
+  }
+
+  /** Returns the response with redacted content, and without logprobs, which spell out its text. */
+  public ObjectNode redactResponse(Map<MessageContent, JsonNode> redacted) {
+    write(redacted);
+    return root;
+  }
+
+  private List<ContentPosition> write(Map<MessageContent, JsonNode> redacted) {
+    List<ContentPosition> changed = new ArrayList<>();
+    redacted.forEach((message, content) -> changed.addAll(message.write(content)));
+    changed.forEach(SignedReasoning::repair);
+    // In a request, this affects only the changed messages, because the others keep their bytes.
+    logprobs.forEach(ModelDocument::remove);
+    return changed;
+  }
+
+  private static void remove(ContentPosition field) {
+    ((ObjectNode) field.parent().orElseThrow().value()).remove(field.name());
+  }
+
+  private static RawJson splice(RawJson body, Map<RawJson.Span, JsonNode> replacements) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(body.bytes().length);
+    int position = 0;
+    for (Map.Entry<RawJson.Span, JsonNode> it : replacements.entrySet()) {
+      out.write(body.bytes(), position, it.getKey().start() - position);
+      out.writeBytes(RawJson.serialize(it.getValue()));
+      position = it.getKey().end();
+    }
+    out.write(body.bytes(), position, body.bytes().length - position);
+    return RawJson.scan(out.toByteArray());
+  }
+}
