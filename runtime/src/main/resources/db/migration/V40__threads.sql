@@ -73,6 +73,7 @@ alter table model_call alter column response set storage external;
 create index model_call_newest on model_call (tenant, started_at);
 create index model_call_thread on model_call (thread, started_at) where thread is not null;
 create index model_call_run on model_call using hash (run) where run is not null;
+create index model_call_without_run on model_call (started_at) where run is null;
 create index model_call_response on model_call (response_key) where response_key is not null;
 create index model_call_client on model_call using gin (client_keys) with (fastupdate = off)
   where client_keys is not null;

@@ -19,5 +19,3 @@ create table model_thread_usage (
   primary key (tenant, day, dimensions)
 );
 alter table model_thread_usage drop column shard;
-
-create index model_call_without_run on model_call (started_at) where run is null;

@@ -96,6 +96,11 @@ class AuthorizationMatrixJourney {
       return pattern.startsWith("/jobs") || pattern.startsWith("/a2a");
     }
 
+    /** Returns the status of a permitted GET. On the Responses API it refuses the WebSocket. */
+    int readStatus() {
+      return pattern.endsWith("/v1/responses") ? 426 : 200;
+    }
+
     @Override
     public String toString() {
       return method + " " + pattern;
@@ -131,7 +136,7 @@ class AuthorizationMatrixJourney {
             && !route.pattern().equals("/mcp")) {
           soft.assertThat(ask(owner, route, seeds).status())
               .as("%s is there as before", route)
-              .isEqualTo(200);
+              .isEqualTo(route.readStatus());
         }
       }
       soft.assertAll();
@@ -263,10 +268,14 @@ class AuthorizationMatrixJourney {
           .as("with the right: %s %s", route, reply.response().body())
           .isNotIn(401, 500, 503)
           .matches(status -> status != 403 || route.pattern().startsWith("/v1/approvals"));
-      if (route.method().equals("GET") && !route.pattern().equals("/mcp") && !route.isPersonal()) {
+      // A model is shown only to a caller that may also call it.
+      if (route.method().equals("GET")
+          && !route.pattern().equals("/mcp")
+          && !route.pattern().endsWith("{model}")
+          && !route.isPersonal()) {
         soft.assertThat(reply.status())
             .as("with the right: %s %s", route, reply.response().body())
-            .isEqualTo(200);
+            .isEqualTo(route.readStatus());
       }
     }
   }
