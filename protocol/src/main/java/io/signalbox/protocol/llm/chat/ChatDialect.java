@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A server's variant of the Chat Completions API, and the changes that a request needs for it. */
@@ -28,6 +29,10 @@ public enum ChatDialect {
           + " prompt_cache_retention");
 
   private static final String STREAM_OPTIONS = "stream_options";
+
+  /** The models that only OpenAI runs, so that any other server passes their requests on. */
+  private static final Pattern OPENAI_MODEL =
+      Pattern.compile("(openai/|ft:)?((chat)?gpt-\\d|o\\d).*");
 
   /** The top-level fields that the server refuses, separated by spaces. */
   private final String refusedFields;
@@ -69,6 +74,11 @@ public enum ChatDialect {
   /**
    * Returns a client's request as the server accepts it. If nothing has to change, the result is
    * the same instance, and only the messages that mention a critical field were parsed.
+   *
+   * <p>A compatible server gets the request unchanged, except for what such servers ignore without
+   * an error: the new name of the output limit, the role {@code developer}, and files in tool
+   * results. The first two stay as they are for OpenAI's models. {@link ChatRejections} handles
+   * what a server refuses.
    */
   public RawJson adapt(RawJson request, TranslationLosses losses) {
     ObjectNode options = Json.object();
@@ -78,7 +88,11 @@ public enum ChatDialect {
     names.retainAll(request.names());
     names.forEach(it -> options.set(it, request.field(it)));
     ObjectNode adapted = options.deepCopy();
-    adaptOptions(adapted, losses);
+    boolean isRelayed =
+        this == COMPATIBLE && OPENAI_MODEL.matcher(request.field("model").asText()).matches();
+    if (!isRelayed) {
+      adaptOptions(adapted, losses);
+    }
     RawJson result = request;
     for (String name : names) {
       result = adapted.has(name) ? result : result.without(name);
@@ -87,7 +101,9 @@ public enum ChatDialect {
       boolean isUnchanged = it.getValue().equals(options.get(it.getKey()));
       result = isUnchanged ? result : result.with(it.getKey(), it.getValue());
     }
-    return new ChatMessageAdapter(this, losses).adapt(result);
+    return new ChatMessageAdapter(
+            this, servesOpenAiModels() || isRelayed, this == COMPATIBLE, losses)
+        .adapt(result);
   }
 
   /** Returns the request as one for a stream that ends with the usage. */
@@ -106,7 +122,9 @@ public enum ChatDialect {
   void adaptTree(ObjectNode request, TranslationLosses losses) {
     adaptOptions(request, losses);
     request.set(
-        "messages", new ChatMessageAdapter(this, losses).adaptAll(request.path("messages")));
+        "messages",
+        new ChatMessageAdapter(this, servesOpenAiModels(), false, losses)
+            .adaptAll(request.path("messages")));
   }
 
   private List<String> refusedFields() {

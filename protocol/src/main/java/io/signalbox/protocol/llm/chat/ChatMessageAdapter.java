@@ -27,10 +27,23 @@ final class ChatMessageAdapter {
   private static final String NO_SIGNATURE = "skip_thought_signature_validator";
 
   private final ChatDialect dialect;
+  private final boolean keepsDeveloperRole;
+  private final boolean keepsExtensions;
   private final TranslationLosses losses;
 
-  ChatMessageAdapter(ChatDialect dialect, TranslationLosses losses) {
+  /**
+   * Creates an adapter for one request.
+   *
+   * @param keepsExtensions whether to keep the fields that some routers pass on to Anthropic
+   */
+  ChatMessageAdapter(
+      ChatDialect dialect,
+      boolean keepsDeveloperRole,
+      boolean keepsExtensions,
+      TranslationLosses losses) {
     this.dialect = dialect;
+    this.keepsDeveloperRole = keepsDeveloperRole;
+    this.keepsExtensions = keepsExtensions;
     this.losses = losses;
   }
 
@@ -68,7 +81,7 @@ final class ChatMessageAdapter {
         || (message.contains("\"tool\"")
             && ChatParts.MEDIA_TYPES.stream().anyMatch(it -> message.contains('"' + it + '"')))
         || (dialect != ChatDialect.COMPATIBLE && message.contains(CACHE_CONTROL_NAME))
-        || (!dialect.servesOpenAiModels() && message.contains("developer\""))
+        || (!keepsDeveloperRole && message.contains("developer\""))
         || (dialect == ChatDialect.GEMINI && message.contains("tool_calls\""))
         || (dialect == ChatDialect.MISTRAL
             && Stream.of(
@@ -150,9 +163,13 @@ final class ChatMessageAdapter {
   }
 
   private void adaptMessage(ObjectNode message) {
-    removeField(message, ChatThinkingBlocks.FIELD, losses);
-    removeField(message, "is_error", losses);
-    if (!dialect.servesOpenAiModels() && role(message).equals("developer")) {
+    if (!keepsExtensions || !ChatThinkingBlocks.hasOnlyThinking(message)) {
+      removeField(message, ChatThinkingBlocks.FIELD, losses);
+    }
+    if (!keepsExtensions) {
+      removeField(message, "is_error", losses);
+    }
+    if (!keepsDeveloperRole && role(message).equals("developer")) {
       message.put("role", "system");
     }
     if (dialect == ChatDialect.GEMINI

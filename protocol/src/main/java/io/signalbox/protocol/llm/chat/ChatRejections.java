@@ -50,7 +50,8 @@ public final class ChatRejections {
 
   /**
    * Returns the request without {@code stream_options}, with the other name for the output limit,
-   * or without the message fields that the error names, even if that server produced them.
+   * with {@code system} for the role {@code developer}, or without the message fields that the
+   * error names, even if that server produced them.
    */
   public static Optional<ObjectNode> adjustRejectedRequest(
       ObjectNode rejected, String errorText, TranslationLosses losses) {
@@ -73,6 +74,10 @@ public final class ChatRejections {
     }
     for (JsonNode message : elements(adjusted.path("messages"))) {
       removeNamed(message, errorText, losses);
+      if (ChatParts.string(message.path("role")).equals("developer")
+          && names(errorText, "developer")) {
+        ((ObjectNode) message).put("role", "system");
+      }
       elements(message.path("tool_calls")).forEach(it -> removeNamed(it, errorText, losses));
       if (message.path("content") instanceof ArrayNode parts
           && !ChatParts.thoughts(parts).isEmpty()

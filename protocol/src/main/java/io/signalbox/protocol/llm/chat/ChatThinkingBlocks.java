@@ -31,6 +31,14 @@ final class ChatThinkingBlocks {
     return block instanceof ContentBlock.Reasoning || block instanceof ContentBlock.Native;
   }
 
+  /** Returns whether the message has none of the entries that only the gateway can read. */
+  static boolean hasOnlyThinking(JsonNode message) {
+    return message
+        .path(FIELD)
+        .valueStream()
+        .allMatch(it -> string(it.path("type")).endsWith("thinking"));
+  }
+
   static ArrayNode write(List<ContentBlock> blocks) {
     boolean keepsOrder =
         blocks.stream()

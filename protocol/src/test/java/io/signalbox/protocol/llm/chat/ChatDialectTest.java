@@ -43,7 +43,11 @@ class ChatDialectTest {
           GEMINI | {'store':false,'metadata':{'a':'b'}} | {} | metadata
           MISTRAL | {'seed':7,'user':'u','stream':true,'stream_options':{}} | {'random_seed':7,'stream':true} | user
           AZURE | {'tools':[{'cache_control':{'a':1}}],'messages':[{'content':[{'cache_control':{}}]}]} | {'tools':[{}],'messages':[{'content':[{}]}]} | cache_control
-          COMPATIBLE | {'messages':[{'role':'developer'},{'thinking_blocks':[1],'is_error':false}]} | {'messages':[{'role':'system'},{}]} | thinking_blocks
+          COMPATIBLE | {'messages':[{'role':'developer'},{'thinking_blocks':[1],'is_error':false}]} | {'messages':[{'role':'system'},{'is_error':false}]} | thinking_blocks
+          COMPATIBLE | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | ""
+          OPENAI | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | {'messages':[{}]} | thinking_blocks is_error
+          COMPATIBLE | {'model':'gpt-5','max_completion_tokens':7,'messages':[{'role':'developer'}]} | {'model':'gpt-5','max_completion_tokens':7,'messages':[{'role':'developer'}]} | ""
+          COMPATIBLE | {'model':'gpt-oss','max_completion_tokens':7} | {'model':'gpt-oss','max_tokens':7} | ""
           GEMINI | {'messages':[{'tool_calls':[{},{}]}]} | {'messages':[{'tool_calls':[{'extra_content':{'google':{'thought_signature':'skip_thought_signature_validator'}}},{}]}]} | ""
           MISTRAL | {'messages':[{'reasoning_content':'hm'}]} | {'messages':[{'content':[{'type':'thinking','thinking':[{'type':'text','text':'hm'}]}]}]} | ""
           MISTRAL | {'messages':[{'content':[{'file':{'file_data':'d'}},{'input_audio':{'data':'a'}}]}]} | {'messages':[{'content':[{'type':'document_url','document_url':'d'},{'input_audio':'a'}]}]} | ""
@@ -101,6 +105,8 @@ class ChatDialectTest {
       quoteCharacter = '"',
       textBlock =
           """
+          {'messages':[{'role':'developer'}]} | unknown variant `developer` | {'messages':[{'role':'system'}]}
+          {'messages':[{'is_error':true}]} | property 'is_error' is unsupported | {'messages':[{}]}
           {'stream_options':{}} | stream_options is unknown | {}
           {'max_tokens':7} | Use 'max_completion_tokens' instead. | {'max_completion_tokens':7}
           {'max_completion_tokens':7} | max_completion_tokens is unknown | {'max_tokens':7}
