@@ -12,9 +12,42 @@ import java.util.stream.Stream;
  * @param model the model as the provider names it, or an empty string
  */
 public record ModelReply(
-    String id, String model, List<ContentBlock> blocks, Finish finish, TokenUsage usage) {
+    String id,
+    String model,
+    List<ContentBlock> blocks,
+    Finish finish,
+    TokenUsage usage,
+    List<Citation> citations) {
   public ModelReply {
     blocks = List.copyOf(blocks);
+    citations = List.copyOf(citations);
+  }
+
+  public ModelReply(
+      String id, String model, List<ContentBlock> blocks, Finish finish, TokenUsage usage) {
+    this(id, model, blocks, finish, usage, List.of());
+  }
+
+  /** Returns a copy with these citations. */
+  public ModelReply withCitations(List<Citation> sources) {
+    return new ModelReply(id, model, blocks, finish, usage, sources);
+  }
+
+  /** Returns a copy with this usage. */
+  public ModelReply withUsage(TokenUsage tokens) {
+    return new ModelReply(id, model, blocks, finish, tokens, citations);
+  }
+
+  /** Returns the citations of web pages. */
+  public List<Citation> urlCitations() {
+    return citations.stream().filter(Citation::hasUrl).toList();
+  }
+
+  /** Reports the citations that only the provider's own API can express. */
+  public void reportOtherCitations(TranslationLosses losses) {
+    if (!citations.stream().allMatch(Citation::hasUrl)) {
+      losses.report(Citation.LOSS);
+    }
   }
 
   /** Why a model stopped. */

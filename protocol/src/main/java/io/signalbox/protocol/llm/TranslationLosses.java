@@ -32,6 +32,11 @@ public final class TranslationLosses {
         .forEach(it -> report(prefix + it.getKey()));
   }
 
+  /** Withdraws every report except those with the given names. */
+  public void retain(List<String> kept) {
+    names.retainAll(kept);
+  }
+
   /** Returns the reported names in order. They are safe to use in a header. */
   public List<String> names() {
     return List.copyOf(names);

@@ -10,7 +10,6 @@ import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.chat.ChatRejections;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
@@ -81,8 +80,8 @@ final class AgentCall implements ProviderRequester {
   }
 
   @Override
-  public Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText) {
-    return ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
+  public Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText) {
+    return ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
   }
 
   @Override

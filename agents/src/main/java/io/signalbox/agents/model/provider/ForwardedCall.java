@@ -113,10 +113,10 @@ final class ForwardedCall implements ProviderRequester {
   }
 
   @Override
-  public Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText) {
-    return request.api() == ModelApi.CHAT
+  public Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText) {
+    return api == ModelApi.CHAT && request.api() == ModelApi.CHAT
         ? ChatRejections.adjustRejectedRequest(rejected, errorText, losses)
-        : ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
+        : ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
   }
 
   @Override
@@ -146,10 +146,11 @@ final class ForwardedCall implements ProviderRequester {
   /** A request that passed unchanged is translated only if it is answered in another API. */
   private ClientTranslation translation() {
     if (translation.isEmpty()) {
+      // The provider got the request without this translation, which therefore lost nothing.
+      List<String> reported = losses.names();
       translation =
-          Optional.of(
-              ClientCodecs.of(request.api())
-                  .translate(request.body().tree(), new TranslationLosses()));
+          Optional.of(ClientCodecs.of(request.api()).translate(request.body().tree(), losses));
+      losses.retain(reported);
     }
     return translation.get();
   }
@@ -161,10 +162,7 @@ final class ForwardedCall implements ProviderRequester {
   }
 
   private ProviderResult toResult(ReceivedResponse response, TokenUsage tokens) {
-    ModelReply received = response.reply();
-    ModelReply reply =
-        new ModelReply(
-            received.id(), received.model(), received.blocks(), received.finish(), tokens);
+    ModelReply reply = response.reply().withUsage(tokens);
     boolean passthrough = response.api() == request.api();
     boolean isChat = request.api() == ModelApi.CHAT;
     ObjectNode body =

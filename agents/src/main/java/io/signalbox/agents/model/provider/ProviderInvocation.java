@@ -26,6 +26,7 @@ final class ProviderInvocation {
   private static final Logger LOG = LoggerFactory.getLogger(ProviderInvocation.class);
   private static final int MAX_ADJUSTMENTS = 3;
   private static final Set<Integer> MALFORMED = Set.of(400, 422);
+  private static final Set<ModelApi> ADJUSTABLE = Set.of(ModelApi.CHAT, ModelApi.OLLAMA);
 
   private final ProviderConnection connection;
   private final ProviderRequester requester;
@@ -104,7 +105,7 @@ final class ProviderInvocation {
     }
   }
 
-  /** If a chat server rejects only the form of the request, which costs nothing, it is adjusted. */
+  /** If a server rejects only the form of the request, which costs nothing, it is adjusted. */
   private Accepted open(ProviderOperation operation) throws IOException, ProviderCallException {
     RawJson body = requester.body(operation);
     List<ObjectNode> rejected = new ArrayList<>();
@@ -114,7 +115,7 @@ final class ProviderInvocation {
         return new Accepted(
             operation, connection.open(operation, body, requester.headers(operation)));
       } catch (ProviderCallException e) {
-        if (operation.api() != ModelApi.CHAT
+        if (!ADJUSTABLE.contains(operation.api())
             || !e.isRejection(MALFORMED)
             || errors.size() == MAX_ADJUSTMENTS
             || fallback(operation, e).isPresent()) {
@@ -123,7 +124,9 @@ final class ProviderInvocation {
         rejected.add(body.tree());
         errors.add(e);
         ObjectNode adjusted =
-            requester.adjustChat(rejected.getLast(), e.errorText()).orElseThrow(() -> e);
+            requester
+                .adjust(operation.api(), rejected.getLast(), e.errorText())
+                .orElseThrow(() -> e);
         if (rejected.contains(adjusted)) {
           throw errors.get(rejected.indexOf(adjusted)); // The adjustment since then was a mistake.
         }

@@ -3,6 +3,9 @@ package io.signalbox.agents.model.provider;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.chat.ChatRejections;
+import io.signalbox.protocol.llm.ollama.OllamaProviderCodec;
 import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
@@ -23,8 +26,18 @@ interface ProviderRequester {
     return Map.of();
   }
 
-  /** Returns a variant of a chat request that the server may accept, given its error. */
-  Optional<ObjectNode> adjustChat(ObjectNode rejected, String errorText);
+  /** Returns a variant of a request that the server may accept, given its error. */
+  Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText);
+
+  /** Adjusts a request that the gateway wrote, by leaving out an option that the error names. */
+  static Optional<ObjectNode> adjustTranslation(
+      ModelApi api, ObjectNode rejected, String errorText, TranslationLosses losses) {
+    return switch (api) {
+      case CHAT -> ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
+      case OLLAMA -> OllamaProviderCodec.adjustRejectedRequest(rejected, errorText, losses);
+      case RESPONSES, ANTHROPIC, GEMINI, BEDROCK, EMBEDDINGS -> Optional.empty();
+    };
+  }
 
   /** Returns the decoder of a stream in the codec's API. */
   default StreamDecoder decoder(ModelApi api, ProviderCodec codec) {

@@ -242,6 +242,31 @@ class ModelForwardingTest {
   }
 
   @Test
+  void ollamaIsAskedAgainWithoutThinkingIfTheModelCannotThink() {
+    settings = "ollama.base-url = \"" + server.at("") + "\"";
+    server
+        .willAnswer(400, quoted("{'error':'m does not support thinking'}"))
+        .willAnswer(200, quoted("{'message':{'content':'fine'},'done':true}"));
+    ProviderResult result =
+        forward("ollama/m", ModelApi.CHAT, "{'reasoning_effort':'low'," + MESSAGES + "}");
+    assertThat(answered(result).headers())
+        .containsEntry("Signalbox-Dropped", "reasoning_effort, thinking");
+    assertThat(List.copyOf(server.got))
+        .map(it -> it.body().has("think"))
+        .containsExactly(true, false);
+  }
+
+  @Test
+  void whatATranslatedReplyLosesIsReported() {
+    server.willAnswer(
+        200,
+        quoted(
+            "{'content':[{'type':'server_tool_use'},{'type':'text','text':'fine','citations':[{}]}],'stop_reason':'end_turn'}"));
+    assertThat(answered(forward("anthropic/m", ModelApi.GEMINI, CONTENTS)).headers())
+        .containsEntry("Signalbox-Dropped", "output.server_tool_use, output.citations");
+  }
+
+  @Test
   void bedrockIsAskedForAWholeAnswerIfItMayNotStream() {
     server
         .willAnswer(

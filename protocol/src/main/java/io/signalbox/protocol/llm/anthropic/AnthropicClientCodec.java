@@ -54,6 +54,7 @@ public final class AnthropicClientCodec implements ClientCodec {
     }
     boolean changed = false;
     for (int i = messages.size() - 1; i >= 0; i--) {
+      messages.get(i).path("content").forEach(AnthropicCitations::removeForeign);
       if (messages.get(i).get("content") instanceof ArrayNode content
           && content.valueStream().anyMatch(AnthropicClientCodec::isForeign)) {
         changed = true;

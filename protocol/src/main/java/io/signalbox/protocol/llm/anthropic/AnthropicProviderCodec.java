@@ -39,7 +39,8 @@ public final class AnthropicProviderCodec implements ProviderCodec {
         body.path("model").asText(""),
         blocks,
         finish,
-        AnthropicUsage.read(body.path("usage")));
+        AnthropicUsage.read(body.path("usage")),
+        AnthropicCitations.read(body));
   }
 
   @Override

@@ -71,7 +71,9 @@ final class AnthropicRequestReader {
     losses.reportUnknown("", request, KNOWN_FIELDS);
     List<Prompt.Turn> turns = turns();
     return new AnthropicTranslation(
-        new Prompt(system(), turns, tools(), AnthropicOptionsReader.read(request, losses)), names);
+        new Prompt(system(), turns, tools(), AnthropicOptionsReader.read(request, losses)),
+        names,
+        losses);
   }
 
   private List<ContentBlock.Text> system() {

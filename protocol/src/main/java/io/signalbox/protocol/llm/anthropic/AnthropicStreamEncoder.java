@@ -77,6 +77,14 @@ final class AnthropicStreamEncoder implements StreamEncoder {
   }
 
   @Override
+  public String endText(ModelReply reply) {
+    for (ObjectNode it : translation.citations(reply, open == Open.TEXT)) {
+      events.append(AnthropicEvents.delta(index, typed("citations_delta").set("citation", it)));
+    }
+    return take();
+  }
+
+  @Override
   public String finish(ModelReply reply) {
     start(reply.model(), reply.usage());
     switchTo(Open.NOTHING);

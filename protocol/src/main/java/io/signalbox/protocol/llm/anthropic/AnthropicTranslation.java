@@ -1,19 +1,24 @@
 package io.signalbox.protocol.llm.anthropic;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.Citation;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.Prompt;
+import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ClientTranslation;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.llm.wire.StreamEncoder;
+import java.util.List;
 import java.util.Optional;
 
 /** A translated request of the Messages API, which writes the reply in that API. */
-record AnthropicTranslation(Prompt prompt, AnthropicToolNames names) implements ClientTranslation {
+record AnthropicTranslation(Prompt prompt, AnthropicToolNames names, TranslationLosses losses)
+    implements ClientTranslation {
   @Override
   public ObjectNode encodeReply(ResponseIdentity identity, ModelReply reply) {
     ObjectNode message = envelope(identity, reply);
@@ -29,7 +34,22 @@ record AnthropicTranslation(Prompt prompt, AnthropicToolNames names) implements 
       }
     }
     flush(text, content);
+    List<JsonNode> texts = content.valueStream().filter(it -> it.has("text")).toList();
+    List<ObjectNode> citations = citations(reply, !texts.isEmpty());
+    if (!citations.isEmpty()) {
+      ((ObjectNode) texts.getLast()).putArray(AnthropicCitations.FIELD).addAll(citations);
+    }
     return message;
+  }
+
+  /** Returns the citations for the last text block, and reports those that have no place. */
+  List<ObjectNode> citations(ModelReply reply, boolean hasTextBlock) {
+    if (!hasTextBlock && !reply.citations().isEmpty()) {
+      losses.report(Citation.LOSS);
+      return List.of();
+    }
+    reply.reportOtherCitations(losses);
+    return AnthropicCitations.write(reply);
   }
 
   /** Neighbouring texts form one block, as in a stream. Anthropic refuses an empty one. */
@@ -51,7 +71,10 @@ record AnthropicTranslation(Prompt prompt, AnthropicToolNames names) implements 
    */
   Optional<ObjectNode> encodeBlock(ContentBlock block) {
     return switch (block) {
-      case ContentBlock.Native it when it.api() != ModelApi.ANTHROPIC -> Optional.empty();
+      case ContentBlock.Native it when it.api() != ModelApi.ANTHROPIC -> {
+        losses.report("output." + it.type());
+        yield Optional.empty();
+      }
       case ContentBlock.Reasoning it when it.text().isEmpty() && it.signature().isEmpty() ->
           Optional.empty();
       case ContentBlock.ToolCall it -> Optional.of(AnthropicBlockWriter.write(names.toClient(it)));

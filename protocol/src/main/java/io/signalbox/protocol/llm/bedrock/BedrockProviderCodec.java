@@ -2,6 +2,7 @@ package io.signalbox.protocol.llm.bedrock;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.Citation;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
@@ -32,8 +33,23 @@ public final class BedrockProviderCodec implements ProviderCodec {
   @Override
   public ModelReply decodeReply(JsonNode body) {
     List<ContentBlock> blocks = new ArrayList<>();
+    List<Citation> citations = new ArrayList<>();
+    int start = 0;
     for (JsonNode block : body.at("/output/message/content")) {
       blocks.add(decodeBlock(block, blocks.size()));
+      int end =
+          start
+              + (blocks.getLast() instanceof ContentBlock.Text it ? Citation.length(it.text()) : 0);
+      for (JsonNode it : block.at("/citationsContent/citations")) {
+        citations.add(
+            new Citation(
+                it.at("/location/web/url").asText(""),
+                it.path("title").asText(""),
+                it.at("/sourceContent/0/text").asText(""),
+                start,
+                end));
+      }
+      start = end;
     }
     String word = body.path("stopReason").asText("");
     boolean calls = blocks.stream().anyMatch(ContentBlock.ToolCall.class::isInstance);
@@ -46,7 +62,8 @@ public final class BedrockProviderCodec implements ProviderCodec {
             word,
             Optional.ofNullable(
                 body.at("/additionalModelResponseFields/stop_sequence").textValue())),
-        usage(body.path("usage")));
+        usage(body.path("usage")),
+        citations);
   }
 
   @Override

@@ -61,7 +61,8 @@ public final class ChatClientCodec implements ClientCodec {
         ChatRequestReader.read(request, losses),
         ChatToolsReader.customToolNames(request),
         ChatToolsReader.usesLegacyFunctions(request),
-        request.at("/stream_options/include_usage").asBoolean());
+        request.at("/stream_options/include_usage").asBoolean(),
+        losses);
   }
 
   @Override

@@ -35,6 +35,7 @@ public final class ChatCompletions {
       completion.put("model", reply.model());
     }
     ObjectNode choice = completion.putArray("choices").addObject().put("index", 0);
+    ChatCitations.write(reply, message);
     choice.set("message", message);
     choice.put("finish_reason", ChatFinishReasons.write(reply.finish().reason(), message));
     if (reply.finish().reason() == FinishReason.ERROR) {

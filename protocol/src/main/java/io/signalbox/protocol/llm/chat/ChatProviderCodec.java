@@ -198,7 +198,8 @@ public final class ChatProviderCodec implements ProviderCodec {
         blocks,
         new ModelReply.Finish(
             isRefusal ? FinishReason.REFUSAL : reason, ChatFinishReasons.word(choice)),
-        ChatUsage.read(body));
+        ChatUsage.read(body),
+        ChatCitations.read(body));
   }
 
   /** Creates a decoder that forwards the usage chunk; see {@link ChatStreamDecoder}. */

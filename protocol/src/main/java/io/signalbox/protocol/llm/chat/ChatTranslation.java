@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.Prompt;
+import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ClientTranslation;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.llm.wire.StreamEncoder;
@@ -18,7 +19,11 @@ import java.util.Set;
  * @param customTools the names of the functions that stand for custom tools
  */
 record ChatTranslation(
-    Prompt prompt, Set<String> customTools, boolean usesLegacyFunctions, boolean includesUsage)
+    Prompt prompt,
+    Set<String> customTools,
+    boolean usesLegacyFunctions,
+    boolean includesUsage,
+    TranslationLosses losses)
     implements ClientTranslation {
 
   @Override
@@ -31,6 +36,7 @@ record ChatTranslation(
     calls.stream()
         .filter(it -> customTools.contains(string(it.at("/function/name"))))
         .forEach(it -> ChatToolCalls.toCustom((ObjectNode) it));
+    reply.reportOtherCitations(losses);
     return ChatCompletions.of(identity, reply, message);
   }
 

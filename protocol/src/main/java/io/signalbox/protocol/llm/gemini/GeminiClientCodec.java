@@ -28,7 +28,7 @@ public final class GeminiClientCodec implements ClientCodec {
   /** The kinds of tools that the client executes itself. */
   private static final Set<String> CLIENT_TOOLS = Set.of("functionDeclarations", "computerUse");
 
-  private record Translation(Prompt prompt) implements ClientTranslation {
+  private record Translation(Prompt prompt, TranslationLosses losses) implements ClientTranslation {
     @Override
     public ObjectNode encodeReply(ResponseIdentity identity, ModelReply reply) {
       return newStreamEncoder(identity).whole(reply);
@@ -36,7 +36,7 @@ public final class GeminiClientCodec implements ClientCodec {
 
     @Override
     public GeminiReplyWriter newStreamEncoder(ResponseIdentity identity) {
-      return new GeminiReplyWriter(identity, GeminiRequestReader.showsThoughts(prompt));
+      return new GeminiReplyWriter(identity, GeminiRequestReader.showsThoughts(prompt), losses);
     }
   }
 
@@ -125,7 +125,7 @@ public final class GeminiClientCodec implements ClientCodec {
 
   @Override
   public ClientTranslation translate(JsonNode request, TranslationLosses losses) {
-    return new Translation(GeminiRequestReader.read(request, losses));
+    return new Translation(GeminiRequestReader.read(request, losses), losses);
   }
 
   /** A chunk has the form of a whole response, so one event carries everything. */

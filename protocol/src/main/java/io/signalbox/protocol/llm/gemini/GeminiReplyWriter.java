@@ -7,6 +7,7 @@ import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.llm.wire.ServerSentEvents;
 import io.signalbox.protocol.llm.wire.StreamEncoder;
@@ -21,11 +22,13 @@ import java.util.Optional;
 final class GeminiReplyWriter implements StreamEncoder {
   private final ResponseIdentity identity;
   private final boolean showsThoughts;
+  private final TranslationLosses losses;
   private final List<ContentBlock.Reasoning> unattached = new ArrayList<>();
   private final List<ObjectNode> parts = new ArrayList<>();
   private boolean hasMalformedCall;
 
-  GeminiReplyWriter(ResponseIdentity identity, boolean showsThoughts) {
+  GeminiReplyWriter(ResponseIdentity identity, boolean showsThoughts, TranslationLosses losses) {
+    this.losses = losses;
     this.identity = identity;
     this.showsThoughts = showsThoughts;
   }
@@ -80,6 +83,8 @@ final class GeminiReplyWriter implements StreamEncoder {
         // Another API's block has no part, and the Python SDK rejects unknown kinds of parts.
         if (it.api() == ModelApi.GEMINI && it.value() instanceof ObjectNode part) {
           addSigned(part.deepCopy());
+        } else {
+          losses.report("output." + it.type());
         }
       }
       case ContentBlock.ToolResult it -> it.content().forEach(this::add);
@@ -144,6 +149,8 @@ final class GeminiReplyWriter implements StreamEncoder {
     }
     ObjectNode response = response(reply.model().isEmpty() ? identity.model() : reply.model());
     ObjectNode candidate = (ObjectNode) response.path("candidates").path(0);
+    GeminiCitations.write(reply, candidate);
+    reply.reportOtherCitations(losses);
     String reason = finishReason(reply.finish().reason());
     candidate.put("finishReason", reason);
     if (!reason.equals("STOP") && !reply.finish().providerReason().isEmpty()) {

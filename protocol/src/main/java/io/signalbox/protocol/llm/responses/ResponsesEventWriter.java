@@ -92,15 +92,6 @@ final class ResponsesEventWriter {
       if (hasText) {
         delta(position, type, string(part, textField(type)));
       }
-      int annotationIndex = 0;
-      for (ObjectNode annotation : objects(part, "annotations")) {
-        write(
-            "output_text.annotation.added",
-            position
-                .toEvent()
-                .put("annotation_index", annotationIndex++)
-                .set("annotation", annotation));
-      }
       partDone(position, part);
     }
   }
@@ -132,6 +123,15 @@ final class ResponsesEventWriter {
   }
 
   void partDone(PartPosition position, JsonNode part) {
+    int annotationIndex = 0;
+    for (ObjectNode annotation : objects(part, "annotations")) {
+      write(
+          "output_text.annotation.added",
+          position
+              .toEvent()
+              .put("annotation_index", annotationIndex++)
+              .set("annotation", annotation));
+    }
     String type = string(part, "type");
     writeText(
         type, ".done", position.toEvent().put(textField(type), string(part, textField(type))));

@@ -29,7 +29,8 @@ final class ResponsesReplyReader {
         string(body, "model"),
         blocks,
         finish(body, blocks),
-        usage(body.path("usage")));
+        usage(body.path("usage")),
+        ResponsesCitations.read(body));
   }
 
   private static void readItem(JsonNode item, List<ContentBlock> blocks) {

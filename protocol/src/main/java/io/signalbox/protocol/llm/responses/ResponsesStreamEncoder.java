@@ -6,6 +6,7 @@ import static io.signalbox.protocol.llm.responses.ResponsesJson.typed;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.Citation;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
@@ -107,12 +108,21 @@ final class ResponsesStreamEncoder implements StreamEncoder {
   ObjectNode complete(ModelReply reply) {
     ObjectNode response = ResponsesEnvelope.finished(template, reply);
     String lastStatus = string(response, "status").equals(COMPLETED) ? COMPLETED : "incomplete";
-    closeItem(Optional.empty(), deferred.isEmpty() ? lastStatus : COMPLETED);
+    reply.reportOtherCitations(losses);
+    closeItem(
+        Optional.empty(),
+        deferred.isEmpty() ? lastStatus : COMPLETED,
+        () -> ResponsesCitations.write(reply, output));
     for (int i = 0; i < deferred.size(); i++) {
       writeBlock(deferred.get(i), i == deferred.size() - 1 ? lastStatus : COMPLETED);
     }
+    if (!hasMessage && !reply.toolCalls().isEmpty() && !reply.citations().isEmpty()) {
+      losses.report(Citation.LOSS);
+    }
     if (!hasMessage && reply.toolCalls().isEmpty()) {
-      add(message(nextMessageId(), lastStatus, List.of(textPart(""))));
+      ObjectNode empty = message(nextMessageId(), lastStatus, List.of(textPart("")));
+      ResponsesCitations.write(reply, Json.MAPPER.createArrayNode().add(empty));
+      add(empty);
     }
     return response.set("output", output);
   }
@@ -135,8 +145,14 @@ final class ResponsesStreamEncoder implements StreamEncoder {
   }
 
   private void closeItem(Optional<ReasoningSignature> signature, String status) {
+    closeItem(signature, status, () -> {});
+  }
+
+  /** Runs {@code annotate} when the open item is part of the output and before its last events. */
+  private void closeItem(Optional<ReasoningSignature> signature, String status, Runnable annotate) {
     ResponsesEventWriter.PartPosition position = openPart;
     if (position == null) {
+      annotate.run();
       return;
     }
     String text = openText.toString();
@@ -144,9 +160,10 @@ final class ResponsesStreamEncoder implements StreamEncoder {
         position.summary()
             ? ResponsesReasoning.toClientItem(position.itemId(), text, signature)
             : message(position.itemId(), status, List.of(textPart(text)));
-    events.partDone(position, item.path(position.summary() ? "summary" : "content").path(0));
-    events.itemDone(output.size(), item);
     output.add(item);
+    annotate.run();
+    events.partDone(position, item.path(position.summary() ? "summary" : "content").path(0));
+    events.itemDone(position.outputIndex(), item);
     openText.setLength(0);
     openPart = null;
   }

@@ -54,10 +54,18 @@ public final class ReplyStreamer implements StreamDecoder.Listener {
   public String finish(ModelReply reply) {
     int text = textWritten;
     int reasoning = reasoningWritten;
+    long textsLeft = reply.blocksOf(ContentBlock.Text.class).count();
+    if (textsLeft == 0) {
+      pending.append(encoder.endText(reply));
+    }
     for (ContentBlock block : reply.blocks()) {
       if (block instanceof ContentBlock.Text it) {
         onText(skip(it.text(), text));
         text -= it.text().length();
+        textsLeft--;
+        if (textsLeft == 0) {
+          pending.append(encoder.endText(reply));
+        }
       } else if (block instanceof ContentBlock.Reasoning it) {
         onReasoning(skip(it.text(), reasoning));
         reasoning -= it.text().length();

@@ -24,6 +24,14 @@ public interface StreamEncoder {
   /** Writes a whole block that is neither text nor reasoning, such as a tool call. */
   String block(ContentBlock block);
 
+  /**
+   * Ends the reply's text, before the blocks that follow it. An API whose citations belong to the
+   * open text block writes them here, and the others in {@link #finish}.
+   */
+  default String endText(ModelReply reply) {
+    return "";
+  }
+
   /** Ends the stream with the finish reason and the usage. All blocks have been written. */
   String finish(ModelReply reply);
 }
