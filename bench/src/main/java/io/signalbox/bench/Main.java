@@ -15,6 +15,7 @@ import io.signalbox.bench.model.ModelBenchmark;
 import io.signalbox.bench.partitions.PartitionsBench;
 import io.signalbox.bench.quota.QuotaBenchmark;
 import io.signalbox.bench.rolling.RollingRestartBenchmark;
+import io.signalbox.bench.rolling.RollingStreamsBenchmark;
 import io.signalbox.bench.runs.RunsBench;
 import io.signalbox.bench.scale.ScaleBench;
 import io.signalbox.bench.soak.SoakBenchmark;
@@ -50,7 +51,8 @@ public final class Main {
               Map.entry("runs", new RunsBench()),
               Map.entry("scale", new ScaleBench()),
               Map.entry("soak", new SoakBenchmark()),
-              Map.entry("steps", new StepsBenchmark())));
+              Map.entry("steps", new StepsBenchmark()),
+              Map.entry("streams", new RollingStreamsBenchmark())));
 
   private Main() {}
 

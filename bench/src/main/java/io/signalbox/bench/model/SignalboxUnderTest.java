@@ -39,8 +39,7 @@ record SignalboxUnderTest(
   static SignalboxUnderTest start(Path folder, URI model, Optional<Path> recording)
       throws IOException {
     Path config =
-        Files.writeString(
-            Path.of(folder + ".conf"), String.join("\n", BudgetedModelAccess.settings(model)));
+        Files.writeString(Path.of(folder + ".conf"), BudgetedModelAccess.configuration(model));
     GatewayProcess server =
         GatewayProcess.startAsUser(
             folder, GatewayProcess.flightRecorderFlags(recording), "--config", config.toString());

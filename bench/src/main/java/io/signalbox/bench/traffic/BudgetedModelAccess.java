@@ -12,13 +12,21 @@ public final class BudgetedModelAccess {
 
   private BudgetedModelAccess() {}
 
-  /** Returns the settings for the provider and its price, each as {@code NAME=VALUE} in HOCON. */
-  public static List<String> settings(URI model) {
-    String models = "signalbox.agents.models.";
-    return List.of(
-        models + "openai.base-url=\"" + model + "/v1\"",
-        models + "openai.api-key=none",
-        models + "prices.\"openai/gpt-4o\"={input = 1.25, output = 10}");
+  /** Returns the JVM flags that configure the provider. The model has a built-in price. */
+  public static List<String> systemProperties(URI model) {
+    String provider = "-Dsignalbox.agents.models.openai.";
+    return List.of(provider + "base-url=" + model + "/v1", provider + "api-key=none");
+  }
+
+  /** Returns a configuration file for the provider, with an explicit price for the model. */
+  public static String configuration(URI model) {
+    return """
+        signalbox.agents.models {
+          openai { base-url = "%s/v1", api-key = none }
+          prices { "openai/gpt-4o" { input = 2.50, output = 10 } }
+        }
+        """
+        .formatted(model);
   }
 
   /** Creates the key and its budget, and returns the header that presents the key. */

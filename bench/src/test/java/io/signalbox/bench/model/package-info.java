@@ -1,0 +1,5 @@
+/** Tests of the model benchmark. */
+@NullMarked
+package io.signalbox.bench.model;
+
+import org.jspecify.annotations.NullMarked;
