@@ -25,7 +25,8 @@ final class ConsoleRoute {
    * instead of the console.
    */
   static final Set<String> API_PATH_PREFIXES =
-      Set.of("v1", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
+      Set.of(
+          "v1", "v1beta", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
 
   private static final String PATTERN = "/{console}";
 

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -133,7 +134,11 @@ final class ModelRequestParser {
   }
 
   private static RawJson body(ApiCall call) {
-    return RawJson.scan(call.jsonBytes());
+    try {
+      return RawJson.scan(call.jsonBytes());
+    } catch (RefusalException e) {
+      throw ProblemException.malformed(e.refusal().detail());
+    }
   }
 
   private static ClientRequest request(ModelApi api, RawJson body, Map<String, String> headers) {

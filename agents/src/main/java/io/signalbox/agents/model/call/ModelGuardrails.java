@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
@@ -10,10 +11,12 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ReasoningSignature;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Applies guardrails to a model call in any API: the request is checked as {@code input} and the
@@ -59,14 +62,35 @@ final class ModelGuardrails {
     if (!context.inspectsOutput() || context.countsTokens() || api == ModelApi.EMBEDDINGS) {
       return new Checked<>(response, Optional.empty(), Optional.empty());
     }
-    ModelDocument document = ModelDocument.ofResponse(api, response);
+    ObjectNode inspected = api == ModelApi.GEMINI ? withoutHiddenReasoning(response) : response;
+    ModelDocument document = ModelDocument.ofResponse(api, inspected);
     MessageInspector.MessageVerdict result =
         inspector.inspectResponse(
             inspectedCall(context), context.call().guards().orElseThrow(), document);
     return new Checked<>(
-        result.report().isEmpty() ? response : document.redactResponse(result.redacted()),
+        result.report().isEmpty() ? inspected : document.redactResponse(result.redacted()),
         result.report(),
         refusalIf(result.verdict() == GuardrailReport.Verdict.BLOCKED, result));
+  }
+
+  /**
+   * Another provider's reasoning reaches a Gemini client inside a signature. Unless the response
+   * also shows it as thoughts, no guardrail could inspect it, so it is removed.
+   */
+  static ObjectNode withoutHiddenReasoning(ObjectNode response) {
+    Predicate<JsonNode> isWrapped =
+        it -> it.path("thoughtSignature").asText().startsWith(ReasoningSignature.WRAPPED_PREFIX);
+    JsonNode parts = response.at("/candidates/0/content/parts");
+    if (parts.valueStream().anyMatch(it -> it.path("thought").asBoolean())
+        || parts.valueStream().noneMatch(isWrapped)) {
+      return response;
+    }
+    ObjectNode copy = response.deepCopy();
+    copy.at("/candidates/0/content/parts")
+        .valueStream()
+        .filter(isWrapped)
+        .forEach(it -> ((ObjectNode) it).remove("thoughtSignature"));
+    return copy;
   }
 
   private static Optional<Outcome.Failed> refusalIf(
