@@ -16,7 +16,7 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  stop_grace_period: 45s
+  stop_grace_period: 165s
   # The heap may use 70% of this limit. Without a limit, each node would size its heap for the whole machine.
   mem_limit: 2g
   depends_on:

@@ -171,7 +171,7 @@ spec:
       serviceAccountName: signalbox
       # A Service named signalbox would otherwise inject variables such as SIGNALBOX_PORT.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 180
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -68,7 +68,7 @@ defaults:
 javaOptions: ""
 
 # Must exceed signalbox.stop-timeout plus the preStop delay.
-terminationGracePeriodSeconds: 60
+terminationGracePeriodSeconds: 180
 
 service:
   type: ClusterIP

@@ -61,9 +61,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -97,6 +100,7 @@ public final class AgentsModule {
    * @param processes the kinds of process that the operator allows workflows to start
    * @param tools the health of each tool on this node
    * @param permits the permits held by calls in flight
+   * @param whenSettled returns a stage that completes when ended calls are charged to their budgets
    * @param secrets tests whether a secret with the given name exists
    */
   public record Services(
@@ -109,6 +113,7 @@ public final class AgentsModule {
       Set<String> processes,
       ToolHealth.Source tools,
       FairConcurrencyLimiter permits,
+      Supplier<CompletionStage<Done>> whenSettled,
       Predicate<String> secrets,
       DetectorCatalog detectors,
       ModelDirectory models) {
@@ -228,6 +233,7 @@ public final class AgentsModule {
         settings.tools().processes().kinds(),
         circuitBreakers,
         permits,
+        accounts::whenSettled,
         secrets::has,
         guardrails.detectors(),
         new ConfiguredModelDirectory(models, settings.models(), limits));

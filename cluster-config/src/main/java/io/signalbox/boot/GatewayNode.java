@@ -228,14 +228,16 @@ public final class GatewayNode implements AutoCloseable {
       return;
     }
     announceShutdown();
+    long deadlineNanos = System.nanoTime() + stopTimeout.toNanos();
     assembly.stopAcceptingRequests();
+    assembly.finishRequests(stopTimeout);
     assembly.close();
     CompletableFuture<Done> ended =
         CoordinatedShutdown.get(system)
             .runAll(CoordinatedShutdown.jvmExitReason())
             .toCompletableFuture();
     try {
-      ended.get(stopTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      ended.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn("The node did not shut down gracefully.", e);
     } catch (InterruptedException e) {

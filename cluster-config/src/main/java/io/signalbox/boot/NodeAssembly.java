@@ -16,8 +16,6 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.llm.exchange.LiveExchanges;
-import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.SharedServicesModule;
@@ -26,6 +24,7 @@ import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +50,7 @@ final class NodeAssembly implements AutoCloseable {
   private final CompletableFuture<HttpDependencies> backends = new CompletableFuture<>();
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
   private final CompletableFuture<HttpModule> api = new CompletableFuture<>();
+  private volatile Optional<CallDrain> drain = Optional.empty();
 
   /** The settings of the modules, each in its own record. */
   record ModuleSettings(
@@ -155,24 +155,15 @@ final class NodeAssembly implements AutoCloseable {
     modelCallRules.complete(runtime.modelCallRules()::apply);
     AgentsModule.startMcpMonitor(
         system, settings.agents(), agents.openMcpServers(), runtime.catalog());
-    CoordinatedShutdown.get(system)
-        .addTask("settle-calls", "last-calls", () -> awaitCallsInFlight(agents.permits()));
+    CallDrain calls = new CallDrain(system, agents.permits(), agents.whenSettled());
+    CoordinatedShutdown.get(system).addTask("settle-calls", "last-calls", calls::finishCalls);
+    drain = Optional.of(calls);
     if (hasApiRole()) {
       backends.complete(apiBackends(agents, runtime, blobs, sharedServices));
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
     health.modulesStarted(runtime.views());
-  }
-
-  /**
-   * Waits for calls in flight. The last node does not wait, because its runs have stopped and could
-   * not receive the results.
-   */
-  private CompletionStage<Done> awaitCallsInFlight(FairConcurrencyLimiter limiter) {
-    return Cluster.get(system).state().members().size() > 1
-        ? limiter.whenIdle().thenCompose(_ -> LiveExchanges.of(system).whenIdle())
-        : CompletableFuture.completedStage(Done.getInstance());
   }
 
   private HttpDependencies apiBackends(
@@ -240,6 +231,11 @@ final class NodeAssembly implements AutoCloseable {
   /** Stops accepting requests. Requests in progress continue. */
   void stopAcceptingRequests() {
     var _ = api.thenAccept(HttpModule::stopServing);
+  }
+
+  /** Waits for the model requests in progress, and leaves part of the timeout for the rest. */
+  void finishRequests(Duration stopTimeout) {
+    drain.ifPresent(it -> it.finishRequests(stopTimeout));
   }
 
   /** Completes when the node is first ready, or fails if it never can be. */

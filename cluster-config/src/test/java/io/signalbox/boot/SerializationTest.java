@@ -15,6 +15,9 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaMail;
+import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -88,7 +91,20 @@ class SerializationTest {
             new StartRun(workflow, "sha256:0", json, Map.of("k", "v"), "user:ada", false), replyTo),
         new RunCommand.Get(replyTo),
         new RunCommand.Wake(7),
-        new RunCommand.GoOn(Set.of("r-1-3")),
+        new RunCommand.GoOn(Set.of("r-1-3"), Optional.empty()),
+        new RunCommand.GoOn(
+            Set.of("r-1-3"),
+            Optional.of(
+                List.of(
+                    new RunCommand.GoOn.Executing(
+                        "r-1-3", 2, kit.<Perform>createTestProbe().ref())))),
+        new QuotaMail(
+            "default",
+            new QuotaCommand.Settle(
+                "r-1-3/1/*",
+                QuotaCommand.End.UNKNOWN,
+                Optional.empty(),
+                kit.<QuotaReply>createTestProbe().ref())),
         new RunMail(run, new RunCommand.Wake(7)),
         new RunCommand.Control(
             RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.of("/do/0/x"), replyTo),

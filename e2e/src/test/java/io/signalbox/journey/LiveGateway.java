@@ -92,7 +92,8 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private static GatewayNode start(
       Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
       throws Exception {
-    String defaults = "signalbox.http.ask-timeout = " + ASK_TIMEOUT + "\n";
+    String defaults =
+        "signalbox.http.ask-timeout = " + ASK_TIMEOUT + "\nsignalbox.stop-timeout = 30s\n";
     Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);
     ServerArguments arguments =
         ServerArguments.parse(

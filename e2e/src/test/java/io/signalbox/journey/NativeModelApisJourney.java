@@ -3,10 +3,12 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,7 @@ class NativeModelApisJourney {
                 anthropic { base-url = "%1$s/anthropic", api-key = provider-key }
                 gemini { base-url = "%1$s/gemini/openai", api-key = provider-key }
                 providers.held.base-url = "%1$s/held"
+                providers.thinking.base-url = "%1$s/thinking"
               }
               """
                   .formatted(PROVIDERS.url()));
@@ -361,6 +364,18 @@ class NativeModelApisJourney {
     String run = readFirstWordsAndLeave("held/m");
     assertThat(providerWasCut.orTimeout(30, TimeUnit.SECONDS).get()).isTrue();
     assertThat(client.ended(run).at("/error/code").asText()).isEqualTo("client_disconnected");
+  }
+
+  @Test
+  void aDisconnectBeforeTheResponseBeginsCancelsTheCall() throws Exception {
+    PausingModel model = new PausingModel(PROVIDERS, "/thinking");
+    for (String connection : List.of("keep-alive", "close")) {
+      PausingModel.Call call;
+      try (Socket _ = PausingModel.openSocket(client, "thinking/m", connection)) {
+        call = model.nextCall();
+      }
+      assertThat(call.cut()).succeedsWithin(Duration.ofSeconds(20));
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.connector.ConnectorEndpoint;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.mcp.McpSessionActor;
@@ -12,6 +13,7 @@ import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.protocol.audit.AuditTrail;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,13 +29,15 @@ import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.io.Inet;
 
 /**
  * The HTTP server. It binds and serves health checks immediately, and serves the API as soon as the
  * other modules are available.
  */
 public final class HttpModule {
-  // Requests still in flight after this time get a 503, so that clients retry on another node.
+  // Model requests end before the server stops. Other requests that are still in flight after this
+  // time get a 503, so that clients retry on another node.
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -256,6 +260,7 @@ public final class HttpModule {
               request-timeout = %ds
               idle-timeout = %ds
               max-connections = %d
+              backlog = 4096
               transparent-head-requests = on
               remote-address-attribute = on
               parsing {
@@ -272,6 +277,11 @@ public final class HttpModule {
                     settings.modelBodyLimit(),
                     settings.targetLimit(),
                     MalformedRequestHandler.class.getName()));
-    return ServerSettings.create(overrides.withFallback(system.settings().config()));
+    ServerSettings server =
+        ServerSettings.create(overrides.withFallback(system.settings().config()));
+    List<Inet.SocketOption> options = new ArrayList<>();
+    server.getSocketOptions().forEach(options::add);
+    options.add(ClientConnections.of(system).registration());
+    return server.withSocketOptions(options);
   }
 }

@@ -15,6 +15,8 @@ import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.support.concurrent.InFlightWork;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +25,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -54,6 +58,7 @@ final class RequestPipeline {
   private final RequestBodyBudget budget;
   private final McpOriginPolicy challenge;
   private final AdmissionController admission;
+  private final InFlightWork modelRequests;
 
   RequestPipeline(
       ActorSystem<?> system,
@@ -78,6 +83,7 @@ final class RequestPipeline {
     this.budget = new RequestBodyBudget(settings.bodyBudget());
     this.challenge = new McpOriginPolicy(settings.host(), settings.mcp());
     this.admission = admission;
+    this.modelRequests = LiveExchanges.of(system).requests();
   }
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -88,9 +94,39 @@ final class RequestPipeline {
     } catch (RuntimeException e) {
       return errorResponse(request, e).thenApply(metrics::end);
     }
-    return authenticateAndServe(metrics.withSpan(request), match)
-        .exceptionallyCompose(failure -> errorResponse(request, failure))
-        .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
+    CompletionStage<HttpResponse> result =
+        authenticateAndServe(metrics.withSpan(request), match)
+            .exceptionallyCompose(failure -> errorResponse(request, failure))
+            .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
+    if (isModelCall(request)) {
+      // A stopping node also waits for a request that has no exchange yet, such as during its
+      // upload.
+      modelRequests.track(result);
+    }
+    return result;
+  }
+
+  private static boolean isModelCall(HttpRequest request) {
+    return request.method().equals(HttpMethods.POST) && ModelErrors.apiOf(request).isPresent();
+  }
+
+  /** Makes a stopping node wait for a model's stream that it passes on from another cluster. */
+  private HttpResponse trackForwarded(HttpRequest request, HttpResponse response) {
+    if (!isModelCall(request) || !response.entity().isChunked()) {
+      return response;
+    }
+    // The response to a client that has left is never read.
+    CompletableFuture<Done> unread =
+        modelRequests
+            .begin()
+            .completeOnTimeout(Done.getInstance(), DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return response.transformEntityDataBytes(
+        Flow.of(ByteString.class)
+            .watchTermination(
+                (_, end) -> {
+                  modelRequests.track(end);
+                  return unread.complete(Done.getInstance());
+                }));
   }
 
   /**
@@ -144,7 +180,9 @@ final class RequestPipeline {
                     case RequestCaller.Local(Optional<Principal> caller) ->
                         serve(request, match, caller);
                     case RequestCaller.Remote(String tenant) ->
-                        homeClusterProxy.forward(request, tenant);
+                        homeClusterProxy
+                            .forward(request, tenant)
+                            .thenApply(it -> trackForwarded(request, it));
                   });
     } catch (RuntimeException e) {
       auditor.recordAuthentication(request, match, null, e);

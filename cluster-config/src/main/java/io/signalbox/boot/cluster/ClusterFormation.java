@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.BuildInfo;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.boot.config.DiscoverySettings;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -16,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -37,6 +39,11 @@ public final class ClusterFormation {
     Map<String, Object> overrides = new HashMap<>();
     // During an upgrade, shards then move directly to new nodes instead of to other old ones.
     BuildInfo.version().ifPresent(version -> overrides.put("pekko.cluster.app-version", version));
+    // Nodes of earlier versions are recognized by their lack of the last role.
+    overrides.put(
+        "pekko.cluster.roles",
+        Stream.concat(settings.roles().stream().sorted(), Stream.of(LiveExchanges.CLUSTER_ROLE))
+            .toList());
     DiscoverySettings discovery = settings.discovery();
     overrides.put(
         "pekko.discovery.method",

@@ -3,6 +3,7 @@ package io.signalbox.http.llm;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
@@ -39,7 +40,9 @@ public final class ModelEndpoints {
       ModelDirectory directory,
       ThreadStore threads,
       InstantSource clock) {
-    this.exchanges = new ModelExchangeService(jobs, threads, LiveExchanges.of(system), clock);
+    this.exchanges =
+        new ModelExchangeService(
+            jobs, threads, LiveExchanges.of(system), ClientConnections.of(system), clock);
     this.authorizer = new ModelAuthorizer(directory);
     this.listing = new ModelListing(jobs.modules(), authorizer);
     this.history = new ResponsesHistoryResolver(threads, new InlineExchangeFinder(jobs.modules()));

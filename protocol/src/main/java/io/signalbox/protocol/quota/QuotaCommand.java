@@ -33,7 +33,10 @@ public interface QuotaCommand extends Sent {
    * @param actual the actual consumption, if known
    */
   record Settle(String key, End end, Optional<QuotaAmounts> actual, ActorRef<QuotaReply> replyTo)
-      implements QuotaCommand {}
+      implements QuotaCommand {
+    /** A key with this ending stands for all keys that start with the rest of it. */
+    public static final String ANY_SUFFIX = "/*";
+  }
 
   /** How a call ended. */
   enum End {

@@ -217,11 +217,16 @@ public interface RunCommand extends Sent {
    * Sent by a run to itself when its node leaves the cluster, so that it continues on its new node.
    *
    * @param underWay the keys of the calls that the leaving node still executes and answers
+   * @param models the executors of the model calls among them; absent from earlier versions
    */
-  record GoOn(Set<String> underWay) implements RunCommand {
+  record GoOn(Set<String> underWay, Optional<List<Executing>> models) implements RunCommand {
     public GoOn {
       underWay = Set.copyOf(underWay);
+      models = models.map(List::copyOf);
     }
+
+    /** An attempt at a call, and the actor that executes it. */
+    public record Executing(String key, int attempt, ActorRef<Perform> executor) {}
   }
 
   /** Makes the run check for due work. It is ignored if the run has moved past {@code seenAt}. */

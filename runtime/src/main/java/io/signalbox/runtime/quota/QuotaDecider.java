@@ -6,6 +6,7 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaReply;
@@ -162,6 +163,18 @@ final class QuotaDecider {
   }
 
   void settle(String key, End end, Optional<QuotaAmounts> actual) {
+    if (key.endsWith(QuotaCommand.Settle.ANY_SUFFIX)) {
+      String prefix = key.substring(0, key.length() - 1);
+      state.calls().keySet().stream()
+          .filter(it -> it.startsWith(prefix))
+          .sorted()
+          .forEach(it -> settleOne(it, end, actual));
+    } else {
+      settleOne(key, end, actual);
+    }
+  }
+
+  private void settleOne(String key, End end, Optional<QuotaAmounts> actual) {
     Charge charge = state.calls().get(key);
     if (charge == null || charge.stage() == Stage.MADE) {
       return;

@@ -76,6 +76,7 @@ public final class ModelCallExecutor {
   private RunCommand.Performed executeSafely(Perform call) {
     Outcome outcome;
     try {
+      releaseLostAttempt(call);
       return execute(open(call));
     } catch (CallException e) {
       outcome = e.outcome();
@@ -101,6 +102,13 @@ public final class ModelCallExecutor {
               .withCode(ErrorCode.INTERNAL_ERROR);
     }
     return new RunCommand.Performed(call.key(), call.attempt(), outcome);
+  }
+
+  /** An executor that died could not settle, so its attempt still occupies concurrency limits. */
+  private void releaseLostAttempt(Perform call) {
+    if (call.doubted()) {
+      modelAccounts.quotas().abandon(call.run().tenant(), call.key() + "/" + (call.attempt() - 1));
+    }
   }
 
   /** Obtains the request from the call's arguments, from the waiting client or from the store. */

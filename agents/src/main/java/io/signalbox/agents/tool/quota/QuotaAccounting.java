@@ -13,15 +13,19 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.InFlightWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,7 @@ public final class QuotaAccounting implements QuotaPrefetcher {
   private final QuotaEntityClient quotas;
   private final QuotaTimeouts timeouts;
   private final InstantSource clock;
+  private final InFlightWork settlements = new InFlightWork();
 
   public QuotaAccounting(QuotaEntityClient quotas, QuotaTimeouts timeouts, InstantSource clock) {
     this.quotas = quotas;
@@ -177,28 +182,55 @@ public final class QuotaAccounting implements QuotaPrefetcher {
    * reservation remains counted.
    */
   public void settle(Bill bill, End end, Optional<QuotaAmounts> actual) {
-    settle(bill, end, actual, timeouts.settleAttempts());
+    var _ = settle(bill.tenant(), bill.key(), end, actual);
   }
 
-  private void settle(Bill bill, End end, Optional<QuotaAmounts> actual, int attemptsLeft) {
+  /**
+   * Ends the open reservations whose keys start with the prefix, because their executor was lost.
+   * Their amounts remain counted, and their places in concurrency limits become free.
+   */
+  public void abandon(String tenant, String keyPrefix) {
+    CompletableFuture<Done> settled =
+        settle(tenant, keyPrefix + QuotaCommand.Settle.ANY_SUFFIX, End.UNKNOWN, Optional.empty());
+    var _ = Blocking.awaitDone(settled, timeouts.attemptTimeout());
+  }
+
+  /** Completes when the settlements that are now in progress have ended. */
+  public CompletionStage<Done> whenSettled() {
+    return settlements.whenCurrentEnded();
+  }
+
+  private CompletableFuture<Done> settle(
+      String tenant, String key, End end, Optional<QuotaAmounts> actual) {
+    CompletableFuture<Done> settled = settlements.begin();
+    settle(tenant, key, end, actual, timeouts.settleAttempts(), settled);
+    return settled;
+  }
+
+  private void settle(
+      String tenant,
+      String key,
+      End end,
+      Optional<QuotaAmounts> actual,
+      int attemptsLeft,
+      CompletableFuture<Done> settled) {
     quotas
-        .ask(
-            bill.tenant(),
-            to -> new QuotaCommand.Settle(bill.key(), end, actual, to),
-            timeouts.attemptTimeout())
+        .ask(tenant, to -> new QuotaCommand.Settle(key, end, actual, to), timeouts.attemptTimeout())
         .whenComplete(
             (reply, failure) -> {
               if (failure == null && reply instanceof QuotaReply.Done) {
+                settled.complete(Done.getInstance());
                 return;
               }
               if (attemptsLeft > 1) {
                 CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
-                    .execute(() -> settle(bill, end, actual, attemptsLeft - 1));
+                    .execute(() -> settle(tenant, key, end, actual, attemptsLeft - 1, settled));
               } else {
                 LOG.warn(
                     "Could not settle the quota of call {}, so its reservation remains counted.",
-                    bill.key(),
+                    key,
                     failure);
+                settled.complete(Done.getInstance());
               }
             });
   }

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /** Sends commands to a tenant's quota entity, on whichever node it lives. */
 @FunctionalInterface
@@ -17,8 +16,6 @@ public interface QuotaEntityClient {
       String tenant, Function<ActorRef<QuotaReply>, QuotaCommand> command, Duration timeout);
 
   static QuotaEntityClient sharded(ActorSystem<?> system) {
-    var sharding = ClusterSharding.get(system);
-    return (tenant, command, timeout) ->
-        sharding.entityRefFor(QuotaCommand.KEY, tenant).ask(command::apply, timeout);
+    return new ShutdownAwareQuotaClient(system);
   }
 }

@@ -5,6 +5,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.llm.error.ModelErrors;
+import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
@@ -37,6 +38,13 @@ final class ModelExchange implements ExchangeChannel {
    */
   private static final Duration MAX_WAIT_FOR_STATUS = Duration.ofSeconds(48);
 
+  static final String REPEATED =
+      "The model's response was interrupted and made again. Send the request again.";
+
+  /** After this much silence, no failed write can be expected to reveal a disconnect. */
+  private static final Duration SILENCE = Duration.ofSeconds(2);
+
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   private final AdmittedRequest admitted;
@@ -88,6 +96,10 @@ final class ModelExchange implements ExchangeChannel {
   @Override
   public Optional<ClientRequest> attach() {
     Blocking.await(stored);
+    if (sentEvents) {
+      // The client need not wait for a second response, which could not continue the first.
+      fail(ModelProblems.streamBroken(REPEATED));
+    }
     return sentEvents || ended.isDone() || cancelled.isDone()
         ? Optional.empty()
         : Optional.of(admitted.request());
@@ -127,6 +139,25 @@ final class ModelExchange implements ExchangeChannel {
   /** Notes that the client's connection has closed. */
   void onClientGone() {
     buffer.close();
+  }
+
+  /** Returns whether the response has not begun, or has paused. */
+  boolean isSilent() {
+    return !begun || System.nanoTime() - lastWriteNanos > SILENCE.toNanos();
+  }
+
+  /** Returns whether the client has left or has had its error, so that nothing can reach it. */
+  boolean isAbandoned() {
+    return ended.isDone() || buffer.closed().toCompletableFuture().isDone();
+  }
+
+  /** Ends the exchange with an error because this node stops. */
+  void abort() {
+    fail(
+        ProblemException.notReady(
+            "The gateway node stopped before the model finished (signalbox.stop-timeout). Send the"
+                + " request again.",
+            RETRY_AFTER));
   }
 
   /** Stops the executor's request to the provider, if one is still in progress. */
@@ -180,6 +211,9 @@ final class ModelExchange implements ExchangeChannel {
 
   /** Ends the exchange with the rest of a successful response. */
   synchronized void complete(Map<String, String> providerHeaders, ByteString remainder) {
+    if (ended.isDone()) {
+      return;
+    }
     ByteString rest = admitted.frame(remainder);
     if (begun) {
       buffer.complete(continuing(rest));
@@ -206,10 +240,17 @@ final class ModelExchange implements ExchangeChannel {
   }
 
   /**
-   * Ends the exchange with a failure. A whole response that has begun under status 200 is aborted
-   * after the error, because a client would otherwise take the error for a reply.
+   * Ends the exchange with a failure, and cancels a call to which its client cannot return. A whole
+   * response that has begun under status 200 is aborted after the error, because a client would
+   * otherwise take the error for a reply.
    */
   synchronized void fail(ProblemException problem) {
+    if (ended.isDone()) {
+      return;
+    }
+    if (delivery == Delivery.ONCE) {
+      cancel();
+    }
     ClientRequest request = admitted.request();
     if (begun) {
       ObjectNode error = ModelErrors.convert(request.api(), problem.toResponse("")).body();

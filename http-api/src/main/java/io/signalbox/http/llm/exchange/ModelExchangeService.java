@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
@@ -15,6 +16,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -48,7 +50,11 @@ import org.apache.pekko.util.ByteString;
  * journalled, so a client never acts on a response that could still be lost.
  */
 public record ModelExchangeService(
-    JobService jobs, ThreadStore threads, LiveExchanges live, InstantSource clock) {
+    JobService jobs,
+    ThreadStore threads,
+    LiveExchanges live,
+    ClientConnections connections,
+    InstantSource clock) {
 
   /** This is longer than the cluster needs to recover from the loss of a node. */
   private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(45);
@@ -89,8 +95,9 @@ public record ModelExchangeService(
             ? JobService.runId(call)
             : jobs.starter().newRunId(call.tenant(), call.seed().filter(_ -> !counts), true);
     String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
+    boolean inline = !admitted.isForAgent() && !live.isSupportedByAllNodes();
     ThreadStore.Receipt receipt =
-        counts || admitted.isForAgent()
+        counts || inline || admitted.isForAgent()
             ? new ThreadStore.Receipt(
                 new StoredRequest("", ""), CompletableFuture.completedStage(Done.getInstance()))
             : threads.store(
@@ -100,23 +107,26 @@ public record ModelExchangeService(
                     admitted.threadName(),
                     admitted.request(),
                     admitted.keepContent()));
+    TranslationLosses losses = new TranslationLosses();
     JsonNode input =
         admitted.isForAgent()
             ? AgentExchanges.input(call, admitted.request())
-            : Json.object()
-                .put("model", admitted.request().model())
-                .set(
-                    "request",
-                    new ModelCallReference(
-                            admitted.request().api(),
-                            receipt.reference(),
-                            id,
-                            live.node(),
-                            delivery,
-                            admitted.keepContent() || inJob,
-                            counts,
-                            admitted.tags())
-                        .toRequest());
+            : inline
+                ? InlineModelCalls.input(call.caller().id(), admitted, losses)
+                : Json.object()
+                    .put("model", admitted.request().model())
+                    .set(
+                        "request",
+                        new ModelCallReference(
+                                admitted.request().api(),
+                                receipt.reference(),
+                                id,
+                                live.node(),
+                                delivery,
+                                admitted.keepContent() || inJob,
+                                counts,
+                                admitted.tags())
+                            .toRequest());
     ModelExchange exchange =
         new ModelExchange(
             admitted,
@@ -129,7 +139,12 @@ public record ModelExchangeService(
     if (!receipt.reference().thread().isEmpty()) {
       exchange.addHeader("Signalbox-Thread", receipt.reference().thread());
     }
-    live.register(run, id, exchange, exchange.closed());
+    if (!losses.names().isEmpty()) {
+      exchange.addHeader("Signalbox-Dropped", String.join(", ", losses.names()));
+    }
+    CompletionStage<Done> closed = exchange.closed();
+    live.register(run, id, exchange, exchange::abort, closed);
+    connections.watch(call.request(), exchange::isSilent, exchange::onClientGone, closed);
     try {
       Concluded concluded =
           inJob
@@ -138,9 +153,6 @@ public record ModelExchangeService(
       exchange.cancel();
       deliver(run, admitted, concluded, exchange);
     } catch (RuntimeException | Error e) {
-      if (delivery == Delivery.ONCE) {
-        exchange.cancel();
-      }
       exchange.fail(ProblemMapper.toProblem(e).withMember("run", TextNode.valueOf(run.id())));
     }
   }
@@ -200,8 +212,7 @@ public record ModelExchangeService(
       return;
     }
     if (exchange.hasSentEvents()) {
-      throw ModelProblems.streamBroken(
-          "The model's response was interrupted and made again. Send the request again.");
+      throw ModelProblems.streamBroken(ModelExchange.REPEATED);
     }
     ClientRequest request = admitted.request();
     ResponseIdentity identity =

@@ -11,6 +11,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.cluster.Drain;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.run.RunCommand;
 import java.time.Duration;
 import java.util.List;
@@ -126,7 +127,12 @@ public final class ClusterRoutes {
       entry.put("status", member.status().toString().toLowerCase(Locale.ROOT));
       entry.put("reachable", !state.getUnreachable().contains(member));
       entry.put("version", member.appVersion().toString());
-      entry.set("roles", Json.tree(member.getRoles()));
+      entry.set(
+          "roles",
+          Json.tree(
+              member.getRoles().stream()
+                  .filter(it -> !it.equals(LiveExchanges.CLUSTER_ROLE))
+                  .toList()));
     }
     ArrayNode shards = body.putArray("shards");
     new TreeMap<>(types).forEach((type, stats) -> addShardCounts(type, stats, shards));

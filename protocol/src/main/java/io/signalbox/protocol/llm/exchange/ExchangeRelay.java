@@ -11,6 +11,8 @@ final class ExchangeRelay {
   private Optional<ClientRequest> request = Optional.empty();
   private ByteString collected = ByteString.emptyByteString();
 
+  private volatile boolean attached;
+
   ExchangeRelay(ExchangeChannel channel) {
     this.channel = channel;
   }
@@ -20,6 +22,10 @@ final class ExchangeRelay {
   }
 
   ExchangeRelayCommand.Reply handle(ExchangeRelayCommand command) {
+    if (!attached && !(command.step() instanceof ExchangeRelayCommand.Step.Read)) {
+      // The executor began with an earlier request of the same id, so the output lacks its start.
+      return ExchangeRelayCommand.Reply.CLOSED;
+    }
     ByteString piece = ByteString.fromArrayUnsafe(command.data().bytes());
     switch (command.step()) {
       case ExchangeRelayCommand.Step.Read(int offset) -> {
@@ -39,6 +45,7 @@ final class ExchangeRelay {
   private synchronized ExchangeRelayCommand.Reply read(int offset) {
     if (offset == 0) {
       request = channel.attach();
+      attached = request.isPresent();
       collected = ByteString.emptyByteString();
     }
     if (request.isEmpty()) {

@@ -67,5 +67,7 @@ public record ExchangeRelayCommand(
    * @param head present if a piece of the request was read
    */
   public record Reply(boolean open, boolean cancelled, Optional<Head> head, Piece data)
-      implements Sent {}
+      implements Sent {
+    static final Reply CLOSED = new Reply(false, false, Optional.empty(), Piece.NONE);
+  }
 }

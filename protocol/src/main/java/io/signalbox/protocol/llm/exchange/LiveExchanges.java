@@ -1,12 +1,15 @@
 package io.signalbox.protocol.llm.exchange;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.support.concurrent.InFlightWork;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -16,13 +19,20 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The model exchanges that this node serves. An executor on this node gets an exchange's channel
  * directly, and one on another node gets it through a relay. Thread-safe.
  */
 public final class LiveExchanges implements Extension {
+  /** The cluster role of every node that understands a {@link ModelCallReference}. */
+  public static final String CLUSTER_ROLE = "model-exchanges";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
 
   private static final ExtensionId<LiveExchanges> ID =
@@ -38,8 +48,10 @@ public final class LiveExchanges implements Extension {
   private final ActorSystem<?> system;
   private final String node;
   private final Map<Key, ExchangeRelay> open = new ConcurrentHashMap<>();
-  private int active;
-  private CompletableFuture<Done> idle = CompletableFuture.completedFuture(Done.getInstance());
+  private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
+  private final InFlightWork requests = new InFlightWork();
+  private final InFlightWork calls = new InFlightWork();
 
   private LiveExchanges(ActorSystem<?> system) {
     this.system = system;
@@ -62,18 +74,33 @@ public final class LiveExchanges implements Extension {
     return node;
   }
 
-  /** Offers an exchange to the executor of its run's call, until {@code closed} completes. */
+  /** Returns whether every node that may run or replay a call understands references. */
+  public boolean isSupportedByAllNodes() {
+    return members().allMatch(it -> it.hasRole(CLUSTER_ROLE) || isSelf(it));
+  }
+
+  /**
+   * Offers an exchange to the executor of its run's call, until {@code closed} completes. If two
+   * requests share an idempotency key, the executor serves the first.
+   *
+   * @param abort ends the exchange with an error because this node stops
+   */
   public void register(
-      RunId run, String exchange, ExchangeChannel channel, CompletionStage<?> closed) {
+      RunId run,
+      String exchange,
+      ExchangeChannel channel,
+      Runnable abort,
+      CompletionStage<?> closed) {
     Key key = new Key(run, exchange);
-    open.put(key, new ExchangeRelay(channel));
-    begin();
-    var _ =
+    ExchangeRelay relay = new ExchangeRelay(channel);
+    open.putIfAbsent(key, relay);
+    aborts.add(abort);
+    requests.track(
         closed.whenComplete(
             (_, _) -> {
-              open.remove(key);
-              end();
-            });
+              open.remove(key, relay);
+              aborts.remove(abort);
+            }));
   }
 
   /** Returns the channel of a call's exchange, unless the exchange is certainly gone. */
@@ -83,51 +110,67 @@ public final class LiveExchanges implements Extension {
           .map(ExchangeRelay::channel);
     }
     // The address comes from a run's input, so only that of a member is ever contacted.
-    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
-        .map(member -> member.address().toString())
-        .filter(reference.node()::equals)
+    return members()
+        .filter(member -> member.address().toString().equals(reference.node()))
         .findFirst()
         .map(
-            address ->
+            member ->
                 new RemoteExchangeChannel(
-                    ActorRefResolver.get(system).resolveActorRef(address + "/system/" + RELAY_NAME),
+                    ActorRefResolver.get(system)
+                        .resolveActorRef(reference.node() + "/system/" + RELAY_NAME),
+                    () -> members().anyMatch(member::equals),
                     system.scheduler(),
                     run,
                     reference));
   }
 
-  /** Executes a model call, during which this node does not count as idle. */
+  /** Executes a model call, which counts among {@link #calls} meanwhile. */
   public void whileCalling(Runnable call) {
-    begin();
+    CompletableFuture<Done> work = calls.begin();
+    callingThreads.add(Thread.currentThread());
     try {
       call.run();
     } finally {
-      end();
+      callingThreads.remove(Thread.currentThread());
+      work.complete(Done.getInstance());
     }
   }
 
-  /** Completes when this node next serves no exchange and executes no model call. */
-  public synchronized CompletionStage<Done> whenIdle() {
-    return idle;
+  /** Returns the model requests of this node's clients whose responses have not ended. */
+  public InFlightWork requests() {
+    return requests;
   }
 
-  private synchronized void begin() {
-    if (active++ == 0) {
-      idle = new CompletableFuture<>();
-    }
+  /** Returns the model calls that this node executes. */
+  public InFlightWork calls() {
+    return calls;
   }
 
-  private synchronized void end() {
-    if (--active == 0) {
-      idle.complete(Done.getInstance());
-    }
+  /** Ends every open exchange with an error, because this node stops. */
+  public void abortExchanges() {
+    aborts.forEach(Runnable::run);
+  }
+
+  /** Interrupts the model calls that this node executes. Their outcomes become unknown. */
+  public void interruptCalls() {
+    callingThreads.forEach(Thread::interrupt);
+  }
+
+  private Stream<Member> members() {
+    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false);
+  }
+
+  private boolean isSelf(Member member) {
+    return member.address().equals(system.address());
   }
 
   private ExchangeRelayCommand.Reply relay(ExchangeRelayCommand command) {
     ExchangeRelay relay = open.get(new Key(command.run(), command.exchange()));
-    return relay == null
-        ? new ExchangeRelayCommand.Reply(
-            false, false, Optional.empty(), ExchangeRelayCommand.Piece.NONE)
-        : relay.handle(command);
+    try {
+      return relay == null ? ExchangeRelayCommand.Reply.CLOSED : relay.handle(command);
+    } catch (RuntimeException e) {
+      LOG.warn("The exchange of run {} could not be relayed: {}", command.run(), e.toString());
+      return ExchangeRelayCommand.Reply.CLOSED;
+    }
   }
 }

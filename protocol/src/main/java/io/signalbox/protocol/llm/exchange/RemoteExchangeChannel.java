@@ -3,16 +3,19 @@ package io.signalbox.protocol.llm.exchange;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -29,10 +32,13 @@ final class RemoteExchangeChannel implements ExchangeChannel {
   /** This exceeds the time for which the serving node waits for a slow client. */
   private static final Duration SEND_TIMEOUT = Duration.ofSeconds(75);
 
+  private static final Duration MEMBERSHIP_INTERVAL = Duration.ofSeconds(1);
+
   private static final Executor NEXT_CHECK =
       CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread);
 
   private final ActorRef<ExchangeRelayCommand> relay;
+  private final BooleanSupplier isMember;
   private final Scheduler scheduler;
   private final ModelCallReference reference;
   private final RunId run;
@@ -41,10 +47,12 @@ final class RemoteExchangeChannel implements ExchangeChannel {
 
   RemoteExchangeChannel(
       ActorRef<ExchangeRelayCommand> relay,
+      BooleanSupplier isMember,
       Scheduler scheduler,
       RunId run,
       ModelCallReference reference) {
     this.relay = relay;
+    this.isMember = isMember;
     this.scheduler = scheduler;
     this.run = run;
     this.reference = reference;
@@ -120,23 +128,25 @@ final class RemoteExchangeChannel implements ExchangeChannel {
     }
     ExchangeRelayCommand.Piece piece = new ExchangeRelayCommand.Piece(data.toArrayUnsafe());
     try {
-      ExchangeRelayCommand.Reply reply =
+      CompletableFuture<ExchangeRelayCommand.Reply> pending =
           AskPattern.<ExchangeRelayCommand, ExchangeRelayCommand.Reply>ask(
                   relay,
                   replyTo ->
                       new ExchangeRelayCommand(run, reference.exchange(), step, piece, replyTo),
                   step instanceof ExchangeRelayCommand.Step.Send ? SEND_TIMEOUT : TIMEOUT,
                   scheduler)
-              .toCompletableFuture()
-              .get();
+              .toCompletableFuture();
+      while (!Blocking.awaitDone(pending, MEMBERSHIP_INTERVAL)) {
+        if (ended || !isMember.getAsBoolean()) {
+          return loseClient();
+        }
+      }
+      ExchangeRelayCommand.Reply reply = pending.join();
       if (reply.cancelled()) {
         cancelled.complete(Done.getInstance());
       }
       return reply.open() ? Optional.of(reply) : loseClient();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return loseClient();
-    } catch (ExecutionException _) {
+    } catch (CancellationException | CompletionException _) {
       return loseClient();
     }
   }

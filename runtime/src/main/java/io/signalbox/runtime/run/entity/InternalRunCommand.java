@@ -6,6 +6,7 @@ import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** The commands that a run's entity sends to itself. They never leave the node. */
 sealed interface InternalRunCommand extends RunCommand {
@@ -117,6 +119,9 @@ sealed interface InternalRunCommand extends RunCommand {
 
   /** A reply that requires no action. */
   record IgnoredReply() implements InternalRunCommand {}
+
+  /** The executor of calls that began on another node has stopped. */
+  record ExecutorLost(ActorRef<Perform> executor) implements InternalRunCommand {}
 
   /** The shard asks the entity to stop. */
   record Stop() implements InternalRunCommand {}

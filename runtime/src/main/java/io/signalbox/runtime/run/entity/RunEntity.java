@@ -112,6 +112,7 @@ public final class RunEntity
   private final RunMigrator migrator;
   private final RunForker forker;
   private final CallFollowers followers;
+  private final ModelExecutorWatcher executors;
   private final RecentRowCache recent;
   private final RunBlobCache blobCache;
   private final RunMemoryMonitor memoryMonitor;
@@ -170,6 +171,7 @@ public final class RunEntity
     this.unjournalled = UnjournalledCalls.of(Adapter.toClassic(context.getSystem())).open(run);
     this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
     this.migrator = new RunMigrator(run, dependencies);
+    this.executors = new ModelExecutorWatcher(context, dependencies.callDispatcher());
     this.followers = new CallFollowers(run);
     this.responder =
         new RunResponder(
@@ -404,6 +406,10 @@ public final class RunEntity
       case RunCommand.Await request -> await(persisted.state(), request.replyTo());
       case RunCommand.Wake request -> wake(persisted.state(), request.seenAt());
       case RunCommand.GoOn handover -> onHandover(handover);
+      case InternalRunCommand.ExecutorLost lost -> {
+        executors.onLost(persisted.state(), lost.executor()).forEach(queue::add);
+        yield Effect().noReply();
+      }
       case RunCommand.Migrate request ->
           migrate(persisted, request, migrator.begin(persisted.state(), request));
       case InternalRunCommand.MigrationChecked checked ->
@@ -539,6 +545,7 @@ public final class RunEntity
   /** Applies a handover before the in-flight calls are decided. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onHandover(
       RunCommand.GoOn handover) {
+    handover.models().ifPresent(executors::watch);
     handover.underWay().forEach(unjournalled::markSent);
     queue.replaceRecovery(new RunInput.Recovered(handover.underWay()));
     return Effect().noReply();
@@ -560,7 +567,11 @@ public final class RunEntity
               .find(RunInput.Recovered.class)
               .map(RunInput.Recovered::inFlight)
               .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
-      RunHandover.continueElsewhere(context.getSystem(), run, inFlight, remaining);
+      RunHandover.continueElsewhere(
+          context.getSystem(),
+          run,
+          new RunCommand.GoOn(inFlight, Optional.of(executors.executing(state, inFlight))),
+          remaining);
     }
     return Effect().stop().thenNoReply();
   }

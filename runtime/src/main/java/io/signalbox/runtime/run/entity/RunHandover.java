@@ -28,10 +28,13 @@ final class RunHandover {
    * @param outcomes the outcomes that are not yet in the journal
    */
   static void continueElsewhere(
-      ActorSystem<?> system, RunId run, Set<String> inFlight, List<RunCommand.Performed> outcomes) {
+      ActorSystem<?> system,
+      RunId run,
+      RunCommand.GoOn handover,
+      List<RunCommand.Performed> outcomes) {
     if (hasOtherRuntimeNode(system)) {
       var next = ClusterSharding.get(system).entityRefFor(RunCommand.KEY, run.text());
-      next.tell(new RunCommand.GoOn(inFlight));
+      next.tell(handover);
       outcomes.forEach(next::tell);
     }
   }
