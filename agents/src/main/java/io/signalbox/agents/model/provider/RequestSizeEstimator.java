@@ -58,7 +58,7 @@ final class RequestSizeEstimator {
 
   private static Size size(String name, JsonNode value) {
     if (isImage(value)) {
-      return new Size(BYTES_PER_IMAGE, true);
+      return new Size(BYTES_PER_IMAGE + textBesideImage("", value), true);
     }
     if (value.isObject()) {
       return value
@@ -77,6 +77,24 @@ final class RequestSizeEstimator {
         (DATA_FIELDS.contains(name) ? fileSize(text) : Optional.<Long>empty())
             .orElseGet(() -> (long) text.getBytes(StandardCharsets.UTF_8).length);
     return new Size(name.length() + bytes + 2, false);
+  }
+
+  /** Any object can have the fields of an image, so all but the picture itself counts as text. */
+  private static long textBesideImage(String name, JsonNode value) {
+    if (value.isContainerNode()) {
+      return name.length()
+          + (value.isObject()
+                  ? value
+                      .propertyStream()
+                      .mapToLong(it -> textBesideImage(it.getKey(), it.getValue()))
+                  : value.valueStream().mapToLong(it -> textBesideImage("", it)))
+              .sum();
+    }
+    String text = value.asText();
+    boolean isPicture =
+        (DATA_FIELDS.contains(name) || name.equals("image_url"))
+            && (text.startsWith("data:") || BASE64_START.matcher(text).lookingAt());
+    return name.length() + (isPicture ? 0 : text.getBytes(StandardCharsets.UTF_8).length);
   }
 
   private static boolean isImage(JsonNode value) {

@@ -37,6 +37,17 @@ class RequestSizeEstimatorTest {
     assertThat(it.bytes()).isBetween(8_000L, 8_100L);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'image','source':1,'content':'%s'}",
+        "{'parameters':{'mimeType':'image/png','enum':['%s']}}",
+        "{'response':{'mimeType':'image/png','data':'%s'}}"
+      })
+  void textCountsInFullInAnObjectThatLooksLikeAnImage(String part) {
+    assertThat(profile(part.formatted("word ".repeat(20_000))).bytes()).isGreaterThan(100_000);
+  }
+
   @Test
   void aPdfCountsByItsPages() {
     String pdf = base64("%PDF-1.4 /Type/Pages /Type/Page /Type /Page", 1_000_000);
