@@ -14,8 +14,10 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -28,6 +30,19 @@ final class ModelRequestParser {
   private static final Pattern MODEL = Pattern.compile("[\\x21-\\x7e]{1,256}");
   private static final int MAX_EMBEDDING_INPUTS = 2_048;
   private static final int MAX_HEADER_LENGTH = 4_096;
+
+  /** Servers written in Go match names in any case, so another case would avoid these checks. */
+  private static final Set<String> CHECKED_FIELDS =
+      Set.of(
+          "n",
+          "max_tokens",
+          "max_completion_tokens",
+          "max_output_tokens",
+          "previous_response_id",
+          "conversation",
+          "background",
+          "mcp_servers",
+          "tools");
 
   private ModelRequestParser() {}
 
@@ -134,11 +149,19 @@ final class ModelRequestParser {
   }
 
   private static RawJson body(ApiCall call) {
+    RawJson body;
     try {
-      return RawJson.scan(call.jsonBytes());
+      body = RawJson.scan(call.jsonBytes());
     } catch (RefusalException e) {
       throw ProblemException.malformed(e.refusal().detail());
     }
+    for (String name : body.names()) {
+      String lowerCase = name.toLowerCase(Locale.ROOT);
+      if (!name.equals(lowerCase) && CHECKED_FIELDS.contains(lowerCase)) {
+        throw ModelProblems.invalidParameter(name, "must be written as '" + lowerCase + "'");
+      }
+    }
+    return body;
   }
 
   private static ClientRequest request(ModelApi api, RawJson body, Map<String, String> headers) {

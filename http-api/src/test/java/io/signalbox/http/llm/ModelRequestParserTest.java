@@ -1,0 +1,46 @@
+package io.signalbox.http.llm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ModelRequestParserTest {
+  private static ModelEndpointRequest parseWith(String field) {
+    ByteString body =
+        ByteString.fromString("{\"model\":\"m\",\"input\":\"Hello\",\"" + field + "\":\"x\"}");
+    return ModelRequestParser.responses(
+        new ApiCall(
+            HttpRequest.POST("/v1/responses").withEntity(ContentTypes.APPLICATION_JSON, body),
+            HttpEndpoint.post("/v1/responses", _ -> new CompletableFuture<ApiResponse>()),
+            Map.of(),
+            Optional.empty(),
+            body,
+            Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Previous_Response_Id", "Conversation", "MAX_OUTPUT_TOKENS", "N"})
+  void aFieldThatTheGatewayChecksIsRefusedInAnotherCase(String field) {
+    assertThatThrownBy(() -> parseWith(field))
+        .isInstanceOf(ProblemException.class)
+        .hasMessageContaining("'" + field + "' must be written as");
+  }
+
+  @Test
+  void anUnknownFieldPassesInAnyCase() {
+    assertThat(parseWith("newField").request().body().names()).contains("newField");
+  }
+}
