@@ -1,38 +1,19 @@
 package io.signalbox.http.llm;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Checks that a caller may use a model and the tools that its provider runs. Methods block. */
 record ModelAuthorizer(ModelDirectory directory) {
-  /**
-   * The fields that make a provider choose other models, or use state that it holds for all of the
-   * gateway's callers together. Each needs the permission of a provider's tool.
-   */
-  private static final Map<String, String> PROVIDER_FEATURES =
-      Map.of(
-          "fallbacks",
-          "fallbacks",
-          "models",
-          "fallbacks",
-          "container",
-          "container",
-          "thread",
-          "thread");
-
   ModelCallRules rules(ApiCall call) {
     return Blocking.await(directory.rules(call.tenant()));
   }
@@ -48,18 +29,7 @@ record ModelAuthorizer(ModelDirectory directory) {
   }
 
   void authorizeProviderTools(ApiCall call, ClientRequest request) {
-    if (request.api() == ModelApi.EMBEDDINGS) {
-      return;
-    }
-    Set<String> types = new TreeSet<>(ClientCodecs.of(request.api()).hostedTools(request.body()));
-    PROVIDER_FEATURES.forEach(
-        (field, type) -> {
-          JsonNode value = request.body().field(field);
-          if (value.isTextual() || !value.isEmpty()) {
-            types.add(type);
-          }
-        });
-    for (String type : types) {
+    for (String type : ProviderToolFinder.find(request.api(), request.body())) {
       if (!ModelPermissions.allowsProviderTool(call.caller().rights(), type)) {
         String permission = ModelPermissions.providerToolPermission(type);
         throw ProblemException.notPermitted(

@@ -6,7 +6,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.model.ModelRoute;
@@ -64,6 +64,6 @@ final class ModelCallPermissionCheck {
     options.remove(List.of("messages", "input", ModelCallReference.FIELD));
     return options.isEmpty()
         ? Stream.empty()
-        : ClientCodecs.of(ModelApi.CHAT).hostedTools(RawJson.of(options)).stream();
+        : ProviderToolFinder.find(ModelApi.CHAT, RawJson.of(options)).stream();
   }
 }

@@ -30,6 +30,9 @@ class ModelCallPermissionCheckTest {
           model:m:call | m | {"tools":[{"type":"function"},{"type":"custom"}]} | m
           model:m:call | m | {"web_search_options":{}} | denied provider-tool:web_search:use
           model:m:call | m | {"tools":[{"type":"mcp"}]} | denied provider-tool:mcp:use
+          model:m:call | m | {"models":["other"]} | denied provider-tool:fallbacks:use
+          model:m:call | m | {"Fallbacks":["other"]} | denied provider-tool:fallbacks:use
+          model:m:call | m | {"models":[],"container":null} | m
           model:m:call provider-tool:mcp:use | m | {"tools":[{"type":"mcp"}]} | m
           """)
   void aCallReachesOnlyAModelAndToolsThatItsCallerMayUse(
