@@ -32,12 +32,15 @@ import java.util.stream.Stream;
  *
  * <p>A request without an output limit may take everything that the model can write. If a budget
  * has too little left for that, the request gets a lower limit, which the response announces.
+ *
+ * @param heldInputTokens the input that the provider adds from earlier responses
  */
 record BudgetReservation(
     ModelAccounting modelAccounts,
     TenantLimits limits,
     ModelCallContext context,
-    PromptProfile requestSize) {
+    PromptProfile requestSize,
+    long heldInputTokens) {
 
   /** Assumed for a model whose maximum is not known. */
   private static final int LARGEST_OUTPUT = 128_000;
@@ -137,6 +140,7 @@ record BudgetReservation(
                 body.elements(context.request().api().messagesField()).size()
                     + body.elements(ModelApi.TOOLS_FIELD).size(),
                 (long) maxOutputTokens * choices(body));
+    long inputTokens = most.inputTokens() + heldInputTokens;
     return new Bill(
             context.tenant(),
             call.key() + "/" + call.attempt() + "/" + attempt.number(),
@@ -151,10 +155,8 @@ record BudgetReservation(
                 origin.namespaces().getFirst()),
             new QuotaAmounts(
                 1,
-                most.inputTokens() + most.outputTokens(),
-                modelAccounts
-                    .prices()
-                    .maxCostMicros(model, most.inputTokens(), most.outputTokens()),
+                inputTokens + most.outputTokens(),
+                modelAccounts.prices().maxCostMicros(model, inputTokens, most.outputTokens()),
                 modelAccounts.reservedMillis()))
         .withAncestors(origin.namespaces(), origin.root());
   }

@@ -50,6 +50,7 @@ final class ModelCallAttempts {
   private final ModelDispatcher models;
   private final ModelAccounting accounts;
   private final ModelCallRules rules;
+  private final long heldInputTokens;
   private final CallCancellation cancellation;
   private final ResponseIdentity identity;
   private final List<LoggedAttempt> log = new ArrayList<>();
@@ -67,11 +68,13 @@ final class ModelCallAttempts {
       ModelCallContext context,
       ModelDispatcher models,
       ModelAccounting accounts,
-      ModelCallRules rules) {
+      ModelCallRules rules,
+      long heldInputTokens) {
     this.context = context;
     this.models = models;
     this.accounts = accounts;
     this.rules = rules;
+    this.heldInputTokens = heldInputTokens;
     this.cancellation = new CallCancellation(context.channel().map(ExchangeChannel::cancelled));
     this.identity =
         new ResponseIdentity(
@@ -115,7 +118,8 @@ final class ModelCallAttempts {
 
   private ModelCallResult route(ModelFallbackRouter.RoutingRequest routing) {
     BudgetReservation budgets =
-        new BudgetReservation(accounts, rules.limits(), context, routing.profile());
+        new BudgetReservation(
+            accounts, rules.limits(), context, routing.profile(), heldInputTokens);
     ModelAnswer answer =
         accounts
             .router()

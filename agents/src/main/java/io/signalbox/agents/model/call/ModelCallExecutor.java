@@ -17,6 +17,7 @@ import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -137,7 +138,7 @@ public final class ModelCallExecutor {
                 () ->
                     threads.loadRequest(
                         call.run().tenant(), origin.startedBy(), reference.get().stored()))
-            .filter(it -> it.model().equals(model))
+            .flatMap(it -> addressTo(model, reference.get().api(), it))
             .orElseThrow(
                 () ->
                     CallException.failed(
@@ -147,6 +148,20 @@ public final class ModelCallExecutor {
                         .withCode(ErrorCode.UNAVAILABLE));
     return new ModelCallContext(
         call, origin, request, reference, channel.filter(_ -> attached.isPresent()));
+  }
+
+  /**
+   * Gives a request the model that its run has permitted, or returns empty if the run checked
+   * another request. The run adds the provider to a bare name if only one provider is permitted.
+   */
+  static Optional<ClientRequest> addressTo(String model, ModelApi api, ClientRequest request) {
+    boolean isMeant =
+        request.model().equals(model)
+            || ModelNames.candidates(api, request.model()).contains(model);
+    return isMeant && request.api() == api
+        ? Optional.of(
+            new ClientRequest(api, model, request.stream(), request.body(), request.headers()))
+        : Optional.empty();
   }
 
   /** A workflow's request is in OpenAI's format, and its result is always a whole response. */
@@ -170,7 +185,12 @@ public final class ModelCallExecutor {
       return performed(call, report.failed(input.refusal().get(), List.of()), input.report());
     }
     ModelCallAttempts attempts =
-        new ModelCallAttempts(context.withRequest(input.content()), models, modelAccounts, rules);
+        new ModelCallAttempts(
+            context.withRequest(input.content()),
+            models,
+            modelAccounts,
+            rules,
+            rules.limits().budgets().isEmpty() ? 0 : heldInputTokens(context));
     ModelCallResult result = attempts.run(cache);
     if (!(result instanceof ModelCallResult.Answered answered)) {
       return performed(
@@ -188,6 +208,15 @@ public final class ModelCallExecutor {
                 output.report().isPresent());
     return performed(
         call, outcome, GuardedCallExecutor.mergeReports(input.report(), output.report()));
+  }
+
+  private long heldInputTokens(ModelCallContext context) {
+    return HeldInputEstimator.tokens(
+        context.request(),
+        id ->
+            threads
+                .findByClientId(context.tenant(), context.origin().startedBy(), id)
+                .map(ThreadStore.PastCall::call));
   }
 
   private static RunCommand.Performed performed(
