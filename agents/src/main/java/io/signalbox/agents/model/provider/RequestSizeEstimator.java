@@ -94,7 +94,7 @@ final class RequestSizeEstimator {
     boolean isPicture =
         (DATA_FIELDS.contains(name) || name.equals("image_url"))
             && (text.startsWith("data:") || BASE64_START.matcher(text).lookingAt());
-    return name.length() + (isPicture ? 0 : text.getBytes(StandardCharsets.UTF_8).length);
+    return name.length() + (isPicture ? 0L : text.getBytes(StandardCharsets.UTF_8).length);
   }
 
   private static boolean isImage(JsonNode value) {
