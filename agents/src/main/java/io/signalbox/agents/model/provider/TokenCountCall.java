@@ -32,7 +32,9 @@ final class TokenCountCall {
 
   static ProviderResult execute(ProviderEndpoint provider, String model, ProviderCall call) {
     ClientRequest request = call.request();
-    if (!provider.config().apis(model).contains(request.api())) {
+    // A run's input can ask to count in any API. In the others, the model would answer and bill.
+    boolean canCount = request.api() == ModelApi.ANTHROPIC || request.api() == ModelApi.GEMINI;
+    if (!canCount || !provider.config().apis(model).contains(request.api())) {
       return estimate(request);
     }
     ProviderConnection connection = new ProviderConnection(provider, call.timeouts());

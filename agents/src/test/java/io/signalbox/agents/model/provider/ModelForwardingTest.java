@@ -341,6 +341,15 @@ class ModelForwardingTest {
   }
 
   @Test
+  void aTokenCountNeverReachesAnEndpointAtWhichTheModelWouldAnswer() {
+    ProviderResult count =
+        models().countTokens(ProviderCalls.call("openai/m", ModelApi.CHAT, CHAT));
+
+    assertThat(paths()).isEmpty();
+    assertThat(count.headers()).containsEntry("Signalbox-Estimated", "true");
+  }
+
+  @Test
   void tokensAreCountedByAProviderOfTheSameApiAndOtherwiseEstimated() {
     server
         .willAnswer(200, "{\"input_tokens\": 9}")
