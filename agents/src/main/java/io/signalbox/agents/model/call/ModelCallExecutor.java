@@ -9,6 +9,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
@@ -127,7 +128,7 @@ public final class ModelCallExecutor {
     }
     Optional<ExchangeChannel> channel = exchanges.find(call.run(), reference.get());
     Optional<ClientRequest> attached = channel.flatMap(ExchangeChannel::attach);
-    if (attached.isEmpty() && reference.get().delivery() == ModelCallReference.Delivery.ONCE) {
+    if (attached.isEmpty() && needsClient(call.run(), reference.get())) {
       throw CallException.failed(
               "communication", 499, "The model was not called, because no client waits any more.")
           .withCode(ErrorCode.CLIENT_DISCONNECTED);
@@ -148,6 +149,12 @@ public final class ModelCallExecutor {
                         .withCode(ErrorCode.UNAVAILABLE));
     return new ModelCallContext(
         call, origin, request, reference, channel.filter(_ -> attached.isPresent()));
+  }
+
+  /** Such an exchange has the id of its run. A fork has another id and never had a client. */
+  static boolean needsClient(RunId run, ModelCallReference reference) {
+    return reference.delivery() == ModelCallReference.Delivery.ONCE
+        && reference.exchange().equals(run.id());
   }
 
   /**
