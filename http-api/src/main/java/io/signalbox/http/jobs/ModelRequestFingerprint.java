@@ -9,6 +9,7 @@ import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientRequests;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
@@ -61,6 +62,9 @@ public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptC
   public static ModelRequestFingerprint of(ClientRequest request, Instant now) {
     try {
       ObjectNode chat = ClientRequests.asChat(request).without("encoding_format");
+      if (request.api() == ModelApi.RESPONSES) {
+        ResponsesFingerprintForm.restore(chat, request.body());
+      }
       return of(chat, now);
     } catch (RefusalException _) {
       // Only a provider of the same API understands this request, so it is taken as it is.
