@@ -29,8 +29,8 @@ public final class GatewayProcess implements AutoCloseable {
 
   private static final String LAUNCHER = System.getProperty("signalbox.launcher", "");
 
-  // This exceeds the longest stop timeout that a benchmark configures.
-  private static final int STOP_SECONDS = 120;
+  // This exceeds the gateway's default stop timeout.
+  private static final int STOP_SECONDS = 180;
 
   private final Process process;
   private final URI address;

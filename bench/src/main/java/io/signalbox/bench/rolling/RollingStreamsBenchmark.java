@@ -27,11 +27,8 @@ import java.util.Set;
 public final class RollingStreamsBenchmark implements Benchmark {
   private static final Duration TOKEN_INTERVAL = Duration.ofMillis(200);
 
-  /** The stop timeout exceeds the longest stream by this time. */
-  private static final Duration STOP_MARGIN = Duration.ofSeconds(30);
-
-  /** The benchmark kills a node that takes two minutes to stop. */
-  private static final int MAX_STREAM_SECONDS = 80;
+  /** The default stop timeout must cover twice the longest call plus ten seconds. */
+  private static final int MAX_STREAM_SECONDS = 70;
 
   @Override
   public Set<String> options() {
@@ -57,7 +54,7 @@ public final class RollingStreamsBenchmark implements Benchmark {
             BenchCluster.start(
                 scratch.folder().resolve("data"),
                 postgres.createDatabase("streams"),
-                flags(model, length.plus(STOP_MARGIN), options.quick()),
+                flags(model, options.quick()),
                 3)) {
       model.setPace(pace);
       String headers = BudgetedModelAccess.createKey(RetryingClusterClient.of(cluster));
@@ -87,11 +84,12 @@ public final class RollingStreamsBenchmark implements Benchmark {
     }
   }
 
-  private static List<String> flags(StandInModelServer model, Duration stopTimeout, boolean quick) {
+  private static List<String> flags(StandInModelServer model, boolean quick) {
     List<String> flags =
         new ArrayList<>(
             List.of("-Xms512m", "-Xmn256m", "-XX:TieredStopAtLevel=" + (quick ? 1 : 4)));
-    flags.add("-Dsignalbox.stop-timeout=" + stopTimeout.toSeconds() + "s");
+    // Three nodes that start together overload a small machine and would miss heartbeats.
+    flags.add("-Dsignalbox.cluster.acceptable-pause=3s");
     flags.addAll(BudgetedModelAccess.systemProperties(model.address()));
     return flags;
   }
@@ -102,7 +100,7 @@ public final class RollingStreamsBenchmark implements Benchmark {
       throws IOException {
     boolean allHadStreams = true;
     for (BenchCluster.Node node : cluster.running()) {
-      long deadline = System.nanoTime() + length.plus(STOP_MARGIN).toNanos();
+      long deadline = System.nanoTime() + length.multipliedBy(3).toNanos();
       while (load.openStreams(node) == 0 && System.nanoTime() < deadline) {
         RetryPause.of(TOKEN_INTERVAL);
       }

@@ -26,6 +26,9 @@ public final class StandInModelServer implements AutoCloseable {
 
   static final String END_OF_STREAM = "data: [DONE]";
 
+  /** Tokens after the first are sent on a grid, so that many streams share one wake-up. */
+  private static final long TICK_NANOS = 2_000_000;
+
   private static final String ENVELOPE =
       "{\"id\":\"c\",\"created\":1,\"model\":\"gpt-4o\",\"object\":";
   private static final byte[] STREAM_HEAD =
@@ -147,7 +150,8 @@ public final class StandInModelServer implements AutoCloseable {
     DueTime.await(first);
     out.write(STREAM_HEAD);
     for (int i = 0; i < pace.tokens(); i++) {
-      DueTime.await(first + i * pace.interval().toNanos());
+      long due = first + i * pace.interval().toNanos();
+      DueTime.await(due - Math.floorMod(due, TICK_NANOS));
       out.write(TOKEN_CHUNK);
     }
     out.write(
