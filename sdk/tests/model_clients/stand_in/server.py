@@ -1,0 +1,88 @@
+"""Serves the stand-in on loopback and records what it was asked."""
+
+import json
+import threading
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any, Protocol
+
+from . import chat, gemini, messages, responses, script
+from .script import Conversation, Json, RefusalError, ToolCall
+
+PROVIDER_KEY = "stand-in-key"
+
+
+class ProviderApi(Protocol):
+    def read(self, body: Json, betas: str) -> Conversation: ...
+    def whole(self, body: Json, reply: str | ToolCall) -> Json: ...
+    def events(self, response: Json, /) -> Iterator[Json]: ...
+    def error(self, status: int, message: str) -> Json: ...
+
+
+#: Each API by a part of its path, with its name and the header that carries its key.
+APIS: dict[str, tuple[str, ProviderApi, str]] = {
+    "/v1/messages": ("anthropic", messages, "x-api-key"),
+    "/v1/responses": ("responses", responses, "authorization"),
+    "/v1/chat/completions": ("chat", chat, "authorization"),
+    "/v1beta/models/": ("gemini", gemini, "x-goog-api-key"),
+}
+
+
+@dataclass(frozen=True)
+class ReceivedCall:
+    api: str
+    body: Json
+    refusal: str | None
+
+
+class StandInServer(ThreadingHTTPServer):
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), _RequestHandler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        #: Every request except those that only count tokens.
+        self.calls: list[ReceivedCall] = []
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class _RequestHandler(BaseHTTPRequestHandler):
+    server: StandInServer
+    protocol_version = "HTTP/1.1"
+
+    def log_message(self, format: str, *args: Any) -> None:
+        pass
+
+    def handle(self) -> None:
+        with suppress(ConnectionError):  # The gateway closes a connection when its client leaves.
+            super().handle()
+
+    def do_POST(self) -> None:
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        name, api, key_header = next(it for path, it in APIS.items() if self.path.startswith(path))
+        try:
+            if self.headers.get(key_header, "").removeprefix("Bearer ") != PROVIDER_KEY:
+                raise RefusalError("The key is wrong.", 401)
+            if "count" in self.path:
+                self._send(200, json.dumps({"totalTokens" if name == "gemini" else "input_tokens": script.COUNTED_TOKENS}))
+                return
+            reply = script.reply(api.read(body, self.headers.get("anthropic-beta", "")))
+        except (RefusalError, KeyError, TypeError) as refusal:
+            status = refusal.status if isinstance(refusal, RefusalError) else 400
+            self.server.calls.append(ReceivedCall(name, body, repr(refusal)))
+            self._send(status, json.dumps(api.error(status, str(refusal))))
+            return
+        self.server.calls.append(ReceivedCall(name, body, None))
+        response = api.whole({"model": self.path.split("/")[-1].split(":")[0], **body}, reply)
+        if body.get("stream") or "alt=sse" in self.path:
+            frames = [(f"event: {it['type']}\n" if "type" in it else "") + f"data: {json.dumps(it)}\n\n" for it in api.events(response)]
+            self._send(200, "".join(frames) + ("data: [DONE]\n\n" if name == "chat" else ""), "text/event-stream")
+        else:
+            self._send(200, json.dumps(response))
+
+    def _send(self, status: int, text: str, content_type: str = "application/json") -> None:
+        self.send_response(status)
+        self.send_header("Content-Type", content_type)
+        self.send_header("Content-Length", str(len(text.encode())))
+        self.end_headers()
+        self.wfile.write(text.encode())
