@@ -72,6 +72,7 @@ class AuthorizationMatrixJourney {
           "GET /v1beta/models",
           "GET /v1beta/models/{model}",
           "POST /v1beta/models/{model}",
+          "POST /v1/models/{model}",
           "POST /mcp",
           "GET /mcp",
           "DELETE /mcp");

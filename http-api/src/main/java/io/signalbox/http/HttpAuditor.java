@@ -43,6 +43,7 @@ final class HttpAuditor {
           "/v1/responses",
           "/v1/embeddings",
           "/v1beta",
+          "/v1/models/",
           "/v1/messages",
           "/jobs");
 

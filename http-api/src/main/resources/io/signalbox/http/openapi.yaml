@@ -1988,6 +1988,16 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
+    post:
+      parameters: [{$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      operationId: generateGeminiContentV1
+      summary: Generate Gemini content at v1
+      description: Compatible with version `v1` of Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
   /v1beta/models:
     get:
       operationId: listGeminiModels
@@ -2103,6 +2113,16 @@ paths:
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
+    post:
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      operationId: generateJobGeminiContentV1
+      summary: Generate Gemini content at v1 in a job
+      description: Compatible with version `v1` of Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
+      tags: [jobs]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/GeminiError"}
   /jobs/{job}/v1beta/models:
     parameters: [{$ref: "#/components/parameters/Job"}]
     get:

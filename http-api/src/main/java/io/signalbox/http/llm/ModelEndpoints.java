@@ -61,10 +61,11 @@ public final class ModelEndpoints {
                     post(root + "/v1/messages", ModelRequestParser::messages),
                     post(root + "/v1/messages/count_tokens", ModelRequestParser::countTokens),
                     post(root + "/v1beta/models/{model}", ModelRequestParser::gemini),
+                    post(root + "/v1/models/{model}", ModelRequestParser::gemini),
                     get(root + "/v1/models", listing::list),
                     get(root + "/v1/models/{model}", listing::find),
-                    get(root + "/v1beta/models", listing::listForGemini),
-                    get(root + "/v1beta/models/{model}", listing::findForGemini)))
+                    get(root + "/v1beta/models", listing::list),
+                    get(root + "/v1beta/models/{model}", listing::find)))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.http.runs.ModuleClients;
@@ -25,30 +26,30 @@ import java.util.stream.Stream;
  */
 record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
 
-  /** Answers with the fields of both OpenAI's and Anthropic's lists, which share a path. */
+  /** OpenAI's and Anthropic's clients get one list with the fields of both. */
   ApiResponse list(ApiCall call) {
+    if (api(call) == ModelApi.GEMINI) {
+      return listForGemini(call);
+    }
     ObjectNode list = Json.object().put("object", "list").put("has_more", false);
     list.putArray("data").addAll(names(call, api(call)).map(ModelListing::entry).toList());
     return ApiResponse.ok(list);
   }
 
   ApiResponse find(ApiCall call) {
-    return ApiResponse.ok(entry(require(call, api(call))));
+    String name = require(call, api(call));
+    return ApiResponse.ok(api(call) == ModelApi.GEMINI ? geminiEntry(name) : entry(name));
   }
 
-  ApiResponse listForGemini(ApiCall call) {
+  private ApiResponse listForGemini(ApiCall call) {
     ObjectNode list = Json.object();
     list.putArray("models")
         .addAll(names(call, ModelApi.GEMINI).map(ModelListing::geminiEntry).toList());
     return ApiResponse.ok(list);
   }
 
-  ApiResponse findForGemini(ApiCall call) {
-    return ApiResponse.ok(geminiEntry(require(call, ModelApi.GEMINI)));
-  }
-
   private static ModelApi api(ApiCall call) {
-    return call.header("anthropic-version").isPresent() ? ModelApi.ANTHROPIC : ModelApi.CHAT;
+    return ModelErrors.apiOf(call.request()).orElse(ModelApi.CHAT);
   }
 
   private String require(ApiCall call, ModelApi api) {

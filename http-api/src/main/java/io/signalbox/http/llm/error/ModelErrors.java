@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
@@ -24,6 +25,7 @@ public final class ModelErrors {
           "/jobs/.+?/v1(?:beta)?/.*|/v1beta/.*"
               + "|/v1/(?:chat/completions|responses|embeddings|models|messages)(?:/.*)?");
   private static final Pattern GEMINI_PATH = Pattern.compile("(?:/jobs/[^/]+)?/v1beta/.*");
+  private static final Pattern SHARED_PATH = Pattern.compile("(?:/jobs/[^/]+)?/v1/models(?:/.*)?");
   private static final Pattern ANTHROPIC_PATH =
       Pattern.compile("(?:/jobs/[^/]+)?/v1/messages(?:/.*)?");
   private static final Pattern CONTEXT_TOO_LONG =
@@ -41,14 +43,22 @@ public final class ModelErrors {
     if (!MODEL_PATH.matcher(path).matches()) {
       return Optional.empty();
     }
-    return Optional.of(
-        GEMINI_PATH.matcher(path).matches()
-            ? ModelApi.GEMINI
-            : ANTHROPIC_PATH.matcher(path).matches()
-                    || (path.contains("/v1/models")
-                        && request.getHeader("anthropic-version").isPresent())
-                ? ModelApi.ANTHROPIC
-                : ModelApi.CHAT);
+    if (GEMINI_PATH.matcher(path).matches()) {
+      return Optional.of(ModelApi.GEMINI);
+    }
+    if (SHARED_PATH.matcher(path).matches()) {
+      return Optional.of(apiAtSharedPath(request));
+    }
+    return Optional.of(ANTHROPIC_PATH.matcher(path).matches() ? ModelApi.ANTHROPIC : ModelApi.CHAT);
+  }
+
+  /** All three APIs have {@code /v1/models}, and only Gemini's clients post to it. */
+  private static ModelApi apiAtSharedPath(HttpRequest request) {
+    if (request.method().equals(HttpMethods.POST)
+        || request.getHeader("x-goog-api-key").isPresent()) {
+      return ModelApi.GEMINI;
+    }
+    return request.getHeader("anthropic-version").isPresent() ? ModelApi.ANTHROPIC : ModelApi.CHAT;
   }
 
   /**
