@@ -60,7 +60,7 @@ def _settings(stand_in: str) -> Json:
     return {
         "openai": provider,
         "anthropic": provider,
-        "gemini": {**provider, "base-url": f"{stand_in}/v1beta/openai"},
+        "gemini": {**provider, "base-url": f"{stand_in}/v1beta/openai", "apis": ["gemini"]},
         "providers": {
             "chat": {**provider, "apis": ["chat"]},
             "responses": {**provider, "apis": ["responses"]},

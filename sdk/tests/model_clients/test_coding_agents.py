@@ -56,7 +56,7 @@ def does_the_task(gateway, received, tmp_path):
         else:  # Gemini CLI sends no session header, so its first messages make the thread.
             thread = gateway.ask("GET", f"/v1/model-calls?caller={caller.principal}&limit=1")["items"][0]["thread"]
         transcript = gateway.ask("GET", f"/v1/threads/{thread}")["items"]
-        assert len(transcript) == calls if job or invocation.session else len(transcript) == 3
+        assert len(transcript) == (calls if job or invocation.session else 3)
         assert {it["caller"] for it in transcript} == {caller.principal}
         assert any(f"Copied {password}." in str(it["response"]) for it in transcript)
 

@@ -24,7 +24,7 @@ EXCEPTIONS = {
     403: "PermissionDeniedError",
     404: "NotFoundError",
     429: "RateLimitError",
-    502: "InternalServerError",
+    500: "InternalServerError",
 }
 HELLO = [{"role": "user", "content": "Hello"}]
 
@@ -69,14 +69,15 @@ def test_structured_output(gateway, key, endpoint, provider):
 @every_endpoint
 def test_an_error_is_raised_as_the_sdks_own_class(gateway, key, endpoint, status, streams):
     own_key = "wrong" if status == 401 else gateway.new_caller("model:coding:call").key if status == 403 else key
-    text = f"Fail with {500 if status == 502 else status}."
+    # OpenAI's clients get a provider's own failure as 502.
+    shown = 502 if status == 500 and endpoint in ("chat", "responses") else status
     if endpoint == "gemini":
         expected = pytest.raises(errors.ServerError if status >= 500 else errors.ClientError, check=lambda it: it.code == status)
     else:
         sdk = anthropic if endpoint == "anthropic" else openai
-        expected = pytest.raises(getattr(sdk, EXCEPTIONS[status]), check=lambda it: it.status_code == status)
+        expected = pytest.raises(getattr(sdk, EXCEPTIONS[status]), check=lambda it: it.status_code == shown)
     with expected as raised:
-        CONVERSATIONS[endpoint](gateway.url, own_key, MODELS[endpoint], streams).say(text)
+        CONVERSATIONS[endpoint](gateway.url, own_key, MODELS[endpoint], streams).say(f"Fail with {status}.")
     assert status in (401, 403) or "asked to fail" in str(raised.value)
 
 

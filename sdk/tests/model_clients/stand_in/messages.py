@@ -36,7 +36,7 @@ def read(body: Json, betas: str) -> Conversation:
         found.tools[tool["name"]] = tool.get("input_schema", {})
     unanswered: set[str] = set()
     for message in body["messages"]:
-        require_known([message["role"]], "user assistant system" if "system" in betas else "user assistant", "role")
+        require_known([message["role"]], "user assistant system" if "mid-conversation" in betas else "user assistant", "role")
         blocks = _blocks(message["content"])
         results = [it for it in blocks if it["type"] == "tool_result"]
         require({it["tool_use_id"] for it in results} == unanswered, "Each tool_use needs its tool_result in the next message.")

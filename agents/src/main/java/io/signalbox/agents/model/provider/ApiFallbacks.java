@@ -51,11 +51,25 @@ final class ApiFallbacks {
    */
   static Optional<ProviderOperation> afterSilentClose(
       ProviderOperation closed, ProviderConfig provider, Duration elapsed) {
-    boolean wasGuessed =
-        closed.api() == ModelApi.RESPONSES
-            && provider.settings().apis().isEmpty()
-            && provider.adapter().chatDialect(closed.model()) == ChatDialect.COMPATIBLE;
-    return in(ModelApi.CHAT, closed).filter(_ -> wasGuessed && elapsed.compareTo(AT_ONCE) < 0);
+    return in(ModelApi.CHAT, closed)
+        .filter(_ -> wasGuessed(closed, provider) && elapsed.compareTo(AT_ONCE) < 0);
+  }
+
+  /**
+   * Returns the chat operation that replaces this one if the server is known to be llama.cpp. Its
+   * Responses API ignores a JSON schema without an error, and OpenAI's SDK fails on its events.
+   */
+  static Optional<ProviderOperation> forLlamaCpp(
+      ProviderOperation operation, ProviderEndpoint provider) {
+    return provider.isLlamaCpp().get() && wasGuessed(operation, provider.config())
+        ? in(ModelApi.CHAT, operation)
+        : Optional.empty();
+  }
+
+  private static boolean wasGuessed(ProviderOperation operation, ProviderConfig provider) {
+    return operation.api() == ModelApi.RESPONSES
+        && provider.settings().apis().isEmpty()
+        && provider.adapter().chatDialect(operation.model()) == ChatDialect.COMPATIBLE;
   }
 
   /** Returns whether the server does not have the endpoint that was called. */

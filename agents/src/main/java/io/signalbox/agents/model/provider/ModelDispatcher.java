@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -61,7 +62,12 @@ public final class ModelDispatcher implements ModelClient {
                 providers.put(
                     name,
                     new ProviderEndpoint(
-                        name, config, transport, settings.prices(), settings.maxAnswerBytes())));
+                        name,
+                        config,
+                        transport,
+                        settings.prices(),
+                        settings.maxAnswerBytes(),
+                        new AtomicBoolean())));
     return new ModelDispatcher(
         Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()),
         providers,

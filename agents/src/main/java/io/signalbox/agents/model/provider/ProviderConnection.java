@@ -151,6 +151,7 @@ final class ProviderConnection {
     billable = true;
     ProviderExchange exchange = provider.transport().open(target, headers, body, timer.until());
     responseHeaders = passedHeaders(exchange.headers());
+    provider.isLlamaCpp().set("llama.cpp".equals(exchange.headers().get("server")));
     if (exchange.status() / 100 == 2) {
       return exchange;
     }

@@ -13,18 +13,21 @@ import io.signalbox.protocol.llm.wire.ProviderTarget;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A configured provider and the means to call it.
  *
  * @param name the provider's name in model names
+ * @param isLlamaCpp whether the latest response named llama.cpp as its server
  */
 record ProviderEndpoint(
     String name,
     ProviderConfig config,
     ProviderHttpClient transport,
     ModelPriceTable prices,
-    long maxAnswerBytes) {
+    long maxAnswerBytes,
+    AtomicBoolean isLlamaCpp) {
 
   ProviderCodec codec(ModelApi api, String model) {
     return config.adapter().codec(api, model);

@@ -50,7 +50,12 @@ final class ProviderInvocation {
   /** Returns the complete response. Every failure becomes the declared exception. */
   ReceivedResponse execute(ProviderOperation operation) throws ProviderCallException {
     try {
-      Accepted accepted = openWithFallback(operation);
+      Accepted accepted = openWithFallback(forLlamaCpp(operation).orElse(operation));
+      Optional<ProviderOperation> replacement = forLlamaCpp(accepted.operation());
+      if (replacement.isPresent()) { // This response is the first to show what the server is.
+        accepted.exchange().close();
+        accepted = open(replacement.get());
+      }
       try (ProviderExchange exchange = accepted.exchange()) {
         reader = Optional.of(new ResponseReader(connection, requester, accepted.operation()));
         return reader.get().read(exchange);
@@ -137,6 +142,11 @@ final class ProviderInvocation {
 
   private Optional<ProviderOperation> fallback(
       ProviderOperation refused, ProviderCallException error) {
-    return ApiFallbacks.after(refused, error, connection.provider().config().apis(refused.model()));
+    return ApiFallbacks.after(refused, error, connection.provider().config().apis(refused.model()))
+        .or(() -> forLlamaCpp(refused));
+  }
+
+  private Optional<ProviderOperation> forLlamaCpp(ProviderOperation operation) {
+    return ApiFallbacks.forLlamaCpp(operation, connection.provider());
   }
 }
