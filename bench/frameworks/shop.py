@@ -100,6 +100,8 @@ class _Requests(BaseHTTPRequestHandler):
                             "usage": USAGE,
                         }
                     )
+                case ["v1", *_]:
+                    self.send({"error": {"message": "The mock model has no such endpoint."}}, 404)
                 case ["shop", tool]:
                     self.send(self.server.act(tool, request["order"]))
                 case _ if "id" in request:

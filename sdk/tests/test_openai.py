@@ -64,11 +64,13 @@ def test_structured_output_embeddings_and_the_list(client):
     assert "agent:porter" in [it.id for it in client.models.list()]
 
 
-def test_errors_are_the_clients_own(client):
+def test_errors_are_the_clients_own(client, gateway):
     with pytest.raises(openai.NotFoundError, check=lambda it: it.code == "model_not_found"):
         client.chat.completions.create(model="nobody/m", messages=HELLO, stream=True)
-    with pytest.raises(openai.BadRequestError, check=lambda it: it.param == "tools"):
-        client.responses.create(model="m", input="Hello", tools=[{"type": "web_search"}])
+    with pytest.raises(openai.BadRequestError, check=lambda it: it.param == "background"):
+        client.responses.create(model="m", input="Hello", background=True)
+    with pytest.raises(openai.PermissionDeniedError, match="provider-tool:web_search:use"):
+        client.with_options(api_key=gateway.key).responses.create(model="m", input="Hello", tools=[{"type": "web_search"}])
     with pytest.raises(openai.AuthenticationError, check=lambda it: it.code == "invalid_api_key"):
         client.with_options(api_key="wrong").models.list()
 

@@ -8,7 +8,9 @@ from .script import Conversation, Json, ToolCall, require, require_known
 
 FIELDS = """model input instructions max_output_tokens tools tool_choice parallel_tool_calls stream stream_options temperature top_p user
     safety_identifier metadata client_metadata store include text reasoning prompt_cache_key service_tier"""
-ITEMS = "message reasoning function_call function_call_output custom_tool_call custom_tool_call_output additional_tools configuration_update"
+ITEMS = (
+    "message reasoning function_call function_call_output custom_tool_call custom_tool_call_output additional_tools configuration_update"
+)
 ENCRYPTED = script.signature("openai")
 #: The id of a call shows whether a reasoning item came with it.
 SIGNED_CALL = "call_signed"
@@ -91,8 +93,8 @@ def _output(body: Json, reply: str | ToolCall, call_prefix: str) -> Json:
 
 
 def events(response: Json) -> Iterator[Json]:
-    opened = {**response, "status": "in_progress", "output": [], "usage": None}
-    steps = [("created", {"response": opened}), ("in_progress", {"response": opened})]
+    opened: Json = {**response, "status": "in_progress", "output": [], "usage": None}
+    steps: list[tuple[str, Json]] = [("created", {"response": opened}), ("in_progress", {"response": opened})]
     for index, item in enumerate(response["output"]):
         empty, deltas = _deltas(item)
         steps.append(("output_item.added", {"output_index": index, "item": {**item, **empty}}))
