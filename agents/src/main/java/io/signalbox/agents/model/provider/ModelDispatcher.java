@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Sets;
 import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
+import io.signalbox.agents.model.provider.transport.StreamPacing;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.ErrorCode;
@@ -53,7 +54,9 @@ public final class ModelDispatcher implements ModelClient {
    */
   public static ModelDispatcher of(ModelsSettings settings, EgressSettings egressSettings) {
     ProviderHttpClient transport =
-        new ProviderHttpClient(new EgressGuard(settings.withTrustedProviders(egressSettings)));
+        new ProviderHttpClient(
+            new EgressGuard(settings.withTrustedProviders(egressSettings)),
+            new StreamPacing(settings.maxStreamDelay()));
     Map<String, ProviderEndpoint> providers = new HashMap<>();
     settings
         .providers()

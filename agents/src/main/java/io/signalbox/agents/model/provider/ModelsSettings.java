@@ -7,6 +7,7 @@ import io.signalbox.agents.model.provider.descriptor.ProviderDefaults;
 import io.signalbox.agents.model.provider.descriptor.ProviderDescriptor;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,10 +19,12 @@ import java.util.stream.Collectors;
  *
  * @param maxInFlight the maximum number of concurrent model calls on this node
  * @param maxAnswerBytes the maximum size of a response
+ * @param maxStreamDelay how long a busy node may collect a stream's tokens before it sends them
  */
 public record ModelsSettings(
     int maxInFlight,
     long maxAnswerBytes,
+    Duration maxStreamDelay,
     Map<String, ProviderConfig> providers,
     Set<String> publicHosts,
     ModelPriceTable prices) {
@@ -34,6 +37,10 @@ public record ModelsSettings(
     if (maxAnswerBytes < 1024) {
       throw new IllegalArgumentException(
           "max-answer-bytes must be at least 1024, not " + maxAnswerBytes);
+    }
+    if (maxStreamDelay.isNegative() || maxStreamDelay.compareTo(Duration.ofSeconds(1)) > 0) {
+      throw new IllegalArgumentException(
+          "max-stream-delay must be between 0 and 1 s, not " + maxStreamDelay.toMillis() + " ms");
     }
     // A response is held in one array.
     maxAnswerBytes = Math.min(maxAnswerBytes, 1L << 30);
@@ -75,6 +82,7 @@ public record ModelsSettings(
     return new ModelsSettings(
         config.getInt("max-in-flight"),
         config.getBytes("max-answer-bytes"),
+        config.getDuration("max-stream-delay"),
         providers,
         publicHosts,
         new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices"))));

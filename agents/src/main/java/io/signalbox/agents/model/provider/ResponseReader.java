@@ -130,6 +130,10 @@ final class ResponseReader {
       if (!more || assembler.error().isPresent()) {
         break;
       }
+      // Pacing begins after the first token, so that it never delays that token.
+      if (assembler.hasOutput() && !assembler.isComplete()) {
+        exchange.pace();
+      }
     }
     if (assembler.error().isPresent()) {
       throw streamedError(assembler, assembler.error().get());
@@ -173,7 +177,7 @@ final class ResponseReader {
       start = 0;
       end = kept;
     }
-    int count = exchange.read(buffer, end, buffer.length - end, until);
+    int count = exchange.readArrived(buffer, end, buffer.length - end, until);
     end += Math.max(0, count);
     return count >= 0;
   }

@@ -35,6 +35,10 @@ final class ExchangeWatchdog {
     exchanges.remove(exchange);
   }
 
+  int openExchanges() {
+    return exchanges.size();
+  }
+
   private void startIfStopped() {
     if (!running.get() && running.compareAndSet(false, true)) {
       Thread.ofVirtual().name("model-watchdog").start(this::run);

@@ -1,13 +1,16 @@
 package io.signalbox.agents.model.provider.transport;
 
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongSupplier;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -27,18 +30,28 @@ public final class ProviderExchange implements AutoCloseable {
   private final Thread owner = Thread.currentThread();
   private final HttpUriRequestBase request;
   private final ExchangeWatchdog watchdog;
+  private final StreamPacing pacing;
+  private final ConnectionInput input = new ConnectionInput();
   private final Map<String, String> headers = new HashMap<>();
   private InputStream body = InputStream.nullInputStream();
   private long contentLength = -1;
   private int status;
   private boolean sent;
   private boolean ended;
+  private boolean isPaced;
+  private boolean isDrained;
+  private Optional<IOException> deferredFailure = Optional.empty();
   private volatile long expiresAt;
   private volatile boolean waiting = true;
   private volatile boolean timedOut;
 
   ProviderExchange(
-      HttpUriRequestBase request, byte[] content, long expiresAt, ExchangeWatchdog watchdog) {
+      HttpUriRequestBase request,
+      byte[] content,
+      long expiresAt,
+      ExchangeWatchdog watchdog,
+      StreamPacing pacing) {
+    this.pacing = pacing;
     this.request = request;
     this.expiresAt = expiresAt;
     this.watchdog = watchdog;
@@ -60,6 +73,10 @@ public final class ProviderExchange implements AutoCloseable {
       body = entity.getContent();
       contentLength = entity.getContentLength();
     }
+  }
+
+  ConnectionInput input() {
+    return input;
   }
 
   public int status() {
@@ -87,6 +104,9 @@ public final class ProviderExchange implements AutoCloseable {
     if (ended) {
       return -1;
     }
+    if (deferredFailure.isPresent()) {
+      throw deferredFailure.get();
+    }
     // A provider that never pauses would not be seen waiting.
     if (until - System.nanoTime() <= 0) {
       timedOut = true;
@@ -104,6 +124,37 @@ public final class ProviderExchange implements AutoCloseable {
       throw explain(e);
     } finally {
       waiting = false;
+    }
+  }
+
+  /**
+   * Waits for the next bytes like {@link #read}, and then also takes the further chunks that have
+   * arrived, so that they can be passed on together.
+   */
+  public int readArrived(byte[] buffer, int offset, int length, long until) throws IOException {
+    int count = read(buffer, offset, length, until);
+    try {
+      while (!ended && count < length && (isPaced ? input.hasArrived() : input.hasBuffered())) {
+        count += Math.max(0, read(buffer, offset + count, length - count, until));
+      }
+    } catch (IOException e) {
+      // The bytes before the failure may complete the response.
+      deferredFailure = Optional.of(e);
+    }
+    isDrained = count < length;
+    return count;
+  }
+
+  /**
+   * Lets further tokens arrive if the node is busy. It returns at once if the last {@link
+   * #readArrived} may have left bytes behind, so it never limits a stream's throughput.
+   */
+  public void pace() {
+    Duration delay = pacing.delay(watchdog.openExchanges());
+    boolean wasPaced = isPaced;
+    isPaced = delay.isPositive();
+    if (wasPaced && isPaced && isDrained && !ended) {
+      Blocking.pause(delay);
     }
   }
 

@@ -48,6 +48,7 @@ public final class ProviderHttpClient {
   private static final long STALE_WITHIN_NANOS = Duration.ofMillis(500).toNanos();
 
   private final EgressGuard egress;
+  private final StreamPacing pacing;
   private final PoolingHttpClientConnectionManager pool = newPool();
   private final ExchangeWatchdog watchdog = new ExchangeWatchdog(pool);
   private final ProxySelector proxies =
@@ -68,7 +69,12 @@ public final class ProviderHttpClient {
   }
 
   public ProviderHttpClient(EgressGuard egress) {
+    this(egress, StreamPacing.NONE);
+  }
+
+  public ProviderHttpClient(EgressGuard egress, StreamPacing pacing) {
     this.egress = egress;
+    this.pacing = pacing;
     this.proxied =
         HttpClients.custom()
             .setConnectionManager(pool)
@@ -89,10 +95,18 @@ public final class ProviderHttpClient {
 
   /** The pool has no limit of its own, because its callers limit the calls in flight. */
   private static PoolingHttpClientConnectionManager newPool() {
+    Http1Config http1 =
+        Http1Config.custom()
+            .setBufferSize(BUFFER_SIZE)
+            .setChunkSizeHint(BUFFER_SIZE)
+            .setMaxLineLength(65_536)
+            .setMaxHeaderCount(256)
+            .build();
     return PoolingHttpClientConnectionManagerBuilder.create()
         .setMaxConnTotal(Integer.MAX_VALUE)
         .setMaxConnPerRoute(Integer.MAX_VALUE)
-        .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
+        .setTlsSocketStrategy(
+            ConnectionInput.observing(DefaultClientTlsStrategy.createSystemDefault()))
         .setDefaultTlsConfig(TlsConfig.custom().setHandshakeTimeout(CONNECT_TIMEOUT).build())
         .setDefaultConnectionConfig(
             ConnectionConfig.custom()
@@ -110,13 +124,8 @@ public final class ProviderHttpClient {
                 .build())
         .setConnectionFactory(
             ManagedHttpClientConnectionFactory.builder()
-                .http1Config(
-                    Http1Config.custom()
-                        .setBufferSize(BUFFER_SIZE)
-                        .setChunkSizeHint(BUFFER_SIZE)
-                        .setMaxLineLength(65_536)
-                        .setMaxHeaderCount(256)
-                        .build())
+                .http1Config(http1)
+                .responseParserFactory(ConnectionInput.parsers(http1))
                 .build())
         .build();
   }
@@ -154,12 +163,14 @@ public final class ProviderHttpClient {
     try (EgressGuard.Permit _ = egress.permit(target)) {
       for (boolean first = true; ; first = false) {
         HttpUriRequestBase request = newRequest(method, target, headers);
-        ProviderExchange exchange = new ProviderExchange(request, body, until, watchdog);
+        ProviderExchange exchange = new ProviderExchange(request, body, until, watchdog, pacing);
         HttpClientContext context = HttpClientContext.create();
         long startedAt = System.nanoTime();
         watchdog.watch(exchange);
         try {
-          exchange.accept(http.executeOpen(host, request, context));
+          exchange.accept(
+              ScopedValue.where(ConnectionInput.CURRENT, exchange.input())
+                  .call(() -> http.executeOpen(host, request, context)));
           return exchange;
         } catch (IOException | IllegalStateException e) {
           // The library throws IllegalStateException if it is aborted while it connects.
