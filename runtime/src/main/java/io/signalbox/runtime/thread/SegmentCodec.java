@@ -17,21 +17,44 @@ final class SegmentCodec {
   private static final byte PLAIN = 0;
   private static final byte ENCRYPTED = 1;
 
+  /** The compressor allocates a table of 16 kB, and it saves next to nothing in a short text. */
+  private static final int MIN_COMPRESSED_BYTES = 384;
+
   private SegmentCodec() {}
 
   static byte[] encode(List<RequestBlock> blocks, Optional<ContentCipher> cipher) {
     int size = blocks.stream().mapToInt(it -> Integer.BYTES + it.length()).sum();
     ByteBuffer joined = ByteBuffer.allocate(size);
     blocks.forEach(it -> joined.putInt(it.length()).put(it.source(), it.start(), it.length()));
-    byte[] buffer = new byte[Integer.BYTES + LZ4.fastCompressor().maxCompressedLength(size)];
-    ByteBuffer.wrap(buffer).putInt(size);
-    int length = LZ4.fastCompressor().compress(joined.array(), 0, size, buffer, Integer.BYTES);
-    byte[] compressed = Arrays.copyOf(buffer, Integer.BYTES + length);
+    byte[] compressed =
+        size < MIN_COMPRESSED_BYTES ? asLiterals(joined.array()) : compress(joined.array());
     byte[] payload = cipher.map(it -> it.encrypt(compressed)).orElse(compressed);
     return ByteBuffer.allocate(1 + payload.length)
         .put(cipher.isPresent() ? ENCRYPTED : PLAIN)
         .put(payload)
         .array();
+  }
+
+  private static byte[] compress(byte[] bytes) {
+    byte[] buffer =
+        new byte[Integer.BYTES + LZ4.fastCompressor().maxCompressedLength(bytes.length)];
+    ByteBuffer.wrap(buffer).putInt(bytes.length);
+    int length = LZ4.fastCompressor().compress(bytes, 0, bytes.length, buffer, Integer.BYTES);
+    return Arrays.copyOf(buffer, Integer.BYTES + length);
+  }
+
+  /**
+   * Writes an LZ4 block without matches: a length in 4 bits and further bytes, then the content.
+   */
+  private static byte[] asLiterals(byte[] bytes) {
+    int beyondToken = bytes.length - 15;
+    int lengthBytes = beyondToken < 0 ? 0 : beyondToken / 255 + 1;
+    ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + 1 + lengthBytes + bytes.length);
+    out.putInt(bytes.length).put((byte) (Math.min(bytes.length, 15) << 4));
+    for (int rest = beyondToken; rest >= 0; rest -= 255) {
+      out.put((byte) Math.min(rest, 255));
+    }
+    return out.put(bytes).array();
   }
 
   /** Returns the blocks, or nothing if their key has been destroyed. */
