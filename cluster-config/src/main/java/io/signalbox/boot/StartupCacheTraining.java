@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -16,11 +18,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends typical work to the temporary server from which the launcher builds Java's startup cache.
- * The cache then contains the classes that runs need, and profiles that let later servers compile
- * hot code before their first run (decision 30).
+ * The cache then contains the classes that runs and model calls need, and profiles that let later
+ * servers compile hot code before their first run (decision 30).
  */
 public final class StartupCacheTraining {
   private static final String JSON = "application/json";
@@ -54,6 +57,11 @@ public final class StartupCacheTraining {
           {"tools": ["health"], "checks": [{"detector": "secret", "on": ["arguments", "result"], "action": "block"}]}\
           """);
 
+  private static final String MODEL_KEY =
+      "{\"principal\": \"service:training\", \"roles\": [\"member\"]}";
+  private static final String MODEL_BUDGET =
+      "{\"scope\": \"key:service:training\", \"limits\": {\"tokens\": 1000000000}}";
+
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final URI server;
@@ -64,14 +72,17 @@ public final class StartupCacheTraining {
     this.key = key;
   }
 
-  /** Takes the server's address and its data folder as arguments. Fails if any request fails. */
+  /**
+   * Takes the server's address, its data folder and the loopback port of its provider {@code
+   * training} as arguments. Fails if any request fails.
+   */
   public static void main(String[] args)
       throws IOException, InterruptedException, ExecutionException {
     String key = Files.readString(AdminKey.file(Path.of(args[1]))).strip();
-    new StartupCacheTraining(URI.create(args[0]), key).run();
+    new StartupCacheTraining(URI.create(args[0]), key).run(Integer.parseInt(args[2]));
   }
 
-  private void run() throws IOException, InterruptedException, ExecutionException {
+  private void run(int modelPort) throws IOException, InterruptedException, ExecutionException {
     send("POST", "/v1/workflows", "application/yaml", WORKFLOW);
     send("PUT", "/v1/tools/health", JSON, toolDefinition());
     for (Map.Entry<String, String> rule : GOVERNANCE.entrySet()) {
@@ -81,11 +92,52 @@ public final class StartupCacheTraining {
     Callable<Integer> calls =
         repeatedPost(
             "/v1/tools/health/call", n -> "{\"arguments\": {\"note\": \"call " + n + "\"}}");
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Integer> done : threads.invokeAll(List.of(runs, runs, runs, calls))) {
+    List<Callable<Integer>> tasks = new ArrayList<>(List.of(runs, runs, runs, calls));
+    try (TrainingModelServer model = startModel(modelPort);
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      if (model != null) {
+        tasks.addAll(modelCalls());
+      }
+      for (Future<Integer> done : threads.invokeAll(tasks)) {
         done.get();
       }
     }
+  }
+
+  /** Returns null if the port is taken, because another program must not get the model calls. */
+  private static @Nullable TrainingModelServer startModel(int port) {
+    try {
+      return new TrainingModelServer(port);
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  /** Returns tasks that make whole and streamed model calls with a key that is under a budget. */
+  private List<Callable<Integer>> modelCalls() throws IOException, InterruptedException {
+    send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
+    String secret =
+        Json.MAPPER.readTree(send("POST", "/v1/keys", JSON, MODEL_KEY)).path("secret").asText();
+    StartupCacheTraining agent = new StartupCacheTraining(server, secret);
+    Callable<Integer> whole =
+        agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, false));
+    Callable<Integer> streamed =
+        agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, true));
+    return List.of(whole, whole, streamed);
+  }
+
+  /** Returns one turn of a conversation. The later turns are too long to arrive in one read. */
+  private static String chatRequest(int number, boolean stream) {
+    String earlier =
+        """
+    {"role":"user","content":"%s"},{"role":"assistant","content":"word "},\
+    """
+            .formatted("Please read this line of the file.\\n".repeat(100))
+            .repeat(number % 8 * (number % 8));
+    return """
+    {"model":"training/m","stream":%b,"max_tokens":1000,"messages":[%s{"role":"user","content":"Step %d"}]}\
+    """
+        .formatted(stream, earlier, number);
   }
 
   private static String runRequest(int count) {
@@ -117,7 +169,7 @@ public final class StartupCacheTraining {
     };
   }
 
-  private void send(String method, String path, String type, String body)
+  private String send(String method, String path, String type, String body)
       throws IOException, InterruptedException {
     HttpResponse<String> response =
         client.send(
@@ -137,5 +189,6 @@ public final class StartupCacheTraining {
               + ": "
               + response.body());
     }
+    return response.body();
   }
 }
