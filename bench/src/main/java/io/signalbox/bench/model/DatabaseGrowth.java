@@ -44,8 +44,9 @@ record DatabaseGrowth(
     // Otherwise the result would depend on when a vacuum happens to make space reusable.
     gateway.database().execute("alter system set autovacuum = off");
     gateway.database().execute("select pg_reload_conf()");
-    // This allocates the first page of every table and index that a call writes to.
-    traffic.conversation(20, 1_000);
+    // This allocates the first pages and the free space map (24 kB) of every table that a call
+    // writes to.
+    traffic.conversation(200, 1_000);
     DatabaseGrowth first = measure(gateway, traffic, 200, 1_000);
     return quick ? List.of(first) : List.of(first, measure(gateway, traffic, 2_000, 150));
   }

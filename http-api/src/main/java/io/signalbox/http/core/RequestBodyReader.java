@@ -102,7 +102,8 @@ public final class RequestBodyReader {
               if (part.size() > limit) {
                 throw ProblemException.tooLarge(limit);
               }
-              return part.bytes();
+              // One array can be shared with the parser, so a long call holds its body only once.
+              return part.bytes().compact();
             });
   }
 

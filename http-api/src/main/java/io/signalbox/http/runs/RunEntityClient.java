@@ -194,6 +194,7 @@ public final class RunEntityClient {
     }
     // The request is repeated because it is lost if the node that hosts the run fails.
     Duration attemptTimeout = remaining.compareTo(timeout) < 0 ? remaining : timeout;
+    long earliestRetry = System.nanoTime() + RETRY_DELAY.toNanos();
     return clientFor(run)
         .ask(RunReply.Is.class, attemptTimeout, RunCommand.Await::new)
         .thenApply(RunReply.Is::run)
@@ -201,8 +202,10 @@ public final class RunEntityClient {
             failure -> {
               if (unwrap(failure) instanceof TimeoutException) {
                 // A shard region that is shutting down fails requests immediately, so pause before
-                // retrying.
-                return Patterns.after(RETRY_DELAY, system, () -> awaitSettledUntil(run, deadline));
+                // retrying. Otherwise a pause would only miss the end of the run.
+                return System.nanoTime() - earliestRetry >= 0
+                    ? awaitSettledUntil(run, deadline)
+                    : Patterns.after(RETRY_DELAY, system, () -> awaitSettledUntil(run, deadline));
               }
               throw new CompletionException(unwrap(failure));
             });

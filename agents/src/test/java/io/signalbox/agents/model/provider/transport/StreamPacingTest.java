@@ -53,7 +53,8 @@ class StreamPacingTest {
 
   /** Sends the start of a response in one write, and keeps the connection open for the check. */
   private static void receive(String chunks, ExchangeCheck check) throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket server =
+        new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
       FutureTask<Socket> provider =
           new FutureTask<>(
               () -> {
