@@ -11,7 +11,13 @@ final class UsageEstimator {
 
   /** Returns the reply's usage, or an estimate if the provider reported none. */
   static TokenUsage ofReply(ModelReply reply, LongSupplier inputTokens) {
-    return reply.usage().input() > 0 ? reply.usage() : ofPartialReply(reply, inputTokens);
+    TokenUsage reported = reply.usage();
+    if (reported.input() > 0) {
+      return reported;
+    }
+    return reported.output() > 0
+        ? new TokenUsage(inputTokens.getAsLong(), 0, 0, 0, reported.output(), reported.reasoning())
+        : ofPartialReply(reply, inputTokens);
   }
 
   /** Returns the usage of a reply that broke off, whose output is usually not reported. */

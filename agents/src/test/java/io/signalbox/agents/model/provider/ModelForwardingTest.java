@@ -261,6 +261,17 @@ class ModelForwardingTest {
   }
 
   @Test
+  void reportedOutputTokensAreKeptIfOnlyTheInputIsMissing() {
+    server.willAnswer(
+        200,
+        quoted(
+            "{'choices':[{'message':{'content':'A reply of several words'}}],'usage':{'completion_tokens':2}}"));
+    TokenUsage tokens = answered(forward("openai/m", ModelApi.CHAT, CHAT)).consumed().tokens();
+    assertThat(tokens.output()).isEqualTo(2);
+    assertThat(tokens.input()).isPositive();
+  }
+
+  @Test
   void whatATranslatedReplyLosesIsReported() {
     server.willAnswer(
         200,

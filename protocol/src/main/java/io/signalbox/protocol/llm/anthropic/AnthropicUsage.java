@@ -5,21 +5,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.TokenUsage;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Converts token counts. Anthropic's {@code input_tokens} excludes cache reads and writes. */
 final class AnthropicUsage {
+  private static final Set<String> BILLED_APART = Set.of("compaction", "advisor_message");
+
   private AnthropicUsage() {}
 
   static TokenUsage read(JsonNode usage) {
-    // Compaction is billed, but its tokens are not part of the top-level counts.
+    // Compaction and an advisor are billed, but their tokens are not part of the top-level counts.
     List<JsonNode> parts =
         Stream.concat(
                 Stream.of(usage),
                 usage
                     .path("iterations")
                     .valueStream()
-                    .filter(it -> it.path("type").asText().equals("compaction")))
+                    .filter(it -> BILLED_APART.contains(it.path("type").asText())))
             .toList();
     long read = sum(parts, "/cache_read_input_tokens");
     long hour = sum(parts, "/cache_creation/ephemeral_1h_input_tokens");

@@ -46,7 +46,7 @@ final class ChatAssistantMessages {
 
   private static List<List<ContentBlock>> readCalls(JsonNode message, Supplier<JsonNode> seed) {
     List<JsonNode> calls = calls(message);
-    if (calls.isEmpty() && !message.path("function_call").isEmpty()) {
+    if (calls.isEmpty() && ChatToolCalls.isNamed(message.path("function_call"))) {
       calls = List.of(Json.object().<JsonNode>set("function", message.get("function_call")));
     }
     Iterator<String> ids = ChatToolCalls.ids(calls, seed).iterator();

@@ -62,7 +62,7 @@ final class ChatFinishReasons {
   }
 
   private static boolean hasLegacyCall(JsonNode message) {
-    return !message.path("function_call").isEmpty();
+    return ChatToolCalls.isNamed(message.path("function_call"));
   }
 
   /** Returns the word that OpenAI's clients know for the reason that ended this message. */

@@ -21,7 +21,7 @@ final class ChatToolCalls {
   private ChatToolCalls() {}
 
   static ContentBlock.ToolCall read(JsonNode call, String id) {
-    if (call.path("custom") instanceof ObjectNode custom) {
+    if (call.path("custom") instanceof ObjectNode custom && isNamed(custom)) {
       ObjectNode arguments = Json.object().put(CUSTOM_INPUT, string(custom.path("input")));
       return new ContentBlock.ToolCall(
           id, string(custom.path("name")), arguments.toString(), ChatParts.readCache(call));
@@ -29,6 +29,11 @@ final class ChatToolCalls {
     JsonNode function = call.path("function");
     return new ContentBlock.ToolCall(
         id, string(function.path("name")), arguments(function), ChatParts.readCache(call));
+  }
+
+  /** Some servers write every field of the API, and leave the name of an unused one empty. */
+  static boolean isNamed(JsonNode function) {
+    return !string(function.path("name")).isEmpty();
   }
 
   /** Returns the arguments as text. Some servers send an object, and some nothing for none. */

@@ -48,6 +48,8 @@ final class ChatToolsReader {
     JsonNode choice =
         request.path(request.hasNonNull("tool_choice") ? "tool_choice" : "function_call");
     if (choice.path("allowed_tools") instanceof ObjectNode allowed) {
+      losses.report("tool_choice.allowed_tools"); // Other APIs get only the allowed tools.
+
       Set<String> names =
           elements(allowed.path("tools")).stream()
               .map(ChatToolsReader::name)

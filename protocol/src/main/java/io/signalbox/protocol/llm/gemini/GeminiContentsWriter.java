@@ -72,7 +72,7 @@ final class GeminiContentsWriter {
         if (next.isPresent()) {
           signature.ifPresent(it -> parts.add(signedEmptyText(it)));
           signature = next;
-        } else if (reasoning.signature().isPresent()) {
+        } else if (reasoning.signature().isPresent() || !reasoning.text().isEmpty()) {
           losses.report("reasoning");
         }
         continue;

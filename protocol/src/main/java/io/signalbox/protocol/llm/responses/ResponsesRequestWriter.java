@@ -78,6 +78,7 @@ final class ResponsesRequestWriter {
               .collect(Collectors.joining("\n\n")));
       prompt.system().forEach(it -> it.cache().ifPresent(_ -> losses.report("cache_control")));
     }
+    prompt.options().cache().ifPresent(_ -> losses.report("cache_control"));
     if (jsonMode) {
       turns.addFirst(
           new Prompt.Turn(

@@ -187,6 +187,8 @@ final class ResponsesToolset {
     Map<String, PromptTool> allowed = new LinkedHashMap<>(offered);
     allowed.keySet().removeAll(disabled);
     if (string(choice, "type").equals("allowed_tools")) {
+      losses.report("tool_choice.allowed_tools"); // Other APIs get only the allowed tools.
+
       allowed
           .keySet()
           .retainAll(
