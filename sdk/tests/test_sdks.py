@@ -7,7 +7,7 @@ import pytest
 from packages import HOME, MADE
 from signalbox import SignalboxError, job
 
-PYTHON = ("sdk", "bench/frameworks", "examples/frameworks", "examples/get-started")
+PYTHON = ("sdk", "bench/frameworks", "bench/replay", "examples/frameworks", "examples/get-started")
 MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
 TYPED = ("sdk/python/src", "bench/frameworks", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
 
@@ -16,6 +16,8 @@ def test_the_python_is_formatted_linted_and_typed(succeeds):
     for verb in (["check"], ["format", "--check"]):
         succeeds(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", *PYTHON)
     succeeds(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy", *TYPED)
+    # Each benchmark has its own main.py, so they cannot be checked together.
+    succeeds(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy-replay", "bench/replay")
 
 
 def test_a_job_outlives_a_failure_and_ends_with_its_block(admin, shop):
