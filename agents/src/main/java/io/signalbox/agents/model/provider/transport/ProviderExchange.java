@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.provider.transport;
 
-import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -154,7 +153,7 @@ public final class ProviderExchange implements AutoCloseable {
     boolean wasPaced = isPaced;
     isPaced = delay.isPositive();
     if (wasPaced && isPaced && isDrained && !ended) {
-      Blocking.pause(delay);
+      pacing.pause(delay);
     }
   }
 

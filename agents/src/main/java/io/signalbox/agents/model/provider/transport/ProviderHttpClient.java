@@ -69,7 +69,7 @@ public final class ProviderHttpClient {
   }
 
   public ProviderHttpClient(EgressGuard egress) {
-    this(egress, StreamPacing.NONE);
+    this(egress, new StreamPacing(Duration.ZERO));
   }
 
   public ProviderHttpClient(EgressGuard egress, StreamPacing pacing) {

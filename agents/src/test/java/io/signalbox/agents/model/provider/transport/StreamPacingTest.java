@@ -12,10 +12,16 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class StreamPacingTest {
@@ -29,7 +35,7 @@ class StreamPacingTest {
     assertThat(pacing.delay(99)).isZero();
     assertThat(pacing.delay(100)).hasMillis(20);
     assertThat(pacing.delay(4_000)).hasMillis(100);
-    assertThat(StreamPacing.NONE.delay(4_000)).isZero();
+    assertThat(new StreamPacing(Duration.ZERO).delay(4_000)).isZero();
   }
 
   @Test
@@ -45,6 +51,25 @@ class StreamPacingTest {
           assertThat(next(exchange)).isEqualTo(EVENT);
           assertThatThrownBy(() -> next(exchange)).isInstanceOf(IOException.class);
         });
+  }
+
+  @Test
+  void everyStreamIsResumedAfterItsDelayAlsoWhenPacingHadStopped() throws Exception {
+    StreamPacing pacing = new StreamPacing(Duration.ofMillis(100));
+    Duration delay = Duration.ofMillis(10);
+    Callable<Duration> stream =
+        () -> {
+          long start = System.nanoTime();
+          pacing.pause(delay);
+          return Duration.ofNanos(System.nanoTime() - start);
+        };
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    for (int streams : List.of(1, 200, 1)) {
+      for (Future<Duration> waited :
+          threads.invokeAll(Collections.nCopies(streams, stream), 20, TimeUnit.SECONDS)) {
+        assertThat(waited.get()).isGreaterThanOrEqualTo(delay);
+      }
+    }
   }
 
   private interface ExchangeCheck {
