@@ -78,18 +78,20 @@ def _chat(stream: list[Event]) -> Answer:
             answer.usage = _chat_usage(usage)
         answer.citations.update(items(data, "citations"))
         choice: Json = next((it for it in items(data, "choices") if not it.get("index")), {})
-        message = choice.get("delta") or choice.get("message") or {}
+        # Perplexity writes both fields in both modes.
+        is_whole = "message" in choice and (len(stream) == 1 or "delta" not in choice)
+        message = choice.get("message" if is_whole else "delta") or {}
         _chat_message(message, answer)
         refused |= bool(message.get("refusal"))
         for position, piece in enumerate(items(message, "tool_calls")):
-            call = calls.setdefault(piece.get("index", position) if "delta" in choice else position, Call())
+            call = calls.setdefault(position if is_whole else piece.get("index", position), Call())
             call.id = piece.get("id") or call.id
             call.name = at(piece, "function", "name") or call.name
             call.arguments += at(piece, "function", "arguments") or ""
         if choice.get("finish_reason"):
             answer.ending = _ending(choice["finish_reason"])
             answer.announces_calls = choice["finish_reason"] in ("tool_calls", "function_call")
-        elif "message" in choice and "delta" not in choice:
+        elif is_whole:
             answer.ending = "stop"
     answer.calls = list(calls.values())
     answer.ending = "filter" if refused else answer.ending
@@ -116,7 +118,10 @@ def _chat_usage(usage: Json) -> Usage:
     cached = number(usage, "prompt_tokens_details", "cached_tokens") or number(usage, "num_cached_tokens")
     reasoning = number(usage, "completion_tokens_details", "reasoning_tokens") or number(usage, "reasoning_tokens") or beyond
     written = number(usage, "prompt_tokens_details", "cache_write_tokens")
-    return Usage(prompt, cached or number(usage, "cached_tokens"), written, 0, completion + beyond, reasoning)
+    # Cached tokens that exceed the prompt cannot be a part of it.
+    return Usage(
+        prompt + (cached if cached > prompt else 0), cached or number(usage, "cached_tokens"), written, 0, completion + beyond, reasoning
+    )
 
 
 def _responses(stream: list[Event]) -> Answer:

@@ -140,9 +140,13 @@ def _family(kind: str) -> str:
 
 
 def _is_named(fact: Fact, dropped: str) -> bool:
-    names = {"cache": ("cache",), "reasoning": ("reasoning", "thinking"), "tool": ("allowedtools",), "native": (_family(fact.value),)}.get(
-        fact.kind, ()
-    )
+    # A tool that the request forbids is left out for an API that cannot forbid it.
+    names = {
+        "cache": ("cache",),
+        "reasoning": ("reasoning", "thinking"),
+        "tool": ("toolchoice.allowedtools", "toolchoice.none"),
+        "native": (_family(fact.value),),
+    }.get(fact.kind, ())
     return any(it in dropped.replace("_", "").lower() for it in names)
 
 

@@ -96,8 +96,8 @@ def replay_unchanged(gateway: Gateway, recording: Recording) -> Result:
     found = {f"request: {it}" for it in judge.differences(recording.request, received)}
     if not failed:
         found |= _response_differences(recording, exchange.body)
-    rewrites = _chat_rewrites(recording, received, exchange.body) if recording.api == "chat" and not failed else set()
-    for it in sorted(it.replace("[][]", "") for it in found - {"request: changed .model"}):
+    rewrites = _chat_rewrites(recording, received, exchange.body) if recording.api == "chat" else set()
+    for it in sorted(it.replace("[][]", "") for it in found - {"request: changed .model", "request: removed .model"}):
         (result.notes if ": added " in it or it in rewrites else result.faults).append(it)
     if recording.api != "gemini" and received["model"] != recording.model:
         result.faults.append("request: wrong model")
@@ -117,7 +117,8 @@ def _response_differences(recording: Recording, body: bytes) -> set[str]:
 
 def _chat_rewrites(recording: Recording, received: Json, body: bytes) -> set[str]:
     """Returns the differences that are harmless in this chat call, because the same meaning arrived in another form."""
-    harmless = {UNASKED_USAGE, REPAIRED_END}
+    # Rewritten events have the standard value of "object", where Perplexity has one of its own.
+    harmless = {UNASKED_USAGE, REPAIRED_END, "response: lost .object"}
     if received.get("max_tokens") == recording.request.get("max_completion_tokens"):
         harmless.add("request: removed .max_completion_tokens")
     roles = [[it["role"].replace("developer", "system") for it in request["messages"]] for request in (recording.request, received)]

@@ -43,6 +43,10 @@ final class BedrockRequestWriter {
     offersTools =
         prompt.tools().offered().stream().anyMatch(PromptTool.Function.class::isInstance)
             && !prompt.tools().choice().equals(Optional.of(new Prompt.ToolChoice.None()));
+    if (!prompt.tools().offered().isEmpty()
+        && prompt.tools().choice().equals(Optional.of(new Prompt.ToolChoice.None()))) {
+      losses.report("tool_choice.none");
+    }
     schemas = new StrictSchemas(model.takesSchemas(), losses);
     blocks = new BedrockBlockWriter(model, losses);
     conversation =

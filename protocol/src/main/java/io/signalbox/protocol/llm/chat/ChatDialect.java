@@ -76,9 +76,8 @@ public enum ChatDialect {
    * the same instance, and only the messages that mention a critical field were parsed.
    *
    * <p>A compatible server gets the request unchanged, except for what such servers ignore without
-   * an error: the new name of the output limit, the role {@code developer}, and files in tool
-   * results. The first two stay as they are for OpenAI's models. {@link ChatRejections} handles
-   * what a server refuses.
+   * an error: the new name of the output limit and the role {@code developer}. Both stay as they
+   * are for OpenAI's models. {@link ChatRejections} handles what a server refuses.
    */
   public RawJson adapt(RawJson request, TranslationLosses losses) {
     ObjectNode options = Json.object();

@@ -34,7 +34,8 @@ final class ChatMessageAdapter {
   /**
    * Creates an adapter for one request.
    *
-   * @param keepsExtensions whether to keep the fields that some routers pass on to Anthropic
+   * @param keepsExtensions whether to keep files in tool results, and the fields that routers pass
+   *     on to Anthropic
    */
   ChatMessageAdapter(
       ChatDialect dialect,
@@ -85,11 +86,7 @@ final class ChatMessageAdapter {
         || (dialect == ChatDialect.GEMINI && message.contains("tool_calls\""))
         || (dialect == ChatDialect.MISTRAL
             && Stream.of(
-                    "\"tool_call",
-                    "\"reasoning_content\"",
-                    "\"extra_content\"",
-                    "\"file_data\"",
-                    "\"input_audio\"")
+                    "\"tool_call", "\"reasoning_content\"", "\"extra_content\"", "\"file_data\"")
                 .anyMatch(message::contains));
   }
 
@@ -107,7 +104,7 @@ final class ChatMessageAdapter {
       }
       if (it instanceof ObjectNode message) {
         adaptMessage(message);
-        moved.addAll(isResult ? takeMedia(message) : List.of());
+        moved.addAll(isResult && !keepsExtensions ? takeMedia(message) : List.of());
       }
       add(adapted, it);
     }
@@ -195,8 +192,6 @@ final class ChatMessageAdapter {
         JsonNode file = part.remove("file");
         part.put("type", "document_url").set("document_url", file.get("file_data"));
         nonEmpty(file.path("filename")).ifPresent(name -> part.put("document_name", name));
-      } else if (it instanceof ObjectNode part && part.path("input_audio").has("data")) {
-        part.set("input_audio", part.at("/input_audio/data"));
       }
     }
     String thoughts = string(message.path(ChatServerFields.REASONING_CONTENT));

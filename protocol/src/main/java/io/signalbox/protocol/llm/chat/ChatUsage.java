@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 
 /** Converts the usage of a chat completion. */
 final class ChatUsage {
+  private static final String CACHED = "/prompt_tokens_details/cached_tokens";
+
   private ChatUsage() {}
 
   /** Reads the usage of a response under all the names that servers give its parts. */
@@ -24,10 +26,10 @@ final class ChatUsage {
             ? Math.max(completion, total - input)
             : reasoning > completion ? completion + reasoning : completion;
     return new TokenUsage(
-        input,
+        excludesCache(usage) ? input + count(usage, CACHED) : input,
         count(
             usage,
-            "/prompt_tokens_details/cached_tokens",
+            CACHED,
             "/prompt_token_details/cached_tokens",
             "/num_cached_tokens",
             "/prompt_cache_hit_tokens",
@@ -37,6 +39,14 @@ final class ChatUsage {
         0,
         output,
         reasoning == 0 && usage.has("completion_tokens") ? output - completion : reasoning);
+  }
+
+  /**
+   * Azure counts the cached tokens of some models beside the prompt, which they can then exceed.
+   */
+  private static boolean excludesCache(JsonNode usage) {
+    long prompt = count(usage, "/prompt_tokens");
+    return prompt > 0 && count(usage, CACHED) > prompt;
   }
 
   private static long count(JsonNode usage, String... pointers) {
@@ -59,6 +69,9 @@ final class ChatUsage {
   /** Returns a server's usage with the counts in the fields where OpenAI's clients read them. */
   static ObjectNode update(JsonNode reported, TokenUsage usage) {
     ObjectNode updated = ChatParts.copy(reported);
+    if (excludesCache(reported)) {
+      return updated;
+    }
     put(updated, "prompt_tokens", usage.input());
     put(updated, "completion_tokens", usage.output());
     put(updated, "total_tokens", usage.input() + usage.output());

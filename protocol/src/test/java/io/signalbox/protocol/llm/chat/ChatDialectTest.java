@@ -47,10 +47,11 @@ class ChatDialectTest {
           COMPATIBLE | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | ""
           OPENAI | {'messages':[{'thinking_blocks':[{'type':'thinking'}],'is_error':true}]} | {'messages':[{}]} | thinking_blocks is_error
           COMPATIBLE | {'model':'gpt-5','max_completion_tokens':7,'messages':[{'role':'developer'}]} | {'model':'gpt-5','max_completion_tokens':7,'messages':[{'role':'developer'}]} | ""
+          COMPATIBLE | {'messages':[{'role':'tool','content':[{'type':'image_url'}]}]} | {'messages':[{'role':'tool','content':[{'type':'image_url'}]}]} | ""
           COMPATIBLE | {'model':'gpt-oss','max_completion_tokens':7} | {'model':'gpt-oss','max_tokens':7} | ""
           GEMINI | {'messages':[{'tool_calls':[{},{}]}]} | {'messages':[{'tool_calls':[{'extra_content':{'google':{'thought_signature':'skip_thought_signature_validator'}}},{}]}]} | ""
           MISTRAL | {'messages':[{'reasoning_content':'hm'}]} | {'messages':[{'content':[{'type':'thinking','thinking':[{'type':'text','text':'hm'}]}]}]} | ""
-          MISTRAL | {'messages':[{'content':[{'file':{'file_data':'d'}},{'input_audio':{'data':'a'}}]}]} | {'messages':[{'content':[{'type':'document_url','document_url':'d'},{'input_audio':'a'}]}]} | ""
+          MISTRAL | {'messages':[{'content':[{'file':{'file_data':'d'}},{'input_audio':{'data':'a'}}]}]} | {'messages':[{'content':[{'type':'document_url','document_url':'d'},{'input_audio':{'data':'a'}}]}]} | ""
           """)
   void aServerGetsTheFormThatItAccepts(
       ChatDialect dialect, String sent, String adapted, String lost) {

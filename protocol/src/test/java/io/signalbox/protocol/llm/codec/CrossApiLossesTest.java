@@ -8,12 +8,16 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.TranslationLosses;
+import io.signalbox.protocol.llm.bedrock.BedrockProviderCodec;
+import io.signalbox.protocol.llm.chat.ChatCompletions;
 import io.signalbox.protocol.llm.gemini.GeminiProviderCodec;
 import io.signalbox.protocol.llm.responses.ResponsesProviderCodec;
 import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.ProviderTarget;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,27 @@ class CrossApiLossesTest {
         """;
     assertThat(ClientResponses.decode(ModelApi.ANTHROPIC, json(body)).usage())
         .isEqualTo(TokenUsage.of(30, 3));
+  }
+
+  @Test
+  void cachedTokensThatExceedThePromptAreCountedBesideIt() {
+    String body =
+        "{'usage':{'prompt_tokens':10,'completion_tokens':2,'total_tokens':12,'prompt_tokens_details':{'cached_tokens':90}}}";
+    TokenUsage usage = ClientResponses.decode(ModelApi.CHAT, json(body)).usage();
+    assertThat(usage).isEqualTo(new TokenUsage(100, 90, 0, 0, 2, 0));
+    assertThat(
+            ChatCompletions.normalize(
+                    json(body), new ResponseIdentity("1", "m", Instant.EPOCH), usage)
+                .get("usage"))
+        .isEqualTo(json(body).get("usage"));
+  }
+
+  @Test
+  void toolsThatBedrockCannotForbidAreReported() {
+    String request =
+        "{'input':'a','tools':[{'type':'function','name':'f','strict':false}],'tool_choice':'none'}";
+    assertThat(lost(ModelApi.RESPONSES, request, new BedrockProviderCodec()))
+        .containsExactly("tool_choice.none");
   }
 
   @Test
