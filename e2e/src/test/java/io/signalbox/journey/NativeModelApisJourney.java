@@ -151,14 +151,17 @@ class NativeModelApisJourney {
     String team = "team" + Math.abs(path.hashCode() % 1000);
     crews.put("roles/" + team, "permissions: ['model:openai/m:call']");
     Client member = client.keyFor("service:" + team, team);
-    crews.put("budgets/" + team, "{scope: 'key:service:%s', limits: {calls: 1}}".formatted(team));
+    crews.put(
+        "budgets/" + team,
+        "{scope: 'key:service:%s', limits: {calls: 1}, period: P3650D}".formatted(team));
     assertThat(errorCode(ask(client.as("wrong"), "", path, "openai/m").expect(401)))
         .isEqualTo("unauthenticated");
     assertThat(errorCode(ask(member, "", path, "openai/other").expect(403)))
         .isEqualTo("permission_denied");
     ask(member, "", path, "openai/m").expect(200);
-    assertThat(errorCode(ask(member, "", path, "openai/m").expect(429)))
-        .isEqualTo("budget_exceeded");
+    Client.Reply exhausted = ask(member, "", path, "openai/m").expect(429);
+    assertThat(errorCode(exhausted)).isEqualTo("budget_exceeded");
+    assertThat(exhausted.header("x-should-retry")).isEqualTo("false");
     String freeze =
         client
             .post("/v1/freezes", "{scope: 'namespace:signalbox', reason: incident}")

@@ -659,6 +659,7 @@ paths:
       tags: [usage]
       parameters:
         - {name: caller, in: query, description: A principal., schema: {type: string}}
+        - {name: key, in: query, description: "The same as `caller`, under the name that usage reports use.", schema: {type: string}}
         - {name: model, in: query, description: "`PROVIDER/MODEL`, or the name that the caller sent.", schema: {type: string}}
         - {name: thread, in: query, description: The ID or name of a thread., schema: {type: string}}
         - {name: run, in: query, schema: {type: string}}

@@ -7,7 +7,9 @@ import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +32,7 @@ public final class ModelErrors {
       Pattern.compile("(?:/jobs/[^/]+)?/v1/messages(?:/.*)?");
   private static final Pattern CONTEXT_TOO_LONG =
       Pattern.compile("(?i)context.(length|window)|(prompt|input) is too long");
+  private static final long MAX_RETRY_SECONDS = 60;
   private static final String CONTEXT_CODE = "context_length_exceeded";
 
   private ModelErrors() {}
@@ -76,11 +79,20 @@ public final class ModelErrors {
                 new ApiResponse.RawResponse(
                     HttpResponse.create()
                         .withStatus(status(error.status()))
-                        .addHeaders(ResponseRenderer.toHeaders(it.headers()))
+                        .addHeaders(ResponseRenderer.toHeaders(withRetryAdvice(it.headers())))
                         .withEntity(
                             ContentTypes.APPLICATION_JSON,
                             ResponseRenderer.toJsonBytes(error.body()))))
         .orElse(response);
+  }
+
+  /** Anthropic's SDK would sleep until a monthly budget resets, so it is told to give up. */
+  private static Map<String, String> withRetryAdvice(Map<String, String> headers) {
+    Map<String, String> advised = new HashMap<>(headers);
+    if (Long.parseLong(headers.getOrDefault("Retry-After", "0")) > MAX_RETRY_SECONDS) {
+      advised.put("x-should-retry", "false");
+    }
+    return advised;
   }
 
   private static StatusCode status(int code) {

@@ -169,7 +169,8 @@ public final class AuditRoutes {
         .thenApply(
             result -> {
               if (result.path("erased").isEmpty() && !result.path("refused").isEmpty()) {
-                throw ProblemException.conflict(result.at("/refused/0/why").asText());
+                throw ProblemException.conflict(result.at("/refused/0/why").asText())
+                    .withMember("refused", result.get("refused"));
               }
               return ApiResponse.ok(result);
             });

@@ -35,7 +35,7 @@ public record ThreadRoutes(CallLog log) {
   private ApiResponse listCalls(ApiCall call) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-            call.query("caller"),
+            call.query("caller").or(() -> call.query("key")),
             call.query("model"),
             call.query("thread"),
             call.query("run"),

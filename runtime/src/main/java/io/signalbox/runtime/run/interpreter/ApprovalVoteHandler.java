@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.RunEvent;
@@ -12,6 +13,7 @@ import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -140,7 +142,14 @@ final class ApprovalVoteHandler {
     if (vote.arguments().isEmpty()) {
       return Optional.empty();
     }
-    if (open.approval().tool().isEmpty() || !vote.decision().equals("approve")) {
+    boolean isModelCall =
+        open.approval()
+            .details()
+            .path(CallEventApplier.HELD_FIELD)
+            .path("kind")
+            .asText()
+            .equals(CallKind.MODEL.name());
+    if (open.approval().tool().isEmpty() || isModelCall || !vote.decision().equals("approve")) {
       return Optional.of(
           invalid(
               "The arguments cannot be changed with this decision.",

@@ -46,7 +46,9 @@ final class RunControlHandler {
                       + RunViews.status(context.state()).text()
                       + " cannot be asked to "
                       + control.verb().name().toLowerCase(Locale.ROOT)
-                      + ".")
+                      + (control.verb() == Verb.ERASE
+                          ? ". Cancel run " + context.run.id() + " or wait for its end first."
+                          : "."))
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (control.verb() == Verb.RETRY
