@@ -62,6 +62,11 @@ final class ConnectionInput {
     };
   }
 
+  /** Returns false for a plain connection, and if the library's wire log wraps the TLS stream. */
+  boolean seesBelowTls() {
+    return belowTls != null;
+  }
+
   /** Returns whether content is in the connection's buffer. This needs no system call. */
   boolean hasBuffered() {
     return buffer != null && buffer.length() > CHUNK_FRAMING_BYTES;

@@ -151,7 +151,10 @@ public final class ProviderExchange implements AutoCloseable {
   public void pace() {
     Duration delay = pacing.delay(watchdog.openExchanges());
     boolean wasPaced = isPaced;
-    isPaced = delay.isPositive();
+    // Without knowing what has arrived, a stream would get only one TLS record per wait.
+    isPaced =
+        delay.isPositive()
+            && (input.seesBelowTls() || !"https".equalsIgnoreCase(request.getScheme()));
     if (wasPaced && isPaced && isDrained && !ended) {
       pacing.pause(delay);
     }
