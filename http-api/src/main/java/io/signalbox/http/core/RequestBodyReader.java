@@ -96,29 +96,37 @@ public final class RequestBodyReader {
         .getDataBytes()
         .mapError(EntityStreamSizeException.class, _ -> ProblemException.tooLarge(limit))
         .completionTimeout(timeout)
-        .runWith(Sink.fold(PartialBody.EMPTY, (part, chunk) -> part.append(chunk, limit)), system)
-        .thenApply(
-            part -> {
-              if (part.size() > limit) {
-                throw ProblemException.tooLarge(limit);
-              }
-              // One array can be shared with the parser, so a long call holds its body only once.
-              return part.bytes().compact();
-            });
+        .runWith(Sink.fold(new PartialBody(limit), PartialBody::append), system)
+        .thenApply(PartialBody::take);
   }
 
-  /**
-   * The part of the body read so far.
-   *
-   * @param bytes the content, which is dropped once the body exceeds the limit
-   */
-  private record PartialBody(ByteString bytes, long size) {
-    static final PartialBody EMPTY = new PartialBody(ByteString.emptyByteString(), 0);
+  /** The part of one body that has been read. The content is dropped once it exceeds the limit. */
+  private static final class PartialBody {
+    private final long limit;
+    private ByteString bytes = ByteString.emptyByteString();
+    private long size;
 
-    PartialBody append(ByteString chunk, long limit) {
-      long total = size + chunk.size();
-      return new PartialBody(
-          total > limit ? ByteString.emptyByteString() : bytes.concat(chunk), total);
+    PartialBody(long limit) {
+      this.limit = limit;
+    }
+
+    PartialBody append(ByteString chunk) {
+      size += chunk.size();
+      bytes = size > limit ? ByteString.emptyByteString() : bytes.concat(chunk);
+      return this;
+    }
+
+    /**
+     * Returns the body as one array, which a parser can share. It lets go of the chunks, because
+     * the finished stream stays reachable for as long as the request does.
+     */
+    ByteString take() {
+      if (size > limit) {
+        throw ProblemException.tooLarge(limit);
+      }
+      ByteString body = bytes.compact();
+      bytes = ByteString.emptyByteString();
+      return body;
     }
   }
 
