@@ -1,17 +1,20 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { name } from '../pages/decision'
-import { FormDialog, type FormValues } from '../ui/Form'
+import { Button } from '../ui/Button'
+import { editable, FormDialog, json, type FormValues } from '../ui/Form'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { duration } from '../workflow/names'
+import { describeScope, sortUsage } from './budgets'
 import { usePages } from './usePages'
 
 type Budget = Schemas['Budget']
 
-const scoped = (scope: Budget['scope']) => (!scope || scope === 'tenant' ? 'everything' : typeof scope === 'string' ? scope.replace(':', ' ') : Object.entries(scope).map(([kind, value]) => (value === '*' ? `each ${kind}` : `${kind} ${value}`)).join(', '))
+const USAGE_ROWS = 5
 const PERIODS: Record<string, string | undefined> = { '1 hour': 'PT1H', '1 day': 'P1D', '1 week': 'P7D', 'calendar week': 'P1W', 'calendar month': 'P1M', '30 days': 'P30D', 'all time': undefined }
 
 export default function LimitsPage() {
@@ -27,18 +30,30 @@ export default function LimitsPage() {
           { name: 'Actions', acts: true, show: ({ id, scope }) => <FormDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze" fields={[]} send={() => unwrap(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} /> },
         ]} />
       </Card>}
-      <Card title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={put}
+      <Card title="Budgets" actions={<FormDialog button="New budget …" title="New budget" act="Save" look="plain" send={create}
         fields={[{ name: 'name', needed: true }, { name: 'scope', label: 'Scope', value: 'tenant', hint: 'tenant, key:service:NAME, model:PROVIDER/MODEL, agent:NAME, tool:NAME or namespace:NAME' }, { name: 'money', label: 'Cost (USD)' }, { name: 'calls' }, { name: 'tokens' }, { name: 'period', label: 'Period', options: Object.keys(PERIODS), value: '1 day' }, { name: 'timeZone', label: 'Time zone', hint: 'For periods of a day or longer, such as Europe/Berlin. The default is UTC.' },
           { name: 'warn', label: 'Channels to warn', hint: 'Names of notification channels, separated by commas.' }, { name: 'percent', label: 'Warning threshold (%)', hint: 'The default is 80.' },
           { name: 'unpriced', label: 'Models without a price', options: ['report', 'refuse'], value: 'report' }, { name: 'onLimit', label: 'When the limit is reached', options: ['fail', 'wait'], value: 'fail' }]} />}>
         <Table label="Budgets" rows={budgets.rows} of={({ name: budget }) => budget!} more={budgets.more} empty={budgets.ready ? 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.' : '…'} columns={[
-          { name: 'Name', show: ({ name: budget }) => budget }, { name: 'Scope', show: ({ scope }) => scoped(scope) }, { name: 'Limit', show: limits },
+          { name: 'Name', show: ({ name: budget }) => budget }, { name: 'Scope', show: ({ scope }) => describeScope(scope) }, { name: 'Limit', show: limits },
           { name: 'Used', show: ({ name: budget }) => <Used name={budget!} /> },
           { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
-          { name: 'Actions', acts: true, show: ({ name: budget }) => <FormDialog button="Delete …" title={`Delete ${budget}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget! } } }))} /> },
+          { name: 'Actions', acts: true, show: (budget) => <BudgetActions budget={budget} /> },
         ]} />
       </Card>
     </Page>
+  )
+}
+
+/** A budget is edited as JSON, because the form for a new budget does not have every field. */
+function BudgetActions({ budget }: { budget: Budget }) {
+  const params = { path: { name: budget.name! } }
+  return (
+    <>
+      <FormDialog button="Edit …" title={`Edit ${budget.name}`} act="Save" fields={[{ name: 'definition', needed: true, lines: 16, hint: 'JSON. Saving keeps the recorded usage.', value: editable(budget) }]}
+        send={async ({ definition }) => unwrap(gateway.PUT('/v1/budgets/{name}', { params, body: json(definition!) as Budget }))} />
+      <FormDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params }))} />
+    </>
   )
 }
 
@@ -56,16 +71,30 @@ function limits({ limits: most = {}, period, timeZone, warn, rate, concurrency }
 }
 
 function Used({ name: budget }: { name: string }) {
-  const { usage = [], unpricedModels = [] } = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data ?? {}
+  const [all, showAll] = useState(false)
+  const { usage = [], unpricedModels = [], limits: most } = useQuery(read('/v1/budgets/{name}', { path: { name: budget } })).data ?? {}
   if (usage.length === 0) return <span className="quiet">None</span>
-  return <ul>{usage.slice(0, 5).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {formatCount(used.calls, 'call')}</li>)}{unpricedModels.length > 0 && <li>Not counted, because no price is set: {unpricedModels.join(', ')}</li>}</ul>
+  return (
+    <ul>
+      {sortUsage(usage, most).slice(0, all ? undefined : USAGE_ROWS).map(({ value, used }, i) => <li key={value ?? i}>{value && `${value}: `}{dollars(used.money)}, {formatCount(used.calls, 'call')}{most?.tokens !== undefined && `, ${formatCount(used.tokens, 'token')}`}</li>)}
+      {usage.length > USAGE_ROWS && <li><Button look="quiet" onPress={() => showAll(!all)}>{all ? 'Show fewer' : `Show ${(usage.length - USAGE_ROWS).toLocaleString('en')} more`}</Button></li>}
+      {unpricedModels.length > 0 && <li>Not counted, because no price is set: {unpricedModels.join(', ')}</li>}
+    </ul>
+  )
 }
 
 function formatCount(count: number, noun: string) {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
 }
 
-function put({ name: budget, scope, money, calls, tokens, period, timeZone = '', warn = '', percent, unpriced, onLimit }: FormValues) {
+/** Asks the gateway, because the table may be out of date or show only the first page. */
+async function exists(budget: string, cursor?: string): Promise<boolean> {
+  const { items, nextCursor } = await unwrap(gateway.GET('/v1/budgets', { params: { query: { cursor } } }))
+  return items.some((each) => each.name === budget) || (!!nextCursor && exists(budget, nextCursor))
+}
+
+async function create({ name: budget, scope, money, calls, tokens, period, timeZone = '', warn = '', percent, unpriced, onLimit }: FormValues) {
+  if (await exists(budget!)) throw new Error(`A budget named “${budget}” already exists. Choose another name, or select “Edit” beside that budget.`)
   const number = (text = '') => (text.trim() === '' ? undefined : Number(text))
   const channels = warn.split(',').map((channel) => channel.trim()).filter(Boolean)
   const warning = channels.length > 0 || number(percent) !== undefined ? { channels, percent: number(percent) } : undefined

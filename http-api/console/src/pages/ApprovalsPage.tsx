@@ -14,7 +14,7 @@ import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { agentOf, changes, untrustedReason, name, next, reasons, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
@@ -113,6 +113,9 @@ function ApprovalDetails({ id }: { id: string }) {
   const voted = decide.isSuccess
   // A person in a crew is asked for a text answer instead of an approval.
   const words = approval.requestedBy.startsWith('run:') && !!approval.terms?.reasonRequired
+  // The gateway refuses edits to a held model call, and standing grants apply only to tools.
+  const model = heldModelContent(approval) !== undefined
+  const details = otherDetails(approval)
   const steps = next(workflow, approval.task)
   const after = steps.length > 0 ? steps : ['The run continues']
   return (
@@ -143,7 +146,7 @@ function ApprovalDetails({ id }: { id: string }) {
             ))}
           </dl>
         )}
-        {open && !voted && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
+        {open && !voted && !model && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
         {faulty.length > 0 && <p role="alert" className={css.changed}>{joinWords(faulty.map(heading))}: the value has the wrong type.</p>}
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
@@ -154,7 +157,7 @@ function ApprovalDetails({ id }: { id: string }) {
           <Button onPress={() => { look(approval); write(null); decide.reset() }}>Review new arguments</Button>
         </section>
       )}
-      {more(approval) && <section aria-label="Details"><Fields value={more(approval)!} /></section>}
+      {details && <section aria-label="Details"><Fields value={details} /></section>}
 
       {reasons(approval).length > 0 && <section>
         <h3>Why approval is required</h3>
@@ -166,8 +169,8 @@ function ApprovalDetails({ id }: { id: string }) {
           <>
             {!words && <h3>What happens next</h3>}
             {!words && <DecisionRoutes routes={[
-              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [`${approval.tool} is called`] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? ['The tool is not called', `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
               <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />
@@ -183,18 +186,11 @@ function ApprovalDetails({ id }: { id: string }) {
         <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>
         {open && !voted && <>
           {approval.terms?.delegable !== false && <Delegate approval={approval} />}
-          {approval.tool && <StandingGrant approval={approval} />}
+          {approval.tool && !model && <StandingGrant approval={approval} />}
         </>}
       </footer>
     </article>
   )
-}
-
-/** Returns the details of a request. For a tool call, it omits the fields that the page shows elsewhere. */
-function more({ details, tool }: Approval): object | null {
-  if (typeof details !== 'object' || details === null) return null
-  const rest = Object.entries(details).filter(([key]) => !tool || !['reasons', 'description', 'agent'].includes(key))
-  return rest.length > 0 ? Object.fromEntries(rest) : null
 }
 
 function outcome(approval: Approval): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { changes, describeRequest, next, parseArgument } from './decision'
+import { callEffects, changes, describeRequest, next, otherDetails, parseArgument, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -34,5 +34,21 @@ describe('the description of a request', () => {
   it('names roles without an article', () => {
     expect(withApprovers('role:finance')).toContain('Anyone with the role finance can decide.')
     expect(withApprovers('role:finance', 'user:carol', 'role:admin')).toContain('Carol or anyone with the role finance or admin can decide.')
+  })
+})
+
+describe('a call that a guardrail holds', () => {
+  const holding = (held: object) => ({ tool: 'target', details: { findings: [], held: { onUnknownOutcome: 'IDEMPOTENT', ...held } } }) as unknown as Approval
+
+  it('is described as a model call without internal fields', () => {
+    expect(callEffects(holding({ kind: 'MODEL' })).reject).toBe('The model is not called')
+    expect(otherDetails(holding({ kind: 'MODEL' }))).toEqual({ findings: [] })
+    expect(callEffects(holding({ kind: 'TOOL' })).reject).toBe('The tool is not called')
+  })
+
+  it('shows the reply if the model has already been called', () => {
+    const approval = holding({ kind: 'MODEL', result: 'Hello' })
+    expect(callEffects(approval).reject).toBe('The model’s reply is withheld')
+    expect(otherDetails(approval)).toEqual({ findings: [], reply: 'Hello' })
   })
 })

@@ -17,6 +17,31 @@ export function formatRequester(by: string): string {
 /** Returns the agent that requested the call, if any. `requestedBy` names the principal that started the run. */
 export const agentOf = ({ tool, details }: Approval) => (tool && (details as { agent?: string } | null)?.agent) || undefined
 
+/** Returns what a guardrail holds of a model call: its request, or the reply that has already arrived. */
+export function heldModelContent({ details }: Approval): 'request' | 'reply' | undefined {
+  const held = (details as { held?: { kind?: string; result?: unknown } } | null)?.held
+  if (held?.kind !== 'MODEL') return undefined
+  return held.result === undefined ? 'request' : 'reply'
+}
+
+/** Describes the immediate effect of approving and of rejecting a call. */
+export function callEffects(approval: Approval): { approve: string; reject: string } {
+  const held = heldModelContent(approval)
+  if (held === 'reply') return { approve: 'The model’s reply is released', reject: 'The model’s reply is withheld' }
+  return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
+}
+
+/** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
+export function otherDetails(approval: Approval): object | null {
+  const { details, tool } = approval
+  if (typeof details !== 'object' || details === null) return null
+  const held = heldModelContent(approval)
+  const omitted = tool ? ['reasons', 'description', 'agent', ...(held ? ['held'] : [])] : []
+  const rest: [string, unknown][] = Object.entries(details).filter(([key]) => !omitted.includes(key))
+  if (tool && held === 'reply') rest.push(['reply', (details as { held: { result: unknown } }).held.result])
+  return rest.length > 0 ? Object.fromEntries(rest) : null
+}
+
 /** Returns the votes that count. A vote on arguments that have since changed does not count. */
 export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
 

@@ -22,7 +22,7 @@ export class Flow {
       case 'task.retried': case 'error.caught':
         work.next = work.input
         break
-      case 'tool.returned': case 'run.returned':
+      case 'tool.returned': case 'model.returned': case 'run.returned':
         work.result = (data.outcome as { result?: unknown }).result
         break
       case 'task.returned':

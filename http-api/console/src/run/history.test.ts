@@ -27,6 +27,14 @@ describe('a history summarized as steps', () => {
     expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'done', answer: { id: 7 }, at: at(0) }])
   })
 
+  it('shows the reply of a model as the output of its step', () => {
+    const { steps } = summarize(events(
+      ['task.created', '/do/0/ask', { id: 2, parent: 1, shape: 'CALL' }], ['task.started', '/do/0/ask', { id: 2 }],
+      ['model.returned', '/do/0/ask', { id: 2, outcome: { outcome: 'succeeded', result: { text: 'Hello' } } }], ['task.completed', '/do/0/ask', { id: 2 }],
+    ))
+    expect(steps.get('/do/0/ask')?.output).toEqual({ text: 'Hello' })
+  })
+
   it('is over when the run has ended, unless the run was retried', () => {
     const failed = events(['workflow.started', ''], ['workflow.faulted', ''])
     expect(isOver(failed)).toBe(true)

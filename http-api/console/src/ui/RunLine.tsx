@@ -4,7 +4,7 @@ import { read } from '../api/gateway'
 import { definition } from '../api/reads'
 import { useNow } from './now'
 import css from './RunLine.module.css'
-import { about, sections, stateOf, titled, type Line } from './runs'
+import { captions, sections, stateOf, type Line } from './runs'
 import { span } from './time'
 import { Track } from './Track'
 
@@ -16,9 +16,10 @@ export function RunLine({ line }: { line: Line }) {
   // A list entry does not include the current step of a run that is not waiting.
   const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: state === 'running' || state === 'failed' }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
+  const { title, subtitle } = captions(line, workflow)
   return (
     <div className={css.line}>
-      <Link to="/runs/$id" params={{ id: line.id }}><b>{titled(line, workflow)}</b><span>{about(line)}</span></Link>
+      <Link to="/runs/$id" params={{ id: line.id }}><b>{title}</b><span>{subtitle}</span></Link>
       <Track sections={sections(line, workflow, at)} />
       <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}</span>
     </div>

@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest'
-import { about } from './runs'
+import { about, captions } from './runs'
 
 it('shows a short run ID in full and only the end of a long one', () => {
   expect(about({ id: 'refund-1003', labels: {} })).toBe('Run refund-1003')
   expect(about({ id: '0198c5f2-7b1e-7c3a-9d40-52e6cb9a2285', labels: {} })).toBe('Run …cb9a2285')
+})
+
+it('titles a job with its name and any other run with its workflow', () => {
+  const run = (namespace: string, name: string) => ({ id: 'nightly.job', labels: { job: 'nightly' }, workflow: { namespace, name, version: '1.0.0' } })
+  const definition = { document: { title: 'Shared title' } }
+  expect(captions(run('signalbox', 'job'), definition)).toEqual({ title: 'nightly', subtitle: 'Run nightly.job' })
+  expect(captions(run('billing', 'refund'), definition)).toEqual({ title: 'Shared title', subtitle: 'nightly' })
 })

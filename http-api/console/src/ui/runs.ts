@@ -30,7 +30,12 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
   return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
 }
 
-export const titled = (line: Pick<Line, 'workflow'>, definition?: Definition) => definition?.document?.title ?? heading(line.workflow.name)
+/** Returns the title and subtitle of a run in a list. All jobs share one workflow, so a job's title is its name. */
+export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definition?: Definition): { title: string; subtitle: string } {
+  const { job, ...labels } = line.labels
+  if (job && line.workflow.namespace === 'signalbox' && line.workflow.name === 'job') return { title: job, subtitle: about({ id: line.id, labels }) }
+  return { title: definition?.document?.title ?? heading(line.workflow.name), subtitle: about(line) }
+}
 
 const MAX_SHOWN_ID_LENGTH = 24
 
