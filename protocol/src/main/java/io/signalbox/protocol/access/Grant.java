@@ -5,8 +5,8 @@ import java.util.Set;
 
 /**
  * A permission within namespaces. Both are patterns in which {@code *} matches any text. A
- * permission that begins with {@code admin:} is covered only by a pattern with the same prefix. One
- * that begins with {@code provider-tool:} is covered only by such a pattern or by {@code *} alone.
+ * permission that begins with {@code admin:} is covered only by a pattern with the same prefix. The
+ * same holds for {@code provider-tool:}.
  *
  * @param permission for example {@code run:start} or {@code tool:jira.*:call}
  */
@@ -23,7 +23,10 @@ public record Grant(String namespace, String permission) {
   private static final Set<String> GENERIC_ACTIONS =
       Set.of("*", "read", "write", "call", "message");
 
-  /** All non-administrative permissions in all namespaces. */
+  /** All tools that run at a model's provider. */
+  public static final Grant PROVIDER_TOOLS = new Grant("*", PROVIDER_TOOL + "*");
+
+  /** All permissions in all namespaces, except administration and the tools of providers. */
   public static final Grant ORDINARY = new Grant("*", "*");
 
   /**
@@ -43,7 +46,7 @@ public record Grant(String namespace, String permission) {
     String[] parts = permission.split(":", 3);
     return !namespace.equals("*")
         || (parts.length > 1
-            && Set.of("tool", "agent", "model", "memory", "provider-tool").contains(parts[0])
+            && Set.of("tool", "agent", "model", "memory").contains(parts[0])
             && !GENERIC_ACTIONS.contains(parts[1]));
   }
 
@@ -88,6 +91,6 @@ public record Grant(String namespace, String permission) {
   }
 
   private boolean canCoverProviderTools() {
-    return permission.equals("*") || permission.startsWith(PROVIDER_TOOL);
+    return permission.startsWith(PROVIDER_TOOL);
   }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record Permissions(List<Set<Grant>> sets) {
   /** The permissions of an administrator. */
   public static final Permissions ALL =
-      new Permissions(List.of(Set.of(Grant.ORDINARY, Grant.ADMINISTRATION)));
+      new Permissions(List.of(Set.of(Grant.ORDINARY, Grant.PROVIDER_TOOLS, Grant.ADMINISTRATION)));
 
   public Permissions {
     sets = sets.stream().map(Set::copyOf).toList();

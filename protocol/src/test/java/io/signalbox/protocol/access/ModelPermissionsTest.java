@@ -46,7 +46,7 @@ class ModelPermissionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "*, true",
+    "*, false",
     "provider-tool:*, true",
     "provider-tool:web_search*:use, true",
     "provider-tool:code_interpreter:use, false",
@@ -55,7 +55,7 @@ class ModelPermissionsTest {
     "p*, false",
     "model:*, false"
   })
-  void onlyItsOwnPermissionOrAFullWildcardAllowsAProviderTool(String permission, boolean allowed) {
+  void onlyItsOwnPermissionAllowsAProviderTool(String permission, boolean allowed) {
     assertThat(ModelPermissions.allowsProviderTool(only(permission), "web_search"))
         .isEqualTo(allowed);
     Set<Grant> narrowed =

@@ -97,7 +97,7 @@ final class TenantRolesTest {
     assertThat(Permissions.ALL.intersect(new Permissions(List.of(ordinary))).simplified())
         .isEqualTo(ordinary);
     assertThat(Permissions.ALL.simplified())
-        .containsExactlyInAnyOrder(Grant.ORDINARY, Grant.ADMINISTRATION);
+        .containsExactlyInAnyOrder(Grant.ORDINARY, Grant.PROVIDER_TOOLS, Grant.ADMINISTRATION);
     assertThat(new Permissions(List.of()).simplified()).isEmpty();
   }
 }
