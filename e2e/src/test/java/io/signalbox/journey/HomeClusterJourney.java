@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,6 +39,8 @@ class HomeClusterJourney {
   private static final String MARKER = "amethyst-heron-4711";
   private static final int LARGE = 20_000_000;
   private static final LocalIssuer ISSUER = LocalIssuer.open();
+
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
 
   /** Both clusters know the same people. */
   private static final String TOKENS =
@@ -52,7 +55,9 @@ class HomeClusterJourney {
   @RegisterExtension
   static final LiveGateway HOME =
       new LiveGateway(
-          TOKENS
+          MODEL.settings()
+              + "\n"
+              + TOKENS
               + """
               signalbox.http.home-clusters {
                 local = eu
@@ -114,6 +119,7 @@ class HomeClusterJourney {
     }
     TestDataFolders.delete(data);
     ISSUER.close();
+    MODEL.outside().close();
   }
 
   /** A home behind TLS, known as localhost and by no other name, that answers much. */
@@ -285,6 +291,26 @@ class HomeClusterJourney {
       return Json.MAPPER.readTree(json);
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aLargeModelRequestWithAnthropicsKeyHeaderIsForwardedAndStreamedBack() throws Exception {
+    PausingModel model = new PausingModel(MODEL.outside(), "/chat");
+    String prompt = "a".repeat(31 << 20);
+    var response =
+        PausingModel.ask(
+            operator.gateway().resolve("/v1/messages"),
+            "x-api-key",
+            here("acme").key(),
+            PausingModel.request("openai/m", true, prompt));
+    PausingModel.Call call = model.nextCall();
+    assertThat(call.body().contains(prompt)).as("the prompt arrives whole").isTrue();
+    try (var events = response.get()) {
+      assertThat(events.lines().anyMatch(it -> it.contains("first"))).isTrue();
+      call.rest().complete("last");
+      assertThat(events.readAllAsString()).containsSubsequence("last", "message_stop");
     }
   }
 }

@@ -88,7 +88,8 @@ class ModelStreamNodesJourney {
           Files.writeString(
               data.resolve(node + ".conf"),
               """
-              signalbox.stop-timeout = 24s
+              signalbox.stop-timeout = 36s
+              signalbox.cluster.acceptable-pause = 10s
               signalbox.cluster.roles = [%s]
               signalbox.agents.models.openai.base-url = "%s/node%d"
               """
@@ -260,12 +261,14 @@ class ModelStreamNodesJourney {
     model.nextCall().rest().complete("last");
     assertThat(readAll(response)).containsSubsequence("first", "last", "[DONE]");
     process(API_NODE).ended();
+    clients.remove(API_NODE);
     settledUsage();
   }
 
   @Test
   @Order(7)
   void theLastNodeEndsAnOverdueStreamWithAnErrorAndNeverRepeatsItsCall() throws Exception {
+    process(API_NODE).close();
     process(2).close();
     BufferedReader response = PausingModel.ask(client(1), "/v1/messages", STREAM).get();
     PausingModel.Call call = model.nextCall();

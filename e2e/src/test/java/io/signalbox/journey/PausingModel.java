@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -100,9 +101,14 @@ final class PausingModel {
 
   /** Sends a request. The future completes when the response begins. */
   static CompletableFuture<BufferedReader> ask(Client client, String path, String request) {
+    return ask(client.gateway().resolve(path), "Authorization", "Bearer " + client.key(), request);
+  }
+
+  static CompletableFuture<BufferedReader> ask(
+      URI url, String keyHeader, String key, String request) {
     return HTTP.sendAsync(
-            HttpRequest.newBuilder(client.gateway().resolve(path))
-                .header("Authorization", "Bearer " + client.key())
+            HttpRequest.newBuilder(url)
+                .header(keyHeader, key)
                 .header("Content-Type", "application/json")
                 .timeout(Duration.ofSeconds(90))
                 .POST(HttpRequest.BodyPublishers.ofString(request))

@@ -29,7 +29,7 @@ class StoredDataJourney {
   private static final int RECORDED_EXCHANGES = 52;
 
   @ParameterizedTest(name = "journal format {0}")
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = {1, 2, 3, 4})
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
     restore(format);
@@ -48,6 +48,9 @@ class StoredDataJourney {
         assertThat(client.completed("model").path("output").toString()).contains("asked");
         client.completed("old.job");
         assertThat(client.history("old.job").toString()).contains("in a job");
+      }
+      if (format >= 4) {
+        theThreadIsReadable(client);
       }
       JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
       assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
@@ -74,6 +77,18 @@ class StoredDataJourney {
         "the list of runs",
         () -> client.get("/v1/runs").expect(200).json().path("items").findValuesAsText("id"),
         ids -> ids.containsAll(List.of("completed", "faulted", "approval", "event")));
+  }
+
+  private static void theThreadIsReadable(Client client) throws Exception {
+    String thread =
+        client
+            .get("/v1/model-calls?model=openai/m&limit=1")
+            .expect(200)
+            .json()
+            .at("/items/0/thread")
+            .asText();
+    assertThat(client.get("/v1/threads/" + thread).expect(200).response().body())
+        .contains("in a thread");
   }
 
   private static void waitingRunsComplete(Client client) throws Exception {
