@@ -48,7 +48,7 @@ record DatabaseGrowth(
     // writes to.
     traffic.conversation(200, 1_000);
     DatabaseGrowth first = measure(gateway, traffic, 200, 1_000);
-    return quick ? List.of(first) : List.of(first, measure(gateway, traffic, 2_000, 150));
+    return quick ? List.of(first) : List.of(first, measure(gateway, traffic, 2_000, 1_000));
   }
 
   private static DatabaseGrowth measure(
