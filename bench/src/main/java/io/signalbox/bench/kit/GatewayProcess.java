@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -28,6 +29,8 @@ public final class GatewayProcess implements AutoCloseable {
   private static final String STARTUP_CACHE = System.getProperty("signalbox.cache", "");
 
   private static final String LAUNCHER = System.getProperty("signalbox.launcher", "");
+
+  private static final int START_SECONDS = 300;
 
   // This exceeds the gateway's default stop timeout.
   private static final int STOP_SECONDS = 180;
@@ -153,9 +156,21 @@ public final class GatewayProcess implements AutoCloseable {
             .start();
     // Stop the process even if the benchmark is aborted.
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
+    // A node that finds no cluster would wait forever.
+    CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    var _ =
+        ready
+            .completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS)
+            .thenAccept(
+                started -> {
+                  if (!started) {
+                    process.destroyForcibly();
+                  }
+                });
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     for (String line = output.readLine(); line != null; line = output.readLine()) {
       if (line.startsWith("ready ")) {
+        ready.complete(true);
         String key = Files.readString(data.resolve("admin.key")).strip();
         return new GatewayProcess(process, URI.create(line.substring("ready ".length())), key);
       }
