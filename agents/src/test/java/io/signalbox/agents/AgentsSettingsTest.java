@@ -30,7 +30,7 @@ class AgentsSettingsTest {
             new SessionSettings(
                 100,
                 Duration.ofMinutes(2),
-                Duration.ofMinutes(5),
+                Duration.ofMinutes(90),
                 4,
                 Duration.ofMillis(500),
                 Duration.ofSeconds(30)));

@@ -32,7 +32,7 @@ class ConfigLoaderTest {
                 ClusterSettings.alone("127.0.0.1", 0),
                 new LogSettings("INFO", 20L * 1024 * 1024, 5),
                 Duration.ZERO,
-                Duration.ofSeconds(30)));
+                Duration.ofSeconds(150)));
   }
 
   @Test
