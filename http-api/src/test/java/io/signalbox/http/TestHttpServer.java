@@ -9,7 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.GateCommand;
-import io.signalbox.protocol.model.ModelDirectory;
+import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;

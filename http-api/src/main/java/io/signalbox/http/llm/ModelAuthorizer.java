@@ -7,9 +7,9 @@ import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.ClientRequest;
-import io.signalbox.protocol.model.ModelDirectory;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.support.concurrent.Blocking;
 
 /** Checks that a caller may use a model and the tools that its provider runs. Methods block. */

@@ -1,7 +1,6 @@
-package io.signalbox.protocol.model;
+package io.signalbox.protocol.quota;
 
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.quota.ModelCallRules;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
