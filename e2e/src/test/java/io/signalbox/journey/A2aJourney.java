@@ -112,9 +112,11 @@ class A2aJourney {
                   .toString())
           .contains(hook.url())
           .doesNotContain("opens");
-      Eventually.get("it is told again", tries::get, it -> it == 2);
+      Eventually.get("it is told again", tries::get, it -> it >= 2);
       crews.decide(id, "approve", "yes");
-      Eventually.get("the end is told", tries::get, it -> it == 3);
+      // Notifications are delivered at least once, so their number is not fixed.
+      Eventually.get(
+          "the end is told", () -> hook.received("/").toString(), it -> it.contains("COMPLETED"));
       assertThat(hook.received("/").toString())
           .containsSubsequence("Bearer opens", "INPUT_REQUIRED", "INPUT_REQUIRED", "COMPLETED");
     }
