@@ -76,7 +76,8 @@ class HomeClusterJourney {
   static void start() throws Exception {
     data = TestDataFolders.make("homes");
     Path keys = TestDataFolders.make("homes-keys");
-    HttpsServer safe = safe(RevokingCertificateAuthority.in(keys));
+    RevokingCertificateAuthority authority = RevokingCertificateAuthority.in(keys);
+    HttpsServer safe = safe(authority);
     Path settings =
         Files.writeString(
             data.resolve("settings.conf"),
@@ -101,7 +102,7 @@ class HomeClusterJourney {
             Map.of(
                 "JAVA_TOOL_OPTIONS",
                 "-Djavax.net.ssl.trustStorePassword=changeit -Djavax.net.ssl.trustStore="
-                    + keys.resolve("authority.p12")),
+                    + authority.trustStore()),
             "--port",
             "0",
             "--db-url",

@@ -1,12 +1,16 @@
 package io.signalbox.journey;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -197,5 +201,19 @@ final class RevokingCertificateAuthority {
     String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
     return Files.writeString(
         file, "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, body, label));
+  }
+
+  /** Writes a trust store with the password "changeit" that holds only this authority. */
+  Path trustStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    Path file = folder.resolve("authority.p12");
+    try (InputStream pem = Files.newInputStream(certificate());
+        OutputStream out = Files.newOutputStream(file)) {
+      store.setCertificateEntry(
+          "authority", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+      store.store(out, "changeit".toCharArray());
+    }
+    return file;
   }
 }
