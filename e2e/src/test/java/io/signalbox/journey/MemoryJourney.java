@@ -166,8 +166,11 @@ class MemoryJourney {
         "[]");
     Eventually.get("it is forgotten", () -> crews.items("memory/person:cleo"), kept::equals);
     assertThat(crews.said(run, "text")).isEmpty();
-    assertThat(crews.items("agents/scribe/sessions/" + run + "/export").toString())
-        .doesNotContain("noted");
+    // The session's key is destroyed after the run's.
+    Eventually.get(
+        "the session is erased",
+        () -> crews.items("agents/scribe/sessions/" + run + "/export").toString(),
+        it -> !it.contains("noted"));
     is(client.get("/v1/audit/verify").expect(200).json().path("valid"), "true");
   }
 
