@@ -8,9 +8,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -44,6 +48,7 @@ public final class StandInModelServer implements AutoCloseable {
 
   private final ServerSocket listener = new ServerSocket(0, 4096, InetAddress.getLoopbackAddress());
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong calls = new AtomicLong();
   private volatile TokenPace pace = TokenPace.AGENT;
 
@@ -103,7 +108,7 @@ public final class StandInModelServer implements AutoCloseable {
           answer(out, request.bytes);
         }
       }
-    } catch (IOException | InterruptedException _) {
+    } catch (IOException | InterruptedException | RejectedExecutionException _) {
       // The client has closed the connection, or the server is stopping.
     }
   }
@@ -144,22 +149,52 @@ public final class StandInModelServer implements AutoCloseable {
                 + body));
   }
 
-  private static void stream(OutputStream out, int requestBytes, TokenPace pace)
+  private void stream(OutputStream out, int requestBytes, TokenPace pace)
       throws IOException, InterruptedException {
     long first = System.nanoTime() + pace.firstToken().toNanos();
     DueTime.await(first);
     out.write(STREAM_HEAD);
-    for (int i = 0; i < pace.tokens(); i++) {
-      long due = first + i * pace.interval().toNanos();
-      DueTime.await(due - Math.floorMod(due, TICK_NANOS));
-      out.write(TOKEN_CHUNK);
-    }
+    out.write(TOKEN_CHUNK);
+    sendLaterTokens(out, first, pace);
     out.write(
         bytes(
             chunk(event("[{\"index\":0,\"delta\":{},\"finish_reason\":\"stop\"}]"))
                 + chunk(event("[]" + usage(requestBytes, pace.tokens())))
                 + chunk(END_OF_STREAM + "\n\n")
                 + chunk("")));
+  }
+
+  /**
+   * Lets one platform thread write the tokens of all streams, which costs less than waking a
+   * virtual thread for each. A whole stream fits into a socket's buffer, so a slow reader does not
+   * block it.
+   */
+  private void sendLaterTokens(OutputStream out, long first, TokenPace pace)
+      throws InterruptedException {
+    CountDownLatch remaining = new CountDownLatch(pace.tokens() - 1);
+    Runnable send =
+        () -> {
+          if (remaining.getCount() > 0) {
+            try {
+              out.write(TOKEN_CHUNK);
+              remaining.countDown();
+            } catch (IOException _) {
+              // The stream's own thread meets the same error when it writes the last events.
+              while (remaining.getCount() > 0) {
+                remaining.countDown();
+              }
+            }
+          }
+        };
+    long interval = Math.max(1, pace.interval().toNanos());
+    long second = first + interval;
+    long delay = second - Math.floorMod(second, TICK_NANOS) - System.nanoTime();
+    Future<?> task = ticker.scheduleAtFixedRate(send, delay, interval, TimeUnit.NANOSECONDS);
+    try {
+      remaining.await();
+    } finally {
+      task.cancel(false);
+    }
   }
 
   private static String usage(int requestBytes, int tokens) {
@@ -190,5 +225,6 @@ public final class StandInModelServer implements AutoCloseable {
     listener.close();
     // Interrupting a virtual thread closes the socket on which it waits.
     threads.shutdownNow();
+    ticker.shutdownNow();
   }
 }
