@@ -72,13 +72,23 @@ final class ChatUsage {
     if (excludesCache(reported)) {
       return updated;
     }
-    put(updated, "prompt_tokens", usage.input());
+    long input = reportsFreePrompt(reported) ? 0 : usage.input();
+    put(updated, "prompt_tokens", input);
     put(updated, "completion_tokens", usage.output());
-    put(updated, "total_tokens", usage.input() + usage.output());
+    put(updated, "total_tokens", input + usage.output());
     putDetail(updated, "prompt_tokens_details", "cached_tokens", usage.cachedInput());
     putDetail(updated, "prompt_tokens_details", "cache_write_tokens", usage.cacheWrite());
     putDetail(updated, "completion_tokens_details", "reasoning_tokens", usage.reasoning());
     return updated;
+  }
+
+  /**
+   * OpenRouter reports no prompt tokens for some videos. The gateway estimates them for the cost,
+   * but the client gets the server's own count.
+   */
+  private static boolean reportsFreePrompt(JsonNode usage) {
+    JsonNode prompt = usage.path("prompt_tokens");
+    return prompt.isNumber() && prompt.asLong() == 0 && count(usage, "/completion_tokens") > 0;
   }
 
   private static void putDetail(ObjectNode usage, String group, String name, long count) {

@@ -289,6 +289,19 @@ class ChatProviderCodecTest {
   }
 
   @Test
+  void anEstimateReplacesOnlyAUsageThatReportsNothing() {
+    TokenUsage estimate = TokenUsage.of(69, 18);
+    ObjectNode body = completion("{'content':'A panda.'}", "'stop'");
+    body.set("usage", json("{'prompt_tokens':0,'completion_tokens':18,'total_tokens':18}"));
+    assertThat(ChatCompletions.normalize(body, IDENTITY, estimate).path("usage"))
+        .isEqualTo(body.path("usage"));
+
+    body.set("usage", json("{'prompt_tokens':0,'completion_tokens':0,'total_tokens':0}"));
+    assertThat(ChatCompletions.normalize(body, IDENTITY, estimate).path("usage"))
+        .isEqualTo(json("{'prompt_tokens':69,'completion_tokens':18,'total_tokens':87}"));
+  }
+
+  @Test
   void aFilteredChoiceIsAnAnswerAndAnEmptyBodyIsNot() {
     assertThat(ChatCompletions.hasAnswer(completion("null", "'content_filter: OTHER'"))).isTrue();
     assertThat(ChatCompletions.hasAnswer(completion("{'content':''}", "'stop'"))).isTrue();
