@@ -58,4 +58,15 @@ class AzureModelTest extends ChatContract {
             "/t/oauth2/v2.0/token",
             "Bearer two");
   }
+
+  @Test
+  void aThrottledTokenRequestMayBeRetried() {
+    settings =
+        "azure { api-key = \"\", entra { authority = \"%s\", tenant = t, client-id = app, client-secret = secret } }"
+            .formatted(server.at(""));
+    server.willAnswer(429, "{}");
+    var failure = (ModelAnswer.Failed) models(Duration.ofSeconds(10)).generate(request());
+    assertThat(failure.status()).isEqualTo(503);
+    assertThat(failure.retryable()).isTrue();
+  }
 }

@@ -99,7 +99,7 @@ final class EntraTokenAuthenticator implements ProviderAuthenticator {
       if (response.status() != 200 || !tokenResponse.path("access_token").isTextual()) {
         throw CallException.failed(
             "authentication",
-            response.status() >= 500 ? 503 : 401,
+            response.status() == 429 || response.status() >= 500 ? 503 : 401,
             "Entra ID did not return a token: "
                 + ProviderError.extractMessage(response.body().replace(secret, "***")));
       }
