@@ -29,7 +29,8 @@ import java.util.Optional;
  * the API that was asked for, so the response is judged by its content.
  */
 final class ResponseReader {
-  private static final List<String> SSE_STARTS = List.of("data:", "event:", ":", "id:", "retry:");
+  private static final List<String> SSE_STARTS =
+      List.of("data:", "event:", ":", "id:", "retry:", "error: {");
   private static final int MIN_BUFFER = 2_048;
 
   /** The buffer grows up to this size while the provider is faster than the gateway. */

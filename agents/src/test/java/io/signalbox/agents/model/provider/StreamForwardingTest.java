@@ -149,6 +149,25 @@ class StreamForwardingTest {
   }
 
   @Test
+  void anErrorFieldOfLlamaCppFailsTheCallAlthoughDoneFollows() throws Exception {
+    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    String error = "error: {\"code\":500,\"message\":\"The slot failed.\"}\n\n";
+    server.send(ROLE + words("Transfer 12") + error + DONE);
+
+    assertThat(failed(result.get()).failure().detail()).contains("The slot failed.");
+    assertThat(client.all()).contains("Transfer 12").doesNotContain("slot", "DONE");
+  }
+
+  @Test
+  void anErrorFieldBeforeAnyOutputKeepsItsStatus() throws Exception {
+    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    server.send("error: {\"code\":400,\"message\":\"The prompt is too long.\"}\n\n" + DONE);
+
+    assertThat(failed(result.get()).failure().status()).isEqualTo(400);
+    assertThat(client.opened).isEmpty();
+  }
+
+  @Test
   void aCompleteStreamCountsEvenIfTheProviderKeepsItOpen() throws Exception {
     Future<ProviderResult> result = open("openai", ModelApi.CHAT);
     server.send(ROLE + words("Hi") + STOP).send(USAGE + DONE);

@@ -18,6 +18,9 @@ public final class SseFrameReader implements FrameReader {
   private static final byte[] DATA = "data:".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] EVENT = "event:".getBytes(StandardCharsets.US_ASCII);
 
+  /** Some versions of llama.cpp report a failure in this field, and then end as if all was well. */
+  private static final byte[] ERROR = "error:".getBytes(StandardCharsets.US_ASCII);
+
   // These positions are relative to the start of the frame, because the caller moves the bytes.
   private int scanned;
   private int lineStart;
@@ -68,8 +71,11 @@ public final class SseFrameReader implements FrameReader {
       throws IOException {
     boolean isData = startsWith(bytes, line, end, DATA);
     boolean isEvent = !isData && startsWith(bytes, line, end, EVENT);
+    boolean isError = !isData && startsWith(bytes, line, end, ERROR);
     int owner = frame;
-    if (dataStart >= 0 && joinedData == null && (isData || (isEvent && !type.isEmpty()))) {
+    if (dataStart >= 0
+        && joinedData == null
+        && (isData || isError || (isEvent && !type.isEmpty()))) {
       JsonNode complete = ProviderJson.parse(bytes, frame + dataStart, frame + dataEnd);
       if (complete.isObject()) {
         deliver(complete, closed(bytes, frame, line), receiver);
@@ -81,6 +87,9 @@ public final class SseFrameReader implements FrameReader {
       type = new String(bytes, value, end - value, StandardCharsets.UTF_8);
     } else if (isData) {
       addData(bytes, owner, valueStart(bytes, line + DATA.length, end), end);
+    } else if (isError && valueStart(bytes, line + ERROR.length, end) < end) {
+      type = "error";
+      addData(bytes, owner, valueStart(bytes, line + ERROR.length, end), end);
     }
     return owner;
   }

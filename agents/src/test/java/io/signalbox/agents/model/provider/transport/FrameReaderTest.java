@@ -69,6 +69,16 @@ class FrameReaderTest {
   }
 
   @Test
+  void anErrorFieldIsAnEventOfItsOwn() throws IOException {
+    assertFrames(
+        SseFrameReader::new,
+        "data: {}\nerror: {\"code\":500}\ndata: [DONE]\n\n",
+        "|{}|data: {}\n\n",
+        "error|{\"code\":500}|error: {\"code\":500}\n\n",
+        "|\"[DONE]\"|data: [DONE]\n\n");
+  }
+
+  @Test
   void jsonObjectsMayStandInLinesOrInAnArray() throws IOException {
     String tricky = "{\"t\":\"}\\\"{\\\\\",\"o\":{}}";
     assertFrames(JsonFrameReader::new, tricky + "\n{\n}\n", "|" + tricky + "|", "|{}|");
