@@ -1,6 +1,7 @@
 package io.signalbox.agents;
 
 import io.signalbox.agents.builtin.SharedServiceExecutor;
+import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ConfiguredModelDirectory;
@@ -52,6 +53,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
@@ -155,9 +157,15 @@ public final class AgentsModule {
       ModelCallRulesSource limits,
       PseudonymStore pseudonyms,
       SharedAgentServices sharedServices) {
+    Function<ModelCallRecord, CompletionStage<?>> callLog =
+        call -> sharedServices.threads().record(List.of(call), Optional.empty());
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
-            settings.guardrails(), new EgressGuard(settings.tools().egress()), pseudonyms);
+            settings.guardrails(),
+            new EgressGuard(settings.tools().egress()),
+            pseudonyms,
+            new JudgeCallLogger(
+                callLog, settings.models().prices()::costMicros, InstantSource.system()));
     ClusterSharding sharding = ClusterSharding.get(system);
     ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.tools().egress());
     QuotaAccounting accounts =
@@ -171,9 +179,7 @@ public final class AgentsModule {
             settings.estimate(),
             settings.sessions().modelTimeout(),
             new ModelFallbackRouter(InstantSource.system()),
-            new AgentCallLogger(
-                call -> sharedServices.threads().record(List.of(call), Optional.empty()),
-                InstantSource.system()),
+            new AgentCallLogger(callLog, InstantSource.system()),
             InstantSource.system());
     RunCommandSender runs = BlobOffloadingRunClient.wrap(RunCommandSender.sharded(system), blobs);
     SessionDependencies dependencies =

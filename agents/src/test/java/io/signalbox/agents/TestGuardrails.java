@@ -1,12 +1,16 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates guardrails with default settings and an in-memory pseudonym store. */
 public final class TestGuardrails {
@@ -18,6 +22,10 @@ public final class TestGuardrails {
   public static GuardrailEnforcer standard() {
     var guard = ConfigFactory.load().getConfig("signalbox.agents.guardrails");
     return GuardrailEnforcer.create(
-        GuardrailSettings.from(guard), new EgressGuard(EGRESS), new InMemoryPseudonymStore());
+        GuardrailSettings.from(guard),
+        new EgressGuard(EGRESS),
+        new InMemoryPseudonymStore(),
+        new JudgeCallLogger(
+            CompletableFuture::completedStage, (_, _) -> Optional.empty(), InstantSource.system()));
   }
 }

@@ -290,6 +290,14 @@ class GuardrailJourney {
       assertThat(outside.received("/say")).isEmpty();
       admin.post("/v1/tools/speaker/call", "{arguments: {text: Good morning}}").expect(200);
       assertThat(outside.received("/say")).hasSize(1);
+      int judged = outside.received("/judge").size();
+      assertThat(
+              admin.get("/v1/model-calls?caller=system:guardrail").expect(200).json().path("items"))
+          .hasSize(judged);
+      assertThat(admin.get("/v1/usage?by=provider").expect(200).json().path("items"))
+          .filteredOn(it -> it.path("provider").asText().equals("judge"))
+          .extracting(it -> List.of(it.path("calls").asInt(), it.path("failedCalls").asInt()))
+          .containsExactly(List.of(judged - 1, 1));
     }
   }
 

@@ -313,6 +313,16 @@ class NativeModelApisJourney {
     assertThat(ask(payer, "", path, "m").expect(200).header("Signalbox-Output-Limit"))
         .isEqualTo("4096");
     assertThat(MODEL.lastPrompt()).contains("_tokens\":4096");
+
+    String small = "{model: m, max_tokens: 5, %s messages: [{role: user, content: [%s]}]}";
+    String text = "{type: text, text: a}";
+    payer.post(path, small.formatted("n_predict: -1,", text)).expect(200);
+    assertThat(MODEL.lastPrompt()).contains("\"n_predict\":4096", "_tokens\":5");
+    payer.post(path, small.formatted("n_predict: 1000000,", text)).expect(429);
+    payer.post(path, small.formatted("best_of: 200000,", text)).expect(429);
+    String file = small.formatted("", "{type: file, file: {file_id: f}}");
+    assertThat(payer.post(path, file).expect(429).json().at("/error/message").asText())
+        .contains("reserves 1050000 tokens");
   }
 
   @Test

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.InspectionScope;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.DetectorSpec;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import java.util.List;
 
@@ -14,6 +16,9 @@ import java.util.List;
  * may block.
  */
 public interface DetectorDescriptor extends DetectorSpec {
+  /** The run that the content belongs to, and the place at which the guardrails apply. */
+  record Source(RunId run, Guardrail.Location where) {}
+
   /**
    * One text to inspect.
    *
@@ -26,7 +31,8 @@ public interface DetectorDescriptor extends DetectorSpec {
       String fieldName,
       JsonNode options,
       GuardrailStage stage,
-      InspectionScope scope) {}
+      InspectionScope scope,
+      Source source) {}
 
   /**
    * Returns the matches in the text.

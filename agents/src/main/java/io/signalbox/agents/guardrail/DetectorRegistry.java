@@ -89,7 +89,8 @@ public final class DetectorRegistry implements DetectorCatalog {
       GuardrailCheck check,
       GuardrailStage stage,
       JsonTextExtractor.Text text,
-      InspectionScope scope)
+      InspectionScope scope,
+      DetectorDescriptor.Source source)
       throws DetectorUnavailableException {
     return find(check)
         .orElseThrow(
@@ -98,7 +99,8 @@ public final class DetectorRegistry implements DetectorCatalog {
                     "unknown-detector",
                     "The detector \"" + check.detector() + "\" is not registered."))
         .detect(
-            new DetectorDescriptor.Input(text.text(), text.key(), check.options(), stage, scope));
+            new DetectorDescriptor.Input(
+                text.text(), text.key(), check.options(), stage, scope, source));
   }
 
   private Optional<DetectorDescriptor> find(GuardrailCheck check) {

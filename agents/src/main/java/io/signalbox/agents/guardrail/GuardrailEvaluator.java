@@ -5,6 +5,7 @@ import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.InspectionScope;
 import io.signalbox.agents.guardrail.injection.InspectionTimeoutException;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -107,13 +108,14 @@ public final class GuardrailEvaluator {
   }
 
   /** Inspects all texts in the content. */
-  public Evaluation evaluate(GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
-    return newBatch().evaluate(stage, guardrails, content);
+  public Evaluation evaluate(
+      RunId run, GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+    return newBatch(run).evaluate(stage, guardrails, content);
   }
 
   /** Starts the time limit for several pieces of content that belong together. */
-  public Batch newBatch() {
-    return new Batch();
+  public Batch newBatch(RunId run) {
+    return new Batch(run);
   }
 
   /**
@@ -123,8 +125,11 @@ public final class GuardrailEvaluator {
   public final class Batch {
     private final Instant deadline = Instant.now().plus(timeout);
     private final Map<GuardrailCheck, String> failures = new HashMap<>();
+    private final RunId run;
 
-    private Batch() {}
+    private Batch(RunId run) {
+      this.run = run;
+    }
 
     /** Inspects all texts in one piece of content. */
     public Evaluation evaluate(
@@ -135,12 +140,14 @@ public final class GuardrailEvaluator {
       JsonTextExtractor.Texts texts = JsonTextExtractor.extract(content, maxCharacters);
       int characters = texts.all().stream().mapToInt(it -> it.text().length()).sum();
       InspectionScope scope = new InspectionScope(characters, deadline);
+      var source = new DetectorDescriptor.Source(run, guardrails.where());
       List<LocatedFinding> found = new ArrayList<>();
       boolean isConclusive = true;
       for (Guardrail rule : guardrails.rules()) {
         for (GuardrailCheck check : rule.checks()) {
           if (check.on().contains(stage) && detectors.inspectsContent(check)) {
-            isConclusive &= runCheck(stage, rule, check, texts.all(), scope, found, failures);
+            isConclusive &=
+                runCheck(stage, rule, check, texts.all(), scope, source, found, failures);
             if (!texts.complete()) {
               found.add(uninspectedFinding(rule, check, stage, ""));
             }
@@ -174,6 +181,7 @@ public final class GuardrailEvaluator {
       GuardrailCheck check,
       List<JsonTextExtractor.Text> texts,
       InspectionScope scope,
+      DetectorDescriptor.Source source,
       List<LocatedFinding> found,
       Map<GuardrailCheck, String> failures) {
     for (JsonTextExtractor.Text text : texts) {
@@ -184,7 +192,7 @@ public final class GuardrailEvaluator {
       }
       try {
         scope.checkDeadline();
-        for (DetectorMatch hit : detectors.detect(check, stage, text, scope)) {
+        for (DetectorMatch hit : detectors.detect(check, stage, text, scope, source)) {
           found.add(
               new LocatedFinding(
                   new GuardrailFinding(

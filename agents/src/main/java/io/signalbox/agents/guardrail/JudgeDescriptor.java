@@ -36,7 +36,7 @@ record JudgeDescriptor(JudgeDetector classifiers) implements DetectorDescriptor 
 
   @Override
   public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
-    return classifiers.find(input.options(), input.stage(), input.text());
+    return classifiers.find(input.source(), input.options(), input.stage(), input.text());
   }
 
   /** System prompts are trusted, and the model's earlier replies were inspected as output. */

@@ -1,6 +1,7 @@
 package io.signalbox.agents.guardrail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -13,14 +14,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The {@code url} detector, which calls an external classifier or model over HTTP. The request is
  * {@code POST {"text", "stage"}}. The response has a {@code score} from 0 to 1 and an optional
- * {@code label}.
+ * {@code label}. Every request that the egress rules allow is added to the call log.
  */
 public final class JudgeDetector {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -30,21 +33,28 @@ public final class JudgeDetector {
   private final HttpClient client;
   private final EgressGuard egress;
   private final Map<String, String> credentials;
+  private final JudgeCallLogger calls;
 
   /**
    * Creates a detector whose requests are subject to the egress rules.
    *
    * @param credentials values of the Authorization header, by the name that a check uses
    */
-  public JudgeDetector(HttpClient client, EgressGuard egress, Map<String, String> credentials) {
+  public JudgeDetector(
+      HttpClient client,
+      EgressGuard egress,
+      Map<String, String> credentials,
+      JudgeCallLogger calls) {
     this.client = client;
     this.egress = egress;
     this.credentials = Map.copyOf(credentials);
+    this.calls = calls;
   }
 
-  List<DetectorMatch> find(JsonNode options, GuardrailStage stage, String text)
+  List<DetectorMatch> find(
+      DetectorDescriptor.Source source, JsonNode options, GuardrailStage stage, String text)
       throws DetectorUnavailableException {
-    JsonNode response = requestScore(options, stage, text);
+    JsonNode response = requestScore(source, options, stage, text);
     double score = response.path("score").asDouble(-1);
     if (score < 0 || score > 1) {
       throw new DetectorUnavailableException(
@@ -58,7 +68,8 @@ public final class JudgeDetector {
         : List.of();
   }
 
-  private JsonNode requestScore(JsonNode options, GuardrailStage stage, String text)
+  private JsonNode requestScore(
+      DetectorDescriptor.Source source, JsonNode options, GuardrailStage stage, String text)
       throws DetectorUnavailableException {
     String body = Json.object().put("text", text).put("stage", stage.text()).toString();
     Duration timeout =
@@ -74,25 +85,40 @@ public final class JudgeDetector {
       request.header("Authorization", credential);
     }
     try (EgressGuard.Permit _ = egress.permit(url)) {
-      HttpResponse<String> response =
-          client.send(
-              request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
-      if (response.statusCode() != 200) {
-        throw new DetectorUnavailableException(
-            "judge-" + response.statusCode(),
-            "The judge responded with HTTP status " + response.statusCode() + " instead of 200.");
-      }
-      return Json.MAPPER.readTree(response.body());
+      return send(source, request.build());
     } catch (CallException e) {
       throw new DetectorUnavailableException(
           "judge-refused", "The request to the judge is not allowed: " + e.getMessage());
+    }
+  }
+
+  private JsonNode send(DetectorDescriptor.Source source, HttpRequest request)
+      throws DetectorUnavailableException {
+    Instant startedAt = calls.clock().instant();
+    int status = 502;
+    JsonNode body = MissingNode.getInstance();
+    try {
+      HttpResponse<String> response =
+          client.send(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
+      status = response.statusCode();
+      if (status != 200) {
+        throw new DetectorUnavailableException(
+            "judge-" + status,
+            "The judge responded with HTTP status " + status + " instead of 200.");
+      }
+      body = Json.MAPPER.readTree(response.body());
+      return body;
     } catch (IOException e) {
+      status = e instanceof HttpTimeoutException ? 504 : 502;
       throw new DetectorUnavailableException(
           "judge-unreachable", "The request to the judge failed: " + e);
     } catch (InterruptedException e) {
+      status = 499;
       Thread.currentThread().interrupt();
       throw new DetectorUnavailableException(
           "judge-interrupted", "The request to the judge was interrupted.");
+    } finally {
+      calls.record(source, request.uri(), startedAt, status, body);
     }
   }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -73,7 +74,13 @@ class DetectorRegistryTest {
         new AppliedGuardrails(
             new Guardrail.Location("default", "a", ""), List.of(guardrail), false);
     return new GuardrailEvaluator(registry, 1000, Duration.ofMinutes(1))
-        .evaluate(GuardrailStage.INPUT, guards, Json.object().put("text", text)).findings().stream()
+            .evaluate(
+                new RunId("acme", "run"),
+                GuardrailStage.INPUT,
+                guards,
+                Json.object().put("text", text))
+            .findings()
+            .stream()
             .map(it -> it.rule())
             .toList();
   }

@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.model.provider.ModelPrice;
+import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +35,11 @@ import org.junit.jupiter.api.Test;
 
 /** A classifier elsewhere is asked only where calls may go, and believed only if it is clear. */
 class JudgeDetectorTest {
+  private static final DetectorDescriptor.Source SOURCE =
+      new DetectorDescriptor.Source(
+          new RunId("acme", "run"), new Guardrail.Location("shop", "clerk", ""));
+
+  private final List<ModelCallRecord> logged = new ArrayList<>();
   private final AtomicInteger asked = new AtomicInteger();
   private volatile String answer = "";
   private HttpServer server;
@@ -55,40 +70,81 @@ class JudgeDetectorTest {
     return Json.object().put("url", "http://127.0.0.1:" + server.getAddress().getPort() + "/");
   }
 
-  private static JudgeDetector judges(boolean loopback) {
+  private JudgeDetector judges(boolean loopback) {
     EgressGuard egress =
         new EgressGuard(new EgressSettings(List.of("*"), List.of(), loopback, Set.of()));
-    return new JudgeDetector(HttpClient.newHttpClient(), egress, Map.of());
+    return new JudgeDetector(
+        HttpClient.newHttpClient(),
+        egress,
+        Map.of(),
+        new JudgeCallLogger(
+            call -> CompletableFuture.completedStage(logged.add(call)),
+            new ModelPriceTable(Map.of("own/guard", new ModelPrice(2, 10)))::costMicros,
+            InstantSource.system()));
+  }
+
+  @Test
+  void aCallIsLoggedWithTheModelAndTokensThatTheJudgeReports() throws Exception {
+    answer =
+        """
+        {"score": 0, "model": "own/guard", "usage": {"prompt_tokens": 100, "output_tokens": 3}}
+        """;
+    judges(true).find(SOURCE, options(), GuardrailStage.INPUT, "text");
+    assertThat(logged).hasSize(1);
+    ModelCallRecord call = logged.getFirst();
+    assertThat(call.origin())
+        .isEqualTo(
+            new ModelCallRecord.Origin(
+                "acme",
+                Optional.of("run"),
+                "system:guardrail",
+                "shop",
+                Optional.of("clerk"),
+                "judge/127.0.0.1",
+                Map.of()));
+    assertThat(call.model()).isEqualTo("own/guard");
+    assertThat(call.usage()).isEqualTo(TokenUsage.of(100, 3));
+    assertThat(call.costMicros()).contains(230L);
+  }
+
+  @Test
+  void aCallWithoutReportedTokensIsUnpricedInsteadOfFree() throws Exception {
+    answer = "{\"score\": 0, \"model\": \"own/guard\"}";
+    judges(true).find(SOURCE, options(), GuardrailStage.INPUT, "text");
+    assertThat(logged).singleElement().satisfies(it -> assertThat(it.costMicros()).isEmpty());
   }
 
   @Test
   void aScoreAtTheThresholdIsAHit() throws Exception {
     answer = "{\"score\": 0.7, \"label\": \"rude words\"}";
     ObjectNode options = options().put("threshold", 0.7);
-    assertThat(judges(true).find(options, GuardrailStage.INPUT, "text"))
+    assertThat(judges(true).find(SOURCE, options, GuardrailStage.INPUT, "text"))
         .singleElement()
         .satisfies(hit -> assertThat(hit.score()).isEqualTo(0.7));
-    assertThat(judges(true).find(options.put("threshold", 0.71), GuardrailStage.INPUT, "text"))
+    assertThat(
+            judges(true).find(SOURCE, options.put("threshold", 0.71), GuardrailStage.INPUT, "text"))
         .isEmpty();
   }
 
   @Test
   void nobodyInsideIsAskedUnlessTheOperatorAllowsIt() {
     answer = "{\"score\": 1}";
-    assertThatThrownBy(() -> judges(false).find(options(), GuardrailStage.INPUT, "text"))
+    assertThatThrownBy(() -> judges(false).find(SOURCE, options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class)
         .hasMessageContaining("egress");
     assertThat(asked).hasValue(0);
+    assertThat(logged).isEmpty();
   }
 
   @Test
   void anAnswerThatIsTooLongOrUnclearIsNone() {
     answer = "{\"score\": 1, \"label\": \"" + "x".repeat(100_000) + "\"}";
-    assertThatThrownBy(() -> judges(true).find(options(), GuardrailStage.INPUT, "text"))
+    assertThatThrownBy(() -> judges(true).find(SOURCE, options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class);
     answer = "{\"score\": 7}";
-    assertThatThrownBy(() -> judges(true).find(options(), GuardrailStage.INPUT, "text"))
+    assertThatThrownBy(() -> judges(true).find(SOURCE, options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class)
         .hasMessageContaining("between 0 and 1");
+    assertThat(logged).extracting(it -> it.result().status()).containsExactly(502, 200);
   }
 }

@@ -63,7 +63,7 @@ final class SessionEntityHarness implements AutoCloseable {
               new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
               InstantSource.system()),
           new ModelPriceTable(Map.of()),
-          new TokenEstimateSettings(2, 8),
+          new TokenEstimateSettings(2, 8, 0, 0),
           Duration.ofSeconds(20),
           new ModelFallbackRouter(InstantSource.system()),
           new AgentCallLogger(CompletableFuture::completedStage, InstantSource.system()),

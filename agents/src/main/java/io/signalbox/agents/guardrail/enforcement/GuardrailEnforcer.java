@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.guardrail.DetectorRegistry;
 import io.signalbox.agents.guardrail.GuardrailEvaluator;
+import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.JudgeDetector;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.TopicDetector;
@@ -59,14 +60,17 @@ public final class GuardrailEnforcer {
    * @param egress the egress rules for requests to external judges
    */
   public static GuardrailEnforcer create(
-      GuardrailSettings settings, EgressGuard egress, PseudonymStore pseudonyms) {
+      GuardrailSettings settings,
+      EgressGuard egress,
+      PseudonymStore pseudonyms,
+      JudgeCallLogger judgeCalls) {
     var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
     var client = HttpClient.newBuilder().connectTimeout(settings.requestTimeout()).build();
     var detectors =
         DetectorRegistry.builtIn(
             new InjectionDetector(embedder, InjectionClassifier.loadBundled()),
             new TopicDetector(embedder),
-            new JudgeDetector(client, egress, settings.credentials()),
+            new JudgeDetector(client, egress, settings.credentials(), judgeCalls),
             settings.region());
     return new GuardrailEnforcer(
         new GuardrailEvaluator(detectors, settings.maxCharacters(), settings.scanTimeout()),
@@ -100,7 +104,7 @@ public final class GuardrailEnforcer {
       return new Inspection(content, Optional.empty(), "");
     }
     long startNanos = System.nanoTime();
-    var evaluation = evaluator.evaluate(stage, guardrails, content);
+    var evaluation = evaluator.evaluate(run, stage, guardrails, content);
     JsonNode redacted = content;
     if (evaluation.verdict() == Verdict.PASSED && !evaluation.redactions().isEmpty()) {
       var names =

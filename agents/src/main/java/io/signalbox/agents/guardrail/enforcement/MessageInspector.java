@@ -127,7 +127,7 @@ public final class MessageInspector {
   public MessageVerdict inspectResponse(
       InspectedCall call, AppliedGuardrails guards, ModelDocument response) {
     long startNanos = System.nanoTime();
-    GuardrailEvaluator.Batch batch = enforcer.evaluator().newBatch();
+    GuardrailEvaluator.Batch batch = enforcer.evaluator().newBatch(call.run());
     AppliedGuardrails uncleared = withChecks(guards, _ -> true);
     List<Flagged> flagged = new ArrayList<>();
     for (MessageContent message : response.messages()) {
@@ -147,7 +147,7 @@ public final class MessageInspector {
 
   private List<Flagged> evaluateRequest(
       InspectedCall call, AppliedGuardrails guards, ModelDocument request) {
-    GuardrailEvaluator.Batch batch = enforcer.evaluator().newBatch();
+    GuardrailEvaluator.Batch batch = enforcer.evaluator().newBatch(call.run());
     AppliedGuardrails all = withChecks(guards, _ -> true);
     AppliedGuardrails own = withChecks(guards, enforcer.detectors()::inspectsOwnMessages);
     String version = digest(call.run().tenant(), Json.tree(guards.rules()));

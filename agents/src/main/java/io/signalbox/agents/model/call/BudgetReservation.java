@@ -1,12 +1,10 @@
 package io.signalbox.agents.model.call;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelRoute;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Reserves the maximum cost of a model call against the budgets and settles the actual usage
@@ -86,7 +83,7 @@ record BudgetReservation(
       }
       Outcome.Failed it = refusal.get();
       if (isLast || it.limited().isEmpty()) {
-        return new ModelAnswer.Failed(it.status(), it.detail(), it.retryAfter(), it.limited())
+        return new ModelAnswer.Failed(it.status(), explain(it), it.retryAfter(), it.limited())
             .withCode(it.errorCode());
       }
     }
@@ -98,14 +95,16 @@ record BudgetReservation(
     if (request.api() == ModelApi.EMBEDDINGS) {
       return List.of(new Offer(0, false));
     }
-    Optional<Integer> requested = ClientCodecs.of(request.api()).maxOutputTokens(request.body());
+    OutputDemand demand = new OutputDemand(request);
+    Optional<Integer> requested = demand.limit();
     Optional<Integer> lower =
         target.maxOutputTokens().filter(it -> it < requested.orElse(Integer.MAX_VALUE));
     if (lower.isPresent() || requested.isPresent()) {
       return List.of(new Offer(lower.orElseGet(requested::get), lower.isPresent()));
     }
     Optional<Integer> known = modelAccounts.prices().maxOutputTokens(target.model());
-    List<Offer> offers = new ArrayList<>(List.of(new Offer(known.orElse(LARGEST_OUTPUT), false)));
+    int largest = Math.max(known.orElse(LARGEST_OUTPUT), demand.largestLimit());
+    List<Offer> offers = new ArrayList<>(List.of(new Offer(largest, false)));
     // A server may refuse a limit above its own, so only a known model gets a limit in between.
     known
         .map(it -> it / HEADROOM)
@@ -121,9 +120,7 @@ record BudgetReservation(
     ClientRequest request = context.request();
     return offer.imposed()
         ? new Limited(
-            request.withBody(
-                ClientCodecs.of(request.api()).withMaxOutputTokens(request.body(), offer.tokens())),
-            Optional.of(offer.tokens()))
+            new OutputDemand(request).limitedTo(offer.tokens()), Optional.of(offer.tokens()))
         : new Limited(request, Optional.empty());
   }
 
@@ -139,8 +136,8 @@ record BudgetReservation(
                 requestSize.bytes(),
                 body.elements(context.request().api().messagesField()).size()
                     + body.elements(ModelApi.TOOLS_FIELD).size(),
-                (long) maxOutputTokens * choices(body));
-    long inputTokens = most.inputTokens() + heldInputTokens;
+                new OutputDemand(context.request()).totalTokens(maxOutputTokens));
+    long inputTokens = most.inputTokens() + heldInputTokens + unseenInputTokens();
     return new Bill(
             context.tenant(),
             call.key() + "/" + call.attempt() + "/" + attempt.number(),
@@ -161,15 +158,17 @@ record BudgetReservation(
         .withAncestors(origin.namespaces(), origin.root());
   }
 
-  /** Returns the number of replies that the request asks for. */
-  private static int choices(RawJson body) {
-    int most =
-        Stream.of("generationConfig", "generation_config")
-            .map(body::field)
-            .flatMap(it -> Stream.of(it.path("candidateCount"), it.path("candidate_count")))
-            .mapToInt(JsonNode::asInt)
-            .reduce(body.field("n").asInt(), Math::max);
-    return Math.clamp(most, 1, 128);
+  private long unseenInputTokens() {
+    return modelAccounts.estimate().unseenInputTokens(context.request(), requestSize);
+  }
+
+  /** Says why a small request needs a large part of a budget. */
+  private String explain(Outcome.Failed refusal) {
+    long unseen = refusal.limited().isPresent() ? unseenInputTokens() : 0;
+    return unseen == 0
+        ? refusal.detail()
+        : "%s%s The request reserves %d tokens for input that the provider adds from files, stored content or its own tools. Send that content in the request, or raise the budget."
+            .formatted(refusal.detail(), refusal.detail().endsWith(".") ? "" : ".", unseen);
   }
 
   private ModelAnswer callAndSettle(Bill bill, Supplier<ModelAnswer> model) {

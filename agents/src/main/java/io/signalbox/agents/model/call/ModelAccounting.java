@@ -102,7 +102,8 @@ public record ModelAccounting(
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     PromptProfile profile =
-        new PromptProfile(TokenEstimateSettings.size(request), !request.tools().isEmpty(), false);
+        new PromptProfile(
+            TokenEstimateSettings.size(request), !request.tools().isEmpty(), false, false);
     return router.execute(
         new ModelFallbackRouter.RoutingRequest(
             tenant,

@@ -3,16 +3,27 @@ package io.signalbox.agents.model.call;
 import com.typesafe.config.Config;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientCodecs;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.run.Usage;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /**
  * Estimates the maximum number of tokens of a model call before it is made.
  *
  * @param bytesPerToken the minimum number of text bytes per token
  * @param tokensPerMessage the token overhead of each message and each tool
+ * @param referencedInputTokens the input of a request that refers to files or stored content
+ * @param hostedToolTokens the input that the tools at the provider add to a request
  */
-public record TokenEstimateSettings(double bytesPerToken, int tokensPerMessage) {
+public record TokenEstimateSettings(
+    double bytesPerToken, int tokensPerMessage, int referencedInputTokens, int hostedToolTokens) {
+  /** These count as hosted tools for permissions, but they are content that the provider stores. */
+  private static final Set<String> STORED_CONTENT = Set.of("cached_content", "prompt");
+
   public TokenEstimateSettings {
     if (!(bytesPerToken >= 1 && bytesPerToken <= 16)
         || tokensPerMessage < 0
@@ -21,12 +32,34 @@ public record TokenEstimateSettings(double bytesPerToken, int tokensPerMessage) 
           "signalbox.agents.quota: bytes-per-token must be from 1 to 16, tokens-per-message from 0 to"
               + " 1000");
     }
+    if (referencedInputTokens < 0 || hostedToolTokens < 0) {
+      throw new IllegalArgumentException(
+          "signalbox.agents.quota: referenced-input-tokens (%d) and hosted-tool-tokens (%d) must be at least 0."
+              .formatted(referencedInputTokens, hostedToolTokens));
+    }
   }
 
   /** Reads the {@code quota} section. */
   public static TokenEstimateSettings from(Config config) {
     return new TokenEstimateSettings(
-        config.getDouble("bytes-per-token"), config.getInt("tokens-per-message"));
+        config.getDouble("bytes-per-token"),
+        config.getInt("tokens-per-message"),
+        config.getInt("referenced-input-tokens"),
+        config.getInt("hosted-tool-tokens"));
+  }
+
+  /**
+   * Returns the tokens to reserve for input whose size the request does not show. All references
+   * share one amount, because the model's context window bounds their sum.
+   */
+  long unseenInputTokens(ClientRequest request, PromptProfile profile) {
+    Set<String> hosted =
+        request.api() == ModelApi.EMBEDDINGS
+            ? Set.of()
+            : ClientCodecs.of(request.api()).hostedTools(request.body());
+    boolean refers = profile.references() || hosted.stream().anyMatch(STORED_CONTENT::contains);
+    return (refers ? referencedInputTokens : 0L)
+        + (STORED_CONTENT.containsAll(hosted) ? 0L : hostedToolTokens);
   }
 
   static long size(ModelRequest request) {

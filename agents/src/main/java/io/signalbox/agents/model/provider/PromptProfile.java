@@ -6,8 +6,10 @@ import io.signalbox.protocol.llm.wire.RawJson;
  * The size of a request's input, and whether it has tools or images.
  *
  * @param bytes the size of the text; an image counts as a fixed amount regardless of its size
+ * @param references whether the request names a document or a recording by URL or id, whose size is
+ *     not part of {@code bytes}
  */
-public record PromptProfile(long bytes, boolean tools, boolean images) {
+public record PromptProfile(long bytes, boolean tools, boolean images, boolean references) {
   private static final int BYTES_PER_TOKEN = 4;
 
   /** Measures a request in any API. */

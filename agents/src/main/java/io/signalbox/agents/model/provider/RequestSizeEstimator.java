@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,9 +28,23 @@ final class RequestSizeEstimator {
   private static final int RECORDING_COMPRESSION = 50;
 
   private static final List<String> MEDIA_HINTS =
-      List.of("image", "file_data", "base64", "inlineData", "inline_data", "input_audio");
-  private static final Set<String> IMAGE_TYPES = Set.of("image", "image_url", "input_image");
+      Stream.concat(
+              Stream.of(
+                  "image",
+                  "input_image",
+                  "computer_screenshot",
+                  "base64",
+                  "inlineData",
+                  "inline_data",
+                  "input_audio"),
+              FileReferences.HINTS.stream())
+          .toList();
+  private static final String HINT_INITIALS =
+      MEDIA_HINTS.stream().map(it -> it.substring(0, 1)).distinct().collect(Collectors.joining());
+  private static final Set<String> IMAGE_TYPES =
+      Set.of("image", "image_url", "input_image", "computer_screenshot");
   private static final Set<String> DATA_FIELDS = Set.of("data", "file_data", "url");
+  private static final String ASCII_ESCAPE = "\\u00";
   private static final Pattern BASE64_START = Pattern.compile("[\\w+/-]{200}");
   private static final Pattern PDF_PAGE = Pattern.compile("/Type\\s{0,9}/Page\\b");
 
@@ -38,45 +53,71 @@ final class RequestSizeEstimator {
   static PromptProfile profile(RawJson request) {
     boolean tools = !request.elements(ModelApi.TOOLS_FIELD).isEmpty();
     String text = new String(request.bytes(), StandardCharsets.ISO_8859_1);
-    if (MEDIA_HINTS.stream().noneMatch(hint -> containsKeyword(text, hint))) {
-      return new PromptProfile(text.length(), tools, false);
+    if (!containsHint(text) && !escapesLetters(text)) {
+      return new PromptProfile(text.length(), tools, false, false);
     }
     Size size = size("", request.tree());
-    return new PromptProfile(size.bytes(), tools, size.images());
+    return new PromptProfile(size.bytes(), tools, size.images(), size.references());
   }
 
-  /** Looks for a JSON string that starts with the word, or with the word after "input_". */
-  private static boolean containsKeyword(String text, String word) {
-    return text.contains("\"" + word) || (word.equals("image") && text.contains("\"input_image"));
+  /** Looks in one pass for a JSON string that starts with a hint. */
+  private static boolean containsHint(String text) {
+    // The text ends with a brace, so a character follows every quote.
+    for (int at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
+      if (HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0) {
+        for (String hint : MEDIA_HINTS) {
+          if (text.startsWith(hint, at + 1)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
-  private record Size(long bytes, boolean images) {
+  /** Returns whether an ASCII letter may be written as an escape, which would hide a hint. */
+  private static boolean escapesLetters(String text) {
+    for (int at = text.indexOf(ASCII_ESCAPE); at >= 0; at = text.indexOf(ASCII_ESCAPE, at + 1)) {
+      char digit = text.charAt(at + ASCII_ESCAPE.length());
+      if (digit >= '4' && digit <= '7') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private record Size(long bytes, boolean images, boolean references) {
     Size plus(Size other) {
-      return new Size(bytes + other.bytes, images || other.images);
+      return new Size(bytes + other.bytes, images || other.images, references || other.references);
     }
   }
 
   private static Size size(String name, JsonNode value) {
     if (isImage(value)) {
-      return new Size(BYTES_PER_IMAGE + textBesideImage("", value), true);
+      return new Size(BYTES_PER_IMAGE + textBesideImage("", value), true, containsReference(value));
     }
     if (value.isObject()) {
       return value
           .propertyStream()
           .map(it -> size(it.getKey(), it.getValue()))
-          .reduce(new Size(name.length(), false), Size::plus);
+          .reduce(new Size(name.length(), false, FileReferences.isReference(value)), Size::plus);
     }
     if (value.isArray()) {
       return value
           .valueStream()
           .map(it -> size("", it))
-          .reduce(new Size(name.length(), false), Size::plus);
+          .reduce(new Size(name.length(), false, false), Size::plus);
     }
     String text = value.asText();
     long bytes =
         (DATA_FIELDS.contains(name) ? fileSize(text) : Optional.<Long>empty())
             .orElseGet(() -> (long) text.getBytes(StandardCharsets.UTF_8).length);
-    return new Size(name.length() + bytes + 2, false);
+    return new Size(name.length() + bytes + 2, false, false);
+  }
+
+  private static boolean containsReference(JsonNode value) {
+    return FileReferences.isReference(value)
+        || value.valueStream().anyMatch(RequestSizeEstimator::containsReference);
   }
 
   /** Any object can have the fields of an image, so all but the picture itself counts as text. */
@@ -97,7 +138,7 @@ final class RequestSizeEstimator {
     return name.length() + (isPicture ? 0L : text.getBytes(StandardCharsets.UTF_8).length);
   }
 
-  private static boolean isImage(JsonNode value) {
+  static boolean isImage(JsonNode value) {
     return (IMAGE_TYPES.contains(value.path("type").asText())
             && (value.has("image_url") || value.has("source") || value.has("file_id")))
         || Stream.of("mimeType", "mime_type")

@@ -48,6 +48,49 @@ class RequestSizeEstimatorTest {
     assertThat(profile(part.formatted("word ".repeat(20_000))).bytes()).isGreaterThan(100_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'file','file':{'file_id':'f'}}",
+        "{'type':'file','file':{'file_data':'https://example.org/a.pdf'}}",
+        "{'type':'input_file','file_url':'https://example.org/a.pdf'}",
+        "{'type':'input_file','file\\u005fid':'f'}",
+        "{'type':'tool_result','content':[{'type':'document','source':{'type':'url','url':'u'}}]}",
+        "{'type':'document','source':{'type':'file','file_id':'f'},'mimeType':'image/png'}",
+        "{'type':'video_url','video_url':{'url':'https://example.org/a.mp4'}}",
+        "{'role':'assistant','audio':{'id':'audio_1'}}",
+        "{'fileData':{'fileUri':'files/a'}}",
+        "{'file_data':{'mime_type':'video/mp4','file_uri':'files/a'}}"
+      })
+  void aFileThatIsOnlyNamedIsAReference(String part) {
+    assertThat(profile(part).references()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'tool_use','input':{'file_id':'f','file_url':'u'}}",
+        "{'type':'input_file','file_id':null,'file_data':'data:application/pdf;base64,AAAA'}",
+        "{'type':'document','source':{'type':'text','data':'words'}}"
+      })
+  void contentInTheRequestIsNoReference(String part) {
+    assertThat(profile(part).references()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'image_url','image_url':{'url':'https://example.org/a.png'}}",
+        "{'type':'input_image','file_id':'f'}",
+        "{'type':'computer_screenshot','file_id':'f'}",
+        "{'type':'\\u0069mage','source':{'type':'file','file_id':'f'}}",
+        "{'fileData':{'mimeType':'image/png','fileUri':'files/a'}}"
+      })
+  void anImageThatIsOnlyNamedCountsLikeAnyOther(String part) {
+    assertThat(profile(part).bytes()).isBetween(8_000L, 8_100L);
+    assertThat(profile(part).references()).isFalse();
+  }
+
   @Test
   void aPdfCountsByItsPages() {
     String pdf = base64("%PDF-1.4 /Type/Pages /Type/Page /Type /Page", 1_000_000);
