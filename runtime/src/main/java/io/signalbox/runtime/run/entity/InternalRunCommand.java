@@ -123,6 +123,9 @@ sealed interface InternalRunCommand extends RunCommand {
   /** The executor of calls that began on another node has stopped. */
   record ExecutorLost(ActorRef<Perform> executor) implements InternalRunCommand {}
 
+  /** The run has waited long enough for a handover from its previous node. */
+  record HandoverOverdue() implements InternalRunCommand {}
+
   /** The shard asks the entity to stop. */
   record Stop() implements InternalRunCommand {}
 }

@@ -13,29 +13,61 @@ import io.signalbox.runtime.run.state.TaskState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Watches the executors of the model calls that a run brought along from another node. If one of
- * them dies, its calls are repeated at once instead of when their long leases expire. Not
- * thread-safe.
+ * them dies, its calls are repeated at once instead of when their long leases expire.
+ *
+ * <p>Any message can start a run on its new node, so the run may recover before its handover has
+ * arrived. A model call whose executor is not known yet is therefore <em>awaited</em> for a while,
+ * because repeating it would break its stream. Not thread-safe.
  */
 final class ModelExecutorWatcher {
   private final ActorContext<RunCommand> context;
   private final ActorRef<Perform> localExecutor;
   private final Map<String, Executing> elsewhere = new HashMap<>();
+  private final Map<String, Integer> awaitedAttempts = new HashMap<>();
 
   ModelExecutorWatcher(ActorContext<RunCommand> context, ActorRef<Perform> localExecutor) {
     this.context = context;
     this.localExecutor = localExecutor;
   }
 
-  void watch(List<Executing> calls) {
-    for (Executing call : calls) {
+  /** Awaits the run's model calls, except those that are known to be in flight. */
+  void awaitHandover(RunState state, Set<String> inFlight) {
+    awaitedAttempts.clear();
+    sentModelCalls(state)
+        .filter(it -> !inFlight.contains(it.key()))
+        .forEach(it -> awaitedAttempts.put(it.key(), it.attempt()));
+  }
+
+  /** Returns the keys of the calls that no handover has named yet. */
+  Set<String> awaitedKeys(RunState state) {
+    return awaited(state).map(Executing::key).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Stops waiting, and returns an unknown outcome for each call that is still awaited. */
+  List<RunInput> onHandoverOverdue(RunState state) {
+    List<RunInput> outcomes = unknownOutcomes(awaited(state));
+    awaitedAttempts.clear();
+    return outcomes;
+  }
+
+  private Stream<Executing> awaited(RunState state) {
+    return sentModelCalls(state)
+        .filter(it -> Objects.equals(awaitedAttempts.get(it.key()), it.attempt()));
+  }
+
+  void onHandover(RunCommand.GoOn handover) {
+    handover.underWay().forEach(awaitedAttempts::remove);
+    for (Executing call : handover.models().orElse(List.of())) {
       elsewhere.put(call.key(), call);
       context.watchWith(call.executor(), new InternalRunCommand.ExecutorLost(call.executor()));
     }
@@ -48,8 +80,11 @@ final class ModelExecutorWatcher {
 
   /** Returns an unknown outcome for each call that the lost executor has not answered. */
   List<RunInput> onLost(RunState state, ActorRef<Perform> executor) {
-    return sentModelCalls(state)
-        .filter(it -> it.executor().equals(executor))
+    return unknownOutcomes(sentModelCalls(state).filter(it -> it.executor().equals(executor)));
+  }
+
+  private static List<RunInput> unknownOutcomes(Stream<Executing> calls) {
+    return calls
         .<RunInput>map(
             it ->
                 new RunInput.Performed(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -33,6 +34,7 @@ import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.storage.RecentRowCache;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -91,6 +93,7 @@ public final class RunEntity
         RunCommand, JournalRow<RunEventBatch>, RunEntity.PersistedRun> {
   private static final String STORE_TIMER = "store";
   private static final String EVICT_TIMER = "evict";
+  private static final String HANDOVER_TIMER = "handover";
   private static final Duration EVICT_RETRY_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -127,6 +130,7 @@ public final class RunEntity
   private final SlowDecisionExecutor.CpuUsage cpuUsage = new SlowDecisionExecutor.CpuUsage();
 
   private BatchPhase phase = new BatchPhase.Idle();
+  private boolean handedOver;
 
   /** The run's definition. It is loaded for the first batch and kept for all later ones. */
   private Optional<WorkflowDefinition> definition = Optional.empty();
@@ -274,17 +278,29 @@ public final class RunEntity
                   queue.add(suspendAfterCrashes());
                 }
                 unjournalled.outcomes().forEach(it -> queue.add(performed(it)));
-                queue.add(new RunInput.Recovered(unjournalled.inFlight()));
+                awaitHandover(persisted.state());
+                queue.add(recovery(persisted.state()));
               }
             })
         .onSignal(PreRestart.instance(), _ -> release())
-        .onSignal(
-            PostStop.instance(),
-            _ -> {
-              release();
-              unjournalled.close();
-            })
+        .onSignal(PostStop.instance(), persisted -> onStopped(persisted.state()))
         .build();
+  }
+
+  private void awaitHandover(RunState state) {
+    if (RunHandover.isPossible(context.getSystem())) {
+      executors.awaitHandover(state, unjournalled.inFlight());
+    }
+    if (!executors.awaitedKeys(state).isEmpty()) {
+      timers.startSingleTimer(
+          HANDOVER_TIMER, new InternalRunCommand.HandoverOverdue(), RunHandover.MAX_DELAY);
+    }
+  }
+
+  /** Returns the input that settles every call except those that are in flight or awaited. */
+  private RunInput.Recovered recovery(RunState state) {
+    return new RunInput.Recovered(
+        Sets.union(unjournalled.inFlight(), executors.awaitedKeys(state)));
   }
 
   private void release() {
@@ -373,8 +389,11 @@ public final class RunEntity
                   request.reason()),
               Optional.of(request.replyTo()));
       case RunCommand.Deliver request -> deliver(persisted, request);
-      case RunCommand.Performed performed ->
-          submit(persisted, performed(performed), Optional.empty());
+      case RunCommand.Performed performed -> {
+        // An executor on another node cannot record its outcome here, and the run may move again.
+        unjournalled.record(performed);
+        yield submit(persisted, performed(performed), Optional.empty());
+      }
       case RunCommand.Noticed findings ->
           submit(
               persisted,
@@ -405,7 +424,11 @@ public final class RunEntity
                   request.replyTo(), responder.approval(persisted.state(), request.approvalId()));
       case RunCommand.Await request -> await(persisted.state(), request.replyTo());
       case RunCommand.Wake request -> wake(persisted.state(), request.seenAt());
-      case RunCommand.GoOn handover -> onHandover(handover);
+      case RunCommand.GoOn handover -> onHandover(persisted.state(), handover);
+      case InternalRunCommand.HandoverOverdue _ -> {
+        executors.onHandoverOverdue(persisted.state()).forEach(queue::add);
+        yield Effect().noReply();
+      }
       case InternalRunCommand.ExecutorLost lost -> {
         executors.onLost(persisted.state(), lost.executor()).forEach(queue::add);
         yield Effect().noReply();
@@ -544,10 +567,10 @@ public final class RunEntity
 
   /** Applies a handover before the in-flight calls are decided. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onHandover(
-      RunCommand.GoOn handover) {
-    handover.models().ifPresent(executors::watch);
+      RunState state, RunCommand.GoOn handover) {
+    executors.onHandover(handover);
     handover.underWay().forEach(unjournalled::markSent);
-    queue.replaceRecovery(new RunInput.Recovered(handover.underWay()));
+    queue.replaceRecovery(recovery(state));
     return Effect().noReply();
   }
 
@@ -558,22 +581,53 @@ public final class RunEntity
       return Effect().noReply();
     }
     responder.abandonReads();
+    handedOver = true;
     List<RunCommand.Performed> remaining = unjournalled.close();
-    if (!passivation.wasRequested()
-        && isActive(state)
-        && (hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty())) {
+    // A request may have started a call after the entity asked to be passivated.
+    boolean mustContinue =
+        passivation.wasRequested()
+            ? !callsSentFromHere(state).isEmpty()
+            : hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty();
+    if (isActive(state) && mustContinue) {
       Set<String> inFlight =
           queue
               .find(RunInput.Recovered.class)
               .map(RunInput.Recovered::inFlight)
               .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
-      RunHandover.continueElsewhere(
-          context.getSystem(),
-          run,
-          new RunCommand.GoOn(inFlight, Optional.of(executors.executing(state, inFlight))),
-          remaining);
+      handOver(state, Sets.difference(inFlight, executors.awaitedKeys(state)), remaining);
     }
     return Effect().stop().thenNoReply();
+  }
+
+  /**
+   * A moving shard stops its entities by force after a few seconds. An entity that is waiting for
+   * the journal has not seen its stop command by then, so it hands over its calls here.
+   */
+  private void onStopped(RunState state) {
+    release();
+    List<RunCommand.Performed> remaining = unjournalled.close();
+    if (!handedOver && !callsSentFromHere(state).isEmpty()) {
+      // The write in progress may begin another attempt at an answered call, which is never sent.
+      Set<String> unanswered = new HashSet<>(callsSentFromHere(state));
+      remaining.forEach(it -> unanswered.remove(it.key()));
+      handOver(state, unanswered, remaining);
+    }
+  }
+
+  /** Returns the keys of the calls in flight that this entity has sent or has been handed. */
+  private Set<String> callsSentFromHere(RunState state) {
+    Set<String> sent = unjournalled.inFlight();
+    return sent.isEmpty()
+        ? sent
+        : Sets.intersection(sent, RunHandover.inFlightKeys(state, dependencies.clock().instant()));
+  }
+
+  private void handOver(RunState state, Set<String> inFlight, List<RunCommand.Performed> outcomes) {
+    RunHandover.continueElsewhere(
+        context.getSystem(),
+        run,
+        new RunCommand.GoOn(inFlight, Optional.of(executors.executing(state, inFlight))),
+        outcomes);
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> retryEffect(

@@ -6,11 +6,16 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -20,7 +25,18 @@ import org.apache.pekko.cluster.typed.Cluster;
  * so that it continues at once and its in-flight calls do not become unknown.
  */
 final class RunHandover {
+  /**
+   * How long a recovered run waits for a handover before it repeats a model call. It exceeds the
+   * pause after which a node counts as unreachable by default.
+   */
+  static final Duration MAX_DELAY = Duration.ofSeconds(3);
+
   private RunHandover() {}
+
+  /** Returns whether the cluster has another node from which a run may have moved here. */
+  static boolean isPossible(ActorSystem<?> system) {
+    return otherRuntimeNodes(system).findAny().isPresent();
+  }
 
   /**
    * Sends the handover messages.
@@ -32,24 +48,24 @@ final class RunHandover {
       RunId run,
       RunCommand.GoOn handover,
       List<RunCommand.Performed> outcomes) {
-    if (hasOtherRuntimeNode(system)) {
+    if (hasNextNode(system)) {
       var next = ClusterSharding.get(system).entityRefFor(RunCommand.KEY, run.text());
       next.tell(handover);
       outcomes.forEach(next::tell);
     }
   }
 
-  /** Without another node, the message would keep this node from leaving. */
-  private static boolean hasOtherRuntimeNode(ActorSystem<?> system) {
+  /** On the last node, the message would delay the shutdown. */
+  private static boolean hasNextNode(ActorSystem<?> system) {
+    return CoordinatedShutdown.get(system).getShutdownReason().isEmpty()
+        || otherRuntimeNodes(system).anyMatch(it -> it.status().equals(MemberStatus.up()));
+  }
+
+  private static Stream<Member> otherRuntimeNodes(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
-    for (var member : cluster.state().getMembers()) {
-      if (member.status().equals(MemberStatus.up())
-          && member.hasRole(NodeRole.RUNTIME.text())
-          && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
-        return true;
-      }
-    }
-    return false;
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(it -> it.hasRole(NodeRole.RUNTIME.text()))
+        .filter(it -> !it.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
   }
 
   /** Returns the keys of the calls that are being executed and whose lease has not expired. */
