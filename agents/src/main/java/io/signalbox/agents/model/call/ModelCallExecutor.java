@@ -126,7 +126,7 @@ public final class ModelCallExecutor {
       return new ModelCallContext(
           call, origin, inlineRequest(model, argument), reference, Optional.empty());
     }
-    Optional<ExchangeChannel> channel = exchanges.find(call.run(), reference.get());
+    Optional<ExchangeChannel> channel = exchanges.find(call.run(), reference.get(), call.attempt());
     Optional<ClientRequest> attached = channel.flatMap(ExchangeChannel::attach);
     if (attached.isEmpty() && needsClient(call.run(), reference.get())) {
       throw CallException.failed(

@@ -3,11 +3,13 @@ package io.signalbox.protocol.llm.exchange;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.util.ByteString;
 
 /** Serves one exchange to an executor on another node. Methods block. */
 final class ExchangeRelay {
   private final ExchangeChannel channel;
+  private final AtomicInteger sender = new AtomicInteger(AttemptChannel.NO_SENDER);
   private Optional<ClientRequest> request = Optional.empty();
   private ByteString collected = ByteString.emptyByteString();
 
@@ -17,25 +19,32 @@ final class ExchangeRelay {
     this.channel = channel;
   }
 
-  ExchangeChannel channel() {
-    return channel;
+  /** Returns the channel for one attempt at the call. */
+  ExchangeChannel channel(int attempt) {
+    return new AttemptChannel(channel, attempt, sender);
   }
 
-  ExchangeRelayCommand.Reply handle(ExchangeRelayCommand command) {
-    if (!attached && !(command.step() instanceof ExchangeRelayCommand.Step.Read)) {
+  ExchangeRelayCommand.Reply handle(
+      int attempt, ExchangeRelayCommand.Step step, ExchangeRelayCommand.Piece data) {
+    if (!attached && !(step instanceof ExchangeRelayCommand.Step.Read)) {
       // The executor began with an earlier request of the same id, so the output lacks its start.
       return ExchangeRelayCommand.Reply.CLOSED;
     }
-    ByteString piece = ByteString.fromArrayUnsafe(command.data().bytes());
-    switch (command.step()) {
+    AttemptChannel own = new AttemptChannel(channel, attempt, sender);
+    if (own.isExcluded() && !(step instanceof ExchangeRelayCommand.Step.Read)) {
+      // Its pieces must not be collected among those of the attempt that sends.
+      return reply(Optional.empty(), ExchangeRelayCommand.Piece.NONE);
+    }
+    ByteString piece = ByteString.fromArrayUnsafe(data.bytes());
+    switch (step) {
       case ExchangeRelayCommand.Step.Read(int offset) -> {
         return read(offset);
       }
       case ExchangeRelayCommand.Step.Collect _ -> collect(piece);
       case ExchangeRelayCommand.Step.Send it ->
-          channel.send(it.headers(), takeWith(piece).toArrayUnsafe());
+          own.send(it.headers(), takeWith(piece).toArrayUnsafe());
       case ExchangeRelayCommand.Step.Finish it ->
-          channel.finish(
+          own.finish(
               new ExchangeResult(it.responseId(), it.headers(), takeWith(piece), it.failure()));
       case ExchangeRelayCommand.Step.Check _ -> {}
     }

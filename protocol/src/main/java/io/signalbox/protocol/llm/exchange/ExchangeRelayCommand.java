@@ -15,10 +15,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  * into a cluster message, and each piece is acknowledged before the next is sent.
  *
  * @param exchange the id of the exchange
+ * @param attempt the attempt at the call that the executor makes
  * @param data the next piece of output, which the serving node collects until it is told its use
  */
 public record ExchangeRelayCommand(
-    RunId run, String exchange, Step step, Piece data, ActorRef<Reply> replyTo) implements Sent {
+    RunId run, String exchange, int attempt, Step step, Piece data, ActorRef<Reply> replyTo)
+    implements Sent {
   /** The most bytes that one message carries. */
   static final int MAX_PIECE_BYTES = 96 * 1024;
 

@@ -104,10 +104,10 @@ public final class LiveExchanges implements Extension {
   }
 
   /** Returns the channel of a call's exchange, unless the exchange is certainly gone. */
-  public Optional<ExchangeChannel> find(RunId run, ModelCallReference reference) {
+  public Optional<ExchangeChannel> find(RunId run, ModelCallReference reference, int attempt) {
     if (reference.node().equals(node)) {
       return Optional.ofNullable(open.get(new Key(run, reference.exchange())))
-          .map(ExchangeRelay::channel);
+          .map(it -> it.channel(attempt));
     }
     // The address comes from a run's input, so only that of a member is ever contacted.
     return members()
@@ -121,7 +121,8 @@ public final class LiveExchanges implements Extension {
                     () -> members().anyMatch(member::equals),
                     system.scheduler(),
                     run,
-                    reference));
+                    reference,
+                    attempt));
   }
 
   /** Executes a model call, which counts among {@link #calls} meanwhile. */
@@ -167,7 +168,9 @@ public final class LiveExchanges implements Extension {
   private ExchangeRelayCommand.Reply relay(ExchangeRelayCommand command) {
     ExchangeRelay relay = open.get(new Key(command.run(), command.exchange()));
     try {
-      return relay == null ? ExchangeRelayCommand.Reply.CLOSED : relay.handle(command);
+      return relay == null
+          ? ExchangeRelayCommand.Reply.CLOSED
+          : relay.handle(command.attempt(), command.step(), command.data());
     } catch (RuntimeException e) {
       LOG.warn("The exchange of run {} could not be relayed: {}", command.run(), e.toString());
       return ExchangeRelayCommand.Reply.CLOSED;

@@ -42,6 +42,7 @@ final class RemoteExchangeChannel implements ExchangeChannel {
   private final Scheduler scheduler;
   private final ModelCallReference reference;
   private final RunId run;
+  private final int attempt;
   private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
   private volatile boolean ended;
 
@@ -50,11 +51,13 @@ final class RemoteExchangeChannel implements ExchangeChannel {
       BooleanSupplier isMember,
       Scheduler scheduler,
       RunId run,
-      ModelCallReference reference) {
+      ModelCallReference reference,
+      int attempt) {
     this.relay = relay;
     this.isMember = isMember;
     this.scheduler = scheduler;
     this.run = run;
+    this.attempt = attempt;
     this.reference = reference;
   }
 
@@ -132,7 +135,8 @@ final class RemoteExchangeChannel implements ExchangeChannel {
           AskPattern.<ExchangeRelayCommand, ExchangeRelayCommand.Reply>ask(
                   relay,
                   replyTo ->
-                      new ExchangeRelayCommand(run, reference.exchange(), step, piece, replyTo),
+                      new ExchangeRelayCommand(
+                          run, reference.exchange(), attempt, step, piece, replyTo),
                   step instanceof ExchangeRelayCommand.Step.Send ? SEND_TIMEOUT : TIMEOUT,
                   scheduler)
               .toCompletableFuture();
