@@ -79,7 +79,9 @@ def running(stand_in: str) -> Iterator[ModelGateway]:
     with tempfile.TemporaryDirectory(prefix="signalbox-model-clients") as name:
         folder = Path(name)
         folder.chmod(0o711)  # The database may run as another user.
-        (folder / "gateway.conf").write_text(json.dumps({"signalbox": {"agents": {"models": _settings(stand_in)}}}))
+        # The long tier runs clusters beside this gateway, so its first requests may take longer than the default allows.
+        settings = {"http": {"ask-timeout": "20s"}, "agents": {"models": _settings(stand_in)}}
+        (folder / "gateway.conf").write_text(json.dumps({"signalbox": settings}))
         options = ["--port", str(PORT), "--data", f"{folder}/data", "--config", f"{folder}/gateway.conf", "--foreground"]
         launcher, url, log = os.environ.get("SIGNALBOX", HOME / "signalbox"), f"http://127.0.0.1:{PORT}", folder / "gateway.log"
         with started([launcher, "start", *options], HOME, environment, log) as process:

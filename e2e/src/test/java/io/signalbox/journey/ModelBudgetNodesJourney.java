@@ -41,9 +41,11 @@ class ModelBudgetNodesJourney {
     int port = Ports.forThreeNodes();
     StubOpenAiModel model = StubOpenAiModel.open();
     model.answers(_ -> StubOpenAiModel.says("a cent"));
+    // On an overloaded machine, a node would miss heartbeats, be downed and close its connections.
     Files.writeString(
         data.resolve("models.conf"),
-        model.settings().replace("input = 10000, output = 10000", "input = 0, output = 1000"));
+        model.settings().replace("input = 10000, output = 10000", "input = 0, output = 1000")
+            + "\nsignalbox.cluster.acceptable-pause = 10s\n");
     try (RecordingService outside = model.outside();
         ServerProcess one = node(data, port, 1);
         ServerProcess two = node(data, port, 2);

@@ -89,7 +89,8 @@ public final class RollingStreamsBenchmark implements Benchmark {
         new ArrayList<>(
             List.of("-Xms512m", "-Xmn256m", "-XX:TieredStopAtLevel=" + (quick ? 1 : 4)));
     // Three nodes that start together overload a small machine and would miss heartbeats.
-    flags.add("-Dsignalbox.cluster.acceptable-pause=3s");
+    // The quick form also shares the machine with other tests.
+    flags.add("-Dsignalbox.cluster.acceptable-pause=" + (quick ? "10s" : "3s"));
     flags.addAll(BudgetedModelAccess.systemProperties(model.address()));
     return flags;
   }
