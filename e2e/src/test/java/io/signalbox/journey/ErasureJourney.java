@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +120,42 @@ class ErasureJourney {
         "the thread goes with its last run",
         () -> client.get("/v1/threads/" + thread).status(),
         it -> it == 404);
+  }
+
+  @Test
+  @Tag("long")
+  void oneRequestErasesALongThreadAlthoughAStepFails() throws Exception {
+    List<String> runs = new ArrayList<>();
+    for (int i = 0; i < 101; i++) {
+      runs.add(
+          client
+              .post(
+                  "/v1/chat/completions",
+                  "{model: m, messages: [{role: user, content: hello}]}",
+                  "Signalbox-Thread",
+                  "long")
+              .expect(200)
+              .header("Signalbox-Run"));
+    }
+    try (var connection = JournalChainReader.open(GATEWAY.database());
+        var statement = connection.createStatement()) {
+      // The erasure of each run updates this table once, so that of the third run fails once.
+      statement.execute(
+          """
+          create sequence updates;
+          create function fail_once() returns trigger language plpgsql as $$ begin
+            if nextval('updates') = 3 then raise 'The database is overloaded.'; end if;
+            return null;
+          end $$;
+          create trigger fail_once before update on idempotency execute function fail_once()
+          """);
+      JsonNode result = erase("thread: long");
+      assertThat(result.findValuesAsText("run")).containsExactlyInAnyOrderElementsOf(runs);
+      assertThat(result.path("more").asBoolean(true)).isFalse();
+      assertThat(result.findPath("complete").asBoolean()).isTrue();
+      client.get("/v1/threads/long").problem(404);
+      statement.execute("drop function fail_once cascade; drop sequence updates");
+    }
   }
 
   private void deploy() throws Exception {

@@ -120,16 +120,17 @@ class ModelEndpointJourney {
     ask(named, "m", "a").expect(200);
     ask(named, "openai/other", "a").expect(403);
     assertThat(team.get("/v1/models").json().findValuesAsText("id")).containsExactly("team");
-    String run =
-        team.post(
-                "/v1/runs",
-                "{workflow: {namespace: signalbox, name: ask-model}, input: {model: m, request:"
-                    + " {messages: []}}}")
-            .expect(201)
-            .json()
-            .path("id")
-            .asText();
-    assertThat(client.ended(run).at("/error/status").asInt()).isEqualTo(403);
+    new ModelAccessScenarios(client, asked).applyRolesToRuns(team);
+  }
+
+  @Test
+  void aKeysScopesApplyToARunThatAsksAModel() throws Exception {
+    new ModelAccessScenarios(client, asked).applyScopesToRuns();
+  }
+
+  @Test
+  void onlyItsOwnerMayNameAnItemOrAResponseAndOnlyUntilItIsErased() throws Exception {
+    new ModelAccessScenarios(client, asked).referToItemsAndResponses();
   }
 
   @Test

@@ -40,6 +40,7 @@ record ThreadScenarios(Client client, Crews crews) {
         .expect(200);
     String erasure = "{thread: order-4711, reason: asked}";
     JsonNode partly = client.post("/v1/audit/erasures", erasure).expect(200).json();
+    String thread = partly.findValue("thread").asText();
     assertThat(partly.path("refused").toString()).contains("The legal hold order");
     assertThat(
             client
@@ -56,7 +57,7 @@ record ThreadScenarios(Client client, Crews crews) {
     Eventually.get(
         "the erasures are audited",
         () -> crews.items("audit?action=thread.erase"),
-        it -> it.size() == 2);
+        it -> it.valueStream().filter(entry -> entry.toString().contains(thread)).count() == 2);
 
     client.send("DELETE", "/v1/runs/" + runs.getLast(), "").expect(204);
     Eventually.get(

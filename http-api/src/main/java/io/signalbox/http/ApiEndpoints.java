@@ -5,6 +5,7 @@ import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
+import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
@@ -60,9 +61,12 @@ final class ApiEndpoints {
             dependencies.audit(),
             dependencies.toolHealth(),
             dependencies.resourceKinds());
+    ModelRunAuthorizer modelRuns =
+        new ModelRunAuthorizer(
+            dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
     JobService jobs = new JobService(modules, starter);
     return Stream.of(
-            rest.endpoints(modules, starter, decisions, streamLimiter),
+            rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
             mcp.endpoints(modules, starter, decisions, streamLimiter),
             jobs.endpoints(),
             new ModelEndpoints(

@@ -836,7 +836,7 @@ paths:
         Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that a guardrail detected in
         them. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
         request erases up to 100 runs. Repeat it while `more` is true. Sessions that belong only to an erased run are erased with
-        it. Named sessions are listed instead. A thread is erased together with up to 100 of its runs.
+        it. Named sessions are listed instead. A thread is erased together with up to 10,000 of its runs.
         Returns 409 if nothing could be erased.
       tags: [audit]
       requestBody:

@@ -196,6 +196,30 @@ class ThreadCleanerTest {
   }
 
   @Test
+  void anErasedResponseCannotBeReferredTo() {
+    StoredCall kept = threads.store(chat("a"));
+    StoredCall cleaned = threads.store(chat("a", "b"));
+    StoredCall late = threads.store(chat("a", "c"));
+    StoredCall queued = threads.store(chat("a", "d"));
+    Stream.of(kept, cleaned, queued).forEach(threads::answer);
+    remove(cleaned, "erased");
+    remove(late, "erased");
+    threads.answer(late);
+    sql("insert into model_cleanup values (?, ?, 'erased')", threads.tenant, queued.run().id());
+
+    List<String> ids =
+        Stream.of(kept, cleaned, late, queued).map(it -> "resp_" + it.run().id()).toList();
+    assertThat(ids)
+        .filteredOn(
+            id ->
+                threads.store.findByClientId(threads.tenant, ThreadFixture.CALLER, id).isPresent())
+        .containsExactly(ids.getFirst());
+    assertThat(threads.store.findUnknownClientIds(threads.tenant, ThreadFixture.CALLER, ids))
+        .isEqualTo(ids.subList(1, 4));
+    assertThat(threads.store.findUnknownClientIds(threads.tenant, "key:other", ids)).isEqualTo(ids);
+  }
+
+  @Test
   void aRequestWhoseRunNeverStartedIsRemovedUnlessItIsHeld() {
     StoredCall unstarted = threads.store(chat("unstarted"));
     StoredCall started = threads.store(chat("started"));

@@ -4,6 +4,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.responses.ResponsesBareItems;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -25,10 +26,11 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
    * asked holds them, and are otherwise replaced with their content.
    */
   ClientRequest resolve(ApiCall call, ClientRequest request, String qualifiedModel) {
-    List<String> ids =
-        request.api() == ModelApi.RESPONSES
-            ? ResponsesHistory.referencedIds(request.body())
-            : List.of();
+    if (request.api() != ModelApi.RESPONSES) {
+      return request;
+    }
+    List<String> ids = ResponsesHistory.referencedIds(request.body());
+    requireOwnBareItems(call, request, ids);
     if (ids.isEmpty()) {
       return request;
     }
@@ -50,6 +52,21 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
                     .flatMap(ResponsesHistoryResolver::content)
                     .or(() -> inlineExchanges.find(call, id))
                     .orElseThrow(ModelProblems::previousResponseNotFound)));
+  }
+
+  /** Items without content stay as they are, so the provider will look them up by their ids. */
+  private void requireOwnBareItems(ApiCall call, ClientRequest request, List<String> references) {
+    List<String> ids =
+        ResponsesBareItems.findIds(request.body()).stream()
+            .filter(id -> !references.contains(id))
+            .toList();
+    if (ids.isEmpty()) {
+      return;
+    }
+    List<String> unknown = threads.findUnknownClientIds(call.tenant(), call.caller().id(), ids);
+    if (!unknown.isEmpty()) {
+      throw ModelProblems.itemNotFound(unknown.getFirst());
+    }
   }
 
   /** A route may choose any provider, so its name never matches that of a model's provider. */

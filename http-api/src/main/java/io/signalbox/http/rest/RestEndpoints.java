@@ -5,6 +5,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.hooks.WebhookRoutes;
 import io.signalbox.http.hooks.WebhookSettings;
+import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.access.CurrentCallerRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
@@ -83,6 +84,7 @@ public record RestEndpoints(
   public List<HttpEndpoint> endpoints(
       ModuleClients modules,
       RunStarter starter,
+      ModelRunAuthorizer modelRuns,
       ApprovalDecisionService decisions,
       LongLivedConnectionLimiter streamLimiter) {
     SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
@@ -104,13 +106,13 @@ public record RestEndpoints(
             new ClusterRoutes(system, timeouts.askTimeout()).endpoints(),
             new ConnectorRoutes(system, timeouts.askTimeout()).endpoints(),
             new WorkflowRoutes(modules).endpoints(),
-            new RunRoutes(modules, starter, timeouts.maxWait()).endpoints(),
+            new RunRoutes(modules, starter, modelRuns, timeouts.maxWait()).endpoints(),
             new DiagnosisRoutes(modules, clock).endpoints(),
             new ChangeRoutes(system, modules, streamLimiter, timeouts.heartbeat()).endpoints(),
             new RunHistoryRoutes(modules, stream, streamLimiter).endpoints(),
             new BlobRoutes(blobs).endpoints(),
             new RunControlRoutes(modules, audit).endpoints(),
-            new RunMigrationRoutes(modules, clock).endpoints(),
+            new RunMigrationRoutes(modules, modelRuns, clock).endpoints(),
             new EventRoutes(modules, clock).endpoints(),
             new DeadLetterRoutes(modules).endpoints(),
             new WebhookRoutes(hooks, modules.events(), clock, slack::handle).endpoints(),

@@ -73,6 +73,12 @@ public interface ThreadStore {
   /** Loads a response body, unless its content was not kept or has been erased. */
   Optional<JsonNode> loadResponse(String tenant, String thread, String responseId);
 
-  /** Finds the caller's own call whose response has this {@link Response#clientIds client id}. */
+  /** Returns those client ids for which {@link #findByClientId} would find no call. */
+  List<String> findUnknownClientIds(String tenant, String caller, List<String> clientIds);
+
+  /**
+   * Finds the caller's own call whose response has this {@link Response#clientIds client id},
+   * unless the call has been erased.
+   */
   Optional<PastCall> findByClientId(String tenant, String caller, String clientId);
 }

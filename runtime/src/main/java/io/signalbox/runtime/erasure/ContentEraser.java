@@ -7,8 +7,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -16,14 +14,11 @@ import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.thread.ThreadErasure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,13 +48,13 @@ public final class ContentEraser {
   private final ClusterSharding sharding;
   private final Database database;
   private final ContentKeyStore keys;
-  private final AuditTrail auditTrail;
+  private final ThreadEraser threads;
 
   public ContentEraser(ActorSystem<?> system, Database database, ContentKeyStore keys) {
     this.sharding = ClusterSharding.get(system);
     this.database = database;
     this.keys = keys;
-    this.auditTrail = AuditTrail.of(system);
+    this.threads = new ThreadEraser(system, database, keys, this::eraseRun);
   }
 
   /**
@@ -87,16 +82,16 @@ public final class ContentEraser {
             _ ->
                 forEachInSequence(
                     request.thread().stream().iterator(),
-                    thread -> eraseThread(request, thread, result)))
+                    thread -> threads.erase(request, thread, result)))
         .thenApply(_ -> result);
   }
 
   /** An asynchronous step that is applied to each item. */
-  private interface Step<T> {
+  interface Step<T> {
     CompletionStage<Done> apply(T item);
   }
 
-  private static <T> CompletionStage<Done> forEachInSequence(Iterator<T> items, Step<T> step) {
+  static <T> CompletionStage<Done> forEachInSequence(Iterator<T> items, Step<T> step) {
     return items.hasNext()
         ? step.apply(items.next()).thenCompose(_ -> forEachInSequence(items, step))
         : DONE;
@@ -172,78 +167,6 @@ public final class ContentEraser {
                     sessions.own().iterator(), session -> eraseSession(request, session, result)));
   }
 
-  private CompletionStage<Done> eraseThread(
-      ErasureRequest request, String name, ObjectNode result) {
-    return database
-        .call(it -> new ThreadErasure(keys, it).find(request.tenant(), name, MAX_RUNS + 1))
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return refuse(result, "thread", name, "There is no thread " + name + ".");
-              }
-              List<ThreadErasure.ThreadRun> runs = found.get().runs();
-              if (runs.size() > MAX_RUNS && runs.getLast().isIdle() && !runs.getLast().isHeld()) {
-                result.put("more", true);
-              }
-              List<ThreadErasure.ThreadRun> batch = runs.stream().limit(MAX_RUNS).toList();
-              List<String> removable = new ArrayList<>();
-              return forEachInSequence(
-                      batch.iterator(),
-                      run ->
-                          eraseRun(request, run.id(), result)
-                              .thenCompose(_ -> mayLoseContent(run, result))
-                              .thenApply(
-                                  may -> {
-                                    if (may) {
-                                      removable.add(run.id().id());
-                                    }
-                                    return Done.getInstance();
-                                  }))
-                  .thenCompose(
-                      _ -> removeThreadContent(request, found.get().id(), removable, result));
-            });
-  }
-
-  /** An ended run that has no key to destroy also loses its content in the thread. */
-  private CompletionStage<Boolean> mayLoseContent(ThreadErasure.ThreadRun run, ObjectNode result) {
-    boolean erased = result.path("erased").findValuesAsText("run").contains(run.id().id());
-    if (erased || run.isHeld() || run.isIdle()) {
-      return CompletableFuture.completedStage(erased || !run.isHeld());
-    }
-    // The views may not know yet that the run has ended.
-    return sharding
-        .entityRefFor(RunCommand.KEY, run.id().text())
-        .<RunReply>ask(RunCommand.Get::new, TIMEOUT)
-        .thenApply(reply -> reply instanceof RunReply.Is it && it.run().status().ended());
-  }
-
-  /** The audit entry is written first, because a run without a key records no erasure itself. */
-  private CompletionStage<Done> removeThreadContent(
-      ErasureRequest request, String thread, List<String> removable, ObjectNode result) {
-    if (removable.isEmpty()) {
-      return DONE;
-    }
-    AuditNote note =
-        AuditNote.done(request.tenant(), request.by(), "thread.erase", thread)
-            .with("reason", request.reason())
-            .with("runs", Integer.toString(removable.size()));
-    return auditTrail
-        .recordAndConfirm(note, TIMEOUT)
-        .thenCompose(
-            _ ->
-                database.call(
-                    connection -> {
-                      ThreadErasure threads = new ThreadErasure(keys, connection);
-                      threads.removeContent(request.tenant(), removable);
-                      result
-                          .withArray("erased")
-                          .addObject()
-                          .put("thread", thread)
-                          .put("complete", threads.find(request.tenant(), thread, 1).isEmpty());
-                      return Done.getInstance();
-                    }));
-  }
-
   private CompletionStage<Done> scrubIdempotentResponses(RunId run) {
     return database.call(
         connection -> {
@@ -295,8 +218,7 @@ public final class ContentEraser {
     return Optional.empty();
   }
 
-  private static CompletionStage<Done> refuse(
-      ObjectNode result, String kind, String name, String reason) {
+  static CompletionStage<Done> refuse(ObjectNode result, String kind, String name, String reason) {
     result.withArray("refused").addObject().put(kind, name).put("why", reason);
     return DONE;
   }

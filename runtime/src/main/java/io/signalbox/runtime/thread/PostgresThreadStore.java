@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,6 +38,18 @@ public final class PostgresThreadStore implements ThreadStore {
 
   /** A write is rejected only when another write or a removal in its thread has succeeded. */
   private static final int MAX_ATTEMPTS = 64;
+
+  /**
+   * Erasure clears a call's client keys. This also excludes a call that was logged after its
+   * erasure, and one whose erasure the cleaner has yet to carry out.
+   */
+  private static final String NOT_ERASED =
+      """
+      (select true from model_request r
+        where r.thread = model_call.thread and r.digest = model_call.request limit 1)
+      and (select true from model_cleanup c where c.tenant = model_call.tenant
+        and c.run = model_call.run and c.reason <> 'unstarted' limit 1) is null
+      """;
 
   private final Database database;
   private final ContentKeyStore keys;
@@ -267,11 +280,34 @@ public final class PostgresThreadStore implements ThreadStore {
         });
   }
 
+  @Override
+  public List<String> findUnknownClientIds(String tenant, String caller, List<String> clientIds) {
+    Function<String, UUID> key = id -> CallInsert.clientKey(tenant, caller, id);
+    SqlConditions where =
+        new SqlConditions(tenant)
+            .and(NOT_ERASED)
+            .and(
+                "client_keys && cast(? as uuid[])",
+                ColumnArrays.literal(clientIds.stream().map(key)));
+    Set<UUID> known =
+        database.callOrRefuse(
+            connection -> {
+              Sql.forceCustomPlans(connection);
+              return Set.copyOf(
+                  where.query(
+                      connection,
+                      "select unnest(client_keys) from model_call where %s",
+                      row -> row.getObject(1, UUID.class)));
+            });
+    return clientIds.stream().filter(id -> !known.contains(key.apply(id))).toList();
+  }
+
   private static Optional<ModelCallRecord> findCall(
       Connection connection, String tenant, String caller, String clientId) throws SQLException {
     return ModelCallRows.findNewest(
         connection,
         new SqlConditions(tenant)
+            .and(NOT_ERASED)
             .and(
                 "client_keys @> array[cast(? as uuid)]",
                 CallInsert.clientKey(tenant, caller, clientId)));

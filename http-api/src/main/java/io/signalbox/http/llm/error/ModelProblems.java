@@ -24,7 +24,16 @@ public final class ModelProblems {
   public static ProblemException previousResponseNotFound() {
     return invalidParameter(
             "previous_response_id",
-            "or an item ID does not refer to a response that you received from this endpoint")
+            "or an item ID does not refer to a response that you received from this endpoint, or that response has been erased. Send the conversation in 'input'.")
+        .withCode(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND);
+  }
+
+  /** Refuses an input item that has no content and is not part of the caller's own responses. */
+  public static ProblemException itemNotFound(String id) {
+    return invalidParameter(
+            "input",
+            "has the item '%.100s' without its content, but you did not receive that item from this endpoint, or it has been erased. Remove the item, or send its content (for reasoning, 'encrypted_content')."
+                .formatted(id))
         .withCode(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND);
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.RunId;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The routes that migrate a run to another version of its workflow, and fork a run from any point
@@ -28,10 +30,13 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RunMigrationRoutes {
   private final ModuleClients modules;
+  private final ModelRunAuthorizer modelRuns;
   private final InstantSource clock;
 
-  public RunMigrationRoutes(ModuleClients modules, InstantSource clock) {
+  public RunMigrationRoutes(
+      ModuleClients modules, ModelRunAuthorizer modelRuns, InstantSource clock) {
     this.modules = modules;
+    this.modelRuns = modelRuns;
     this.clock = clock;
   }
 
@@ -113,6 +118,7 @@ public final class RunMigrationRoutes {
     return modules
         .runs()
         .get(from)
+        .thenCompose(view -> authorizeFork(call, view, input).thenApply(_ -> view))
         .thenCompose(
             view ->
                 version
@@ -137,6 +143,16 @@ public final class RunMigrationRoutes {
                                 replyTo)))
         .exceptionallyCompose(failure -> existingFork(failure, derived.isPresent(), fork))
         .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
+  }
+
+  /** Depending on where it begins, a fork acts on the original input or on the new one. */
+  private CompletionStage<Void> authorizeFork(
+      ApiCall call, RunView from, Optional<JsonNode> input) {
+    return modelRuns.authorize(
+        call,
+        from.workflow().namespace(),
+        from.workflow().name(),
+        Stream.concat(Stream.of(from.input()), input.stream()).toList());
   }
 
   /** Returns the existing fork if the same request created it but its response was not stored. */

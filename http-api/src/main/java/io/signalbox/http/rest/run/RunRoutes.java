@@ -8,6 +8,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
 import io.signalbox.http.runs.NamespaceScopeGuard;
@@ -35,11 +36,14 @@ public final class RunRoutes {
 
   private final ModuleClients modules;
   private final RunStarter starter;
+  private final ModelRunAuthorizer modelRuns;
   private final Duration waitLimit;
 
-  public RunRoutes(ModuleClients modules, RunStarter starter, Duration waitLimit) {
+  public RunRoutes(
+      ModuleClients modules, RunStarter starter, ModelRunAuthorizer modelRuns, Duration waitLimit) {
     this.modules = modules;
     this.starter = starter;
+    this.modelRuns = modelRuns;
     this.waitLimit = waitLimit;
   }
 
@@ -56,8 +60,10 @@ public final class RunRoutes {
     RunStarter.StartRequest startRequest = parseStartRequest(call.json());
     NamespaceScopeGuard.requireCanStart(
         call, startRequest.namespace(), Optional.of(startRequest.name()));
-    return starter
-        .start(call, startRequest, wait.filter(Duration::isPositive))
+    return modelRuns
+        .authorize(
+            call, startRequest.namespace(), startRequest.name(), List.of(startRequest.input()))
+        .thenCompose(_ -> starter.start(call, startRequest, wait.filter(Duration::isPositive)))
         .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
   }
 

@@ -25,9 +25,12 @@ final class ResponsesReasoning {
 
   private static final String ENCRYPTED_CONTENT = "encrypted_content";
 
-  /** OpenAI wants the id back with the content, so a signature of this API holds both. */
+  /**
+   * OpenAI wants the id back with the content, so a signature of this API holds both. An id without
+   * content does not match, because it could name another caller's reasoning.
+   */
   private static final Pattern ID_AND_CONTENT =
-      Pattern.compile("(rs_[\\w-]+)\\|(.*)", Pattern.DOTALL);
+      Pattern.compile("(rs_[\\w-]+)\\|(.+)", Pattern.DOTALL);
 
   /**
    * Marks reasoning that has no signature. Some clients send an item back only if it has encrypted

@@ -59,6 +59,15 @@ class ResponsesProviderCodecTest {
   }
 
   @Test
+  void aSignatureWithoutContentNamesNoStoredReasoning() {
+    ReasoningSignature signature = new ReasoningSignature(ModelApi.RESPONSES, "rs_other|");
+    assertThat(
+            ResponsesReasoning.toProviderItem(
+                new ContentBlock.Reasoning("", Optional.of(signature))))
+        .hasValueSatisfying(it -> assertThat(it.has("id")).isFalse());
+  }
+
+  @Test
   void aRequestInTheCodecsOwnFormIsWrittenAsItWasRead() {
     String request =
         """
