@@ -322,7 +322,7 @@ class NativeModelApisJourney {
     payer.post(path, small.formatted("best_of: 200000,", text)).expect(429);
     String file = small.formatted("", "{type: file, file: {file_id: f}}");
     assertThat(payer.post(path, file).expect(429).json().at("/error/message").asText())
-        .contains("reserves 1050000 tokens");
+        .contains("reserves 50000 tokens");
   }
 
   @Test
