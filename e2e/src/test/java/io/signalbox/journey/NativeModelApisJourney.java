@@ -40,6 +40,7 @@ class NativeModelApisJourney {
           MODEL.settings()
               + """
 
+              signalbox.agents.quota.referenced-input-tokens = 1050000
               signalbox.agents.models {
                 anthropic { base-url = "%1$s/anthropic", api-key = provider-key }
                 gemini { base-url = "%1$s/gemini/openai", api-key = provider-key }
@@ -322,7 +323,7 @@ class NativeModelApisJourney {
     payer.post(path, small.formatted("best_of: 200000,", text)).expect(429);
     String file = small.formatted("", "{type: file, file: {file_id: f}}");
     assertThat(payer.post(path, file).expect(429).json().at("/error/message").asText())
-        .contains("reserves 50000 tokens");
+        .contains("reserves 1050000 tokens");
   }
 
   @Test
