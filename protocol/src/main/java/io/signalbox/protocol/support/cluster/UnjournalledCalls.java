@@ -73,8 +73,16 @@ public final class UnjournalledCalls implements Extension {
       this.run = run;
     }
 
+    /** Records an outcome, unless a later attempt at the call has one. */
     public synchronized void record(RunCommand.Performed entry) {
-      outcomes.put(entry.key(), entry);
+      outcomes.merge(
+          entry.key(), entry, (known, _) -> known.attempt() > entry.attempt() ? known : entry);
+    }
+
+    /** Records an outcome, unless the same or a later attempt at the call has one. */
+    public synchronized void recordIfUnanswered(RunCommand.Performed entry) {
+      outcomes.merge(
+          entry.key(), entry, (known, _) -> known.attempt() >= entry.attempt() ? known : entry);
     }
 
     /** Records that a call was sent, or that another node still executes it. */

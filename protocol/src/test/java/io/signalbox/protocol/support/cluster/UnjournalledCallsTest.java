@@ -65,6 +65,24 @@ final class UnjournalledCallsTest {
     assertThat(again.inFlight()).containsExactly("first");
   }
 
+  @Test
+  void aLateOutcomeDoesNotReplaceThatOfALaterAttempt() {
+    var run = node.open(RUN);
+    run.record(news("first", 2));
+    run.record(FIRST);
+    assertThat(run.close()).containsExactly(news("first", 2));
+  }
+
+  @Test
+  void theLossOfAnExecutorDoesNotReplaceItsAnswer() {
+    var run = node.open(RUN);
+    var lost = new Outcome.Unknown("the executor stopped");
+    run.record(FIRST);
+    run.recordIfUnanswered(new RunCommand.Performed("first", 1, lost));
+    run.recordIfUnanswered(new RunCommand.Performed("second", 1, lost));
+    assertThat(run.close()).containsExactly(FIRST, new RunCommand.Performed("second", 1, lost));
+  }
+
   private static RunCommand.Performed news(String key, int attempt) {
     return new RunCommand.Performed(key, attempt, new Outcome.Succeeded(Json.object(), Usage.NONE));
   }

@@ -6,7 +6,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.GoOn.Executing;
-import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -54,8 +53,8 @@ final class ModelExecutorWatcher {
   }
 
   /** Stops waiting, and returns an unknown outcome for each call that is still awaited. */
-  List<RunInput> onHandoverOverdue(RunState state) {
-    List<RunInput> outcomes = unknownOutcomes(awaited(state));
+  List<RunCommand.Performed> onHandoverOverdue(RunState state) {
+    List<RunCommand.Performed> outcomes = unknownOutcomes(awaited(state));
     awaitedAttempts.clear();
     return outcomes;
   }
@@ -79,15 +78,15 @@ final class ModelExecutorWatcher {
   }
 
   /** Returns an unknown outcome for each call that the lost executor has not answered. */
-  List<RunInput> onLost(RunState state, ActorRef<Perform> executor) {
+  List<RunCommand.Performed> onLost(RunState state, ActorRef<Perform> executor) {
     return unknownOutcomes(sentModelCalls(state).filter(it -> it.executor().equals(executor)));
   }
 
-  private static List<RunInput> unknownOutcomes(Stream<Executing> calls) {
+  private static List<RunCommand.Performed> unknownOutcomes(Stream<Executing> calls) {
     return calls
-        .<RunInput>map(
+        .map(
             it ->
-                new RunInput.Performed(
+                new RunCommand.Performed(
                     it.key(),
                     it.attempt(),
                     new Outcome.Unknown("the gateway stopped while the call was in flight")

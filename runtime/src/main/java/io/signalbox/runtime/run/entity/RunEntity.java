@@ -297,10 +297,18 @@ public final class RunEntity
     }
   }
 
-  /** Returns the input that settles every call except those that are in flight or awaited. */
+  /** Returns the input that settles every call except those in flight, answered or awaited. */
   private RunInput.Recovered recovery(RunState state) {
-    return new RunInput.Recovered(
-        Sets.union(unjournalled.inFlight(), executors.awaitedKeys(state)));
+    Set<String> keys = new HashSet<>(unjournalled.inFlight());
+    keys.addAll(RunHandover.answeredKeys(state, unjournalled.outcomes()));
+    keys.addAll(executors.awaitedKeys(state));
+    return new RunInput.Recovered(keys);
+  }
+
+  /** Records the unknown outcome, so that a handover cannot name the call as still in flight. */
+  private void onCallLost(RunCommand.Performed unknown) {
+    unjournalled.recordIfUnanswered(unknown);
+    queue.add(performed(unknown));
   }
 
   private void release() {
@@ -392,6 +400,9 @@ public final class RunEntity
       case RunCommand.Performed performed -> {
         // An executor on another node cannot record its outcome here, and the run may move again.
         unjournalled.record(performed);
+        if (queue.find(RunInput.Recovered.class).isPresent()) {
+          queue.replaceRecovery(recovery(persisted.state()));
+        }
         yield submit(persisted, performed(performed), Optional.empty());
       }
       case RunCommand.Noticed findings ->
@@ -426,11 +437,11 @@ public final class RunEntity
       case RunCommand.Wake request -> wake(persisted.state(), request.seenAt());
       case RunCommand.GoOn handover -> onHandover(persisted.state(), handover);
       case InternalRunCommand.HandoverOverdue _ -> {
-        executors.onHandoverOverdue(persisted.state()).forEach(queue::add);
+        executors.onHandoverOverdue(persisted.state()).forEach(this::onCallLost);
         yield Effect().noReply();
       }
       case InternalRunCommand.ExecutorLost lost -> {
-        executors.onLost(persisted.state(), lost.executor()).forEach(queue::add);
+        executors.onLost(persisted.state(), lost.executor()).forEach(this::onCallLost);
         yield Effect().noReply();
       }
       case RunCommand.Migrate request ->
@@ -590,10 +601,9 @@ public final class RunEntity
             : hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty();
     if (isActive(state) && mustContinue) {
       Set<String> inFlight =
-          queue
-              .find(RunInput.Recovered.class)
-              .map(RunInput.Recovered::inFlight)
-              .orElseGet(() -> RunHandover.inFlightKeys(state, dependencies.clock().instant()));
+          passivation.wasRequested() || queue.find(RunInput.Recovered.class).isPresent()
+              ? callsSentFromHere(state)
+              : RunHandover.inFlightKeys(state, dependencies.clock().instant());
       handOver(state, Sets.difference(inFlight, executors.awaitedKeys(state)), remaining);
     }
     return Effect().stop().thenNoReply();

@@ -8,8 +8,11 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -66,6 +69,20 @@ final class RunHandover {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
         .filter(it -> it.hasRole(NodeRole.RUNTIME.text()))
         .filter(it -> !it.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
+  }
+
+  /** Returns the keys of the calls whose current attempt has one of these outcomes. */
+  static Set<String> answeredKeys(RunState state, List<RunCommand.Performed> outcomes) {
+    Map<String, Integer> answeredAttempts = new HashMap<>();
+    outcomes.forEach(it -> answeredAttempts.put(it.key(), it.attempt()));
+    Set<String> keys = new HashSet<>();
+    for (TaskExecution execution : state.live().values()) {
+      if (execution.work() instanceof TaskState.Calling call
+          && Objects.equals(answeredAttempts.get(call.key()), call.attempt())) {
+        keys.add(call.key());
+      }
+    }
+    return keys;
   }
 
   /** Returns the keys of the calls that are being executed and whose lease has not expired. */

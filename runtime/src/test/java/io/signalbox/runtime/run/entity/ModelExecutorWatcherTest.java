@@ -6,7 +6,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.GoOn.Executing;
-import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.interpreter.RunSimulator;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
@@ -43,11 +42,11 @@ final class ModelExecutorWatcherTest {
               }));
   private final ModelExecutorWatcher watcher = created.getFirst();
 
-  private void assertUnknown(List<RunInput> outcomes) {
+  private void assertUnknown(List<RunCommand.Performed> outcomes) {
     assertThat(outcomes)
         .singleElement()
         .isInstanceOfSatisfying(
-            RunInput.Performed.class,
+            RunCommand.Performed.class,
             it -> {
               assertThat(it.key()).isEqualTo(key);
               assertThat(it.outcome()).isInstanceOf(Outcome.Unknown.class);
@@ -74,6 +73,16 @@ final class ModelExecutorWatcherTest {
 
     assertUnknown(watcher.onHandoverOverdue(state));
     assertThat(watcher.onHandoverOverdue(state)).isEmpty();
+  }
+
+  @Test
+  void onlyTheOutcomeOfItsCurrentAttemptAnswersACall() {
+    var outcome = new Outcome.Unknown("the executor stopped");
+
+    assertThat(RunHandover.answeredKeys(state, List.of(new RunCommand.Performed(key, 1, outcome))))
+        .containsExactly(key);
+    assertThat(RunHandover.answeredKeys(state, List.of(new RunCommand.Performed(key, 0, outcome))))
+        .isEmpty();
   }
 
   @Test
