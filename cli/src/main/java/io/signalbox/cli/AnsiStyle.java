@@ -1,6 +1,6 @@
 package io.signalbox.cli;
 
-/** ANSI text styles. They apply only on a terminal and only if {@code NO_COLOR} is not set. */
+/** The ANSI text styles that {@link TerminalWriter} can apply. */
 public enum AnsiStyle {
   BOLD("1"),
   DIM("2"),
@@ -11,18 +11,19 @@ public enum AnsiStyle {
   CYAN("36"),
   PLAIN("0");
 
-  private static final boolean ENABLED =
-      Boolean.getBoolean("signalbox.terminal")
-          && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
-
   private final String code;
 
   AnsiStyle(String code) {
     this.code = code;
   }
 
-  public String apply(String text) {
-    return ENABLED && !text.isEmpty() ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+  public StyledText apply(String text) {
+    return new StyledText(text, this);
+  }
+
+  /** Surrounds text that is already escaped with this style's codes. */
+  String wrap(String text) {
+    return this == PLAIN || text.isEmpty() ? text : "\u001b[" + code + "m" + text + "\u001b[0m";
   }
 
   /** Returns the color for the status of a run or an approval. */

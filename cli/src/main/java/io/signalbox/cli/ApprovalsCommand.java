@@ -69,15 +69,15 @@ final class ApprovalsCommand extends ServerCommand {
     for (JsonNode it : page.path("items")) {
       String state = it.path("status").asText();
       table.row(
-          TextTable.Cell.of(it.path("id").asText()),
-          new TextTable.Cell(state, AnsiStyle.forStatus(state)),
-          TextTable.Cell.of(DisplayFormat.dateTime(it.path("requestedAt").asText())),
-          TextTable.Cell.of(
+          StyledText.plain(it.path("id").asText()),
+          new StyledText(state, AnsiStyle.forStatus(state)),
+          StyledText.plain(DisplayFormat.dateTime(it.path("requestedAt").asText())),
+          StyledText.plain(
               it.hasNonNull("expires")
                   ? DisplayFormat.dateTime(it.path("expires").asText())
                   : "never"),
-          TextTable.Cell.of(String.join(", ", DisplayFormat.texts(it.path("approvers")))),
-          TextTable.Cell.of(DisplayFormat.truncate(it.path("title").asText(), 60)));
+          StyledText.plain(String.join(", ", DisplayFormat.texts(it.path("approvers")))),
+          StyledText.plain(DisplayFormat.truncate(it.path("title").asText(), 60)));
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
@@ -89,9 +89,9 @@ final class ApprovalsCommand extends ServerCommand {
   private void print(JsonNode approval) {
     String state = approval.path("status").asText();
     out.println(
-        AnsiStyle.BOLD.apply(approval.path("title").asText())
-            + "  "
-            + AnsiStyle.forStatus(state).apply(state));
+        AnsiStyle.BOLD.apply(approval.path("title").asText()),
+        "  ",
+        AnsiStyle.forStatus(state).apply(state));
     printField("asked", DisplayFormat.dateTime(approval.path("requestedAt").asText()));
     if (approval.hasNonNull("expires")) {
       printField("expires", DisplayFormat.dateTime(approval.path("expires").asText()));
@@ -104,7 +104,7 @@ final class ApprovalsCommand extends ServerCommand {
     }
     for (String field : List.of("details", "arguments")) {
       if (approval.hasNonNull(field)) {
-        printField(field, CliJson.pretty(approval.path(field)));
+        out.printJson(label(field), approval.path(field));
       }
     }
     for (JsonNode decision : approval.path("decisions")) {
@@ -113,6 +113,10 @@ final class ApprovalsCommand extends ServerCommand {
   }
 
   private void printField(String name, String value) {
-    out.println("%-12s %s".formatted(name, value));
+    out.println(label(name), value);
+  }
+
+  private static String label(String name) {
+    return "%-12s ".formatted(name);
   }
 }

@@ -13,18 +13,26 @@ public final class CliException extends Exception {
 
   private final int status;
   private final List<String> locations;
+  private final List<String> output;
   private final String hint;
 
-  private CliException(int status, String summary, List<String> locations, String hint) {
+  private CliException(
+      int status, String summary, List<String> locations, List<String> output, String hint) {
     super(summary);
     this.status = status;
     this.locations = List.copyOf(locations);
+    this.output = List.copyOf(output);
     this.hint = hint;
   }
 
   /** Creates an exception for a failure that did not come from a server response. */
   public static CliException local(String summary, String hint) {
-    return new CliException(0, summary, List.of(), hint);
+    return new CliException(0, summary, List.of(), List.of(), hint);
+  }
+
+  /** Creates an exception for a child process that failed. Its output is shown line by line. */
+  public static CliException fromProcess(String summary, String output, String hint) {
+    return new CliException(0, summary, List.of(), output.lines().toList(), hint);
   }
 
   /**
@@ -48,12 +56,13 @@ public final class CliException extends Exception {
         status,
         summary + " (" + statusAndCode + ", " + requestLine + ")",
         locations,
+        List.of(),
         hint(status, code));
   }
 
   /** Returns a copy whose message names the file that caused the failure. */
   CliException inFile(String file) {
-    return new CliException(status, file + ": " + summary(), locations, hint);
+    return new CliException(status, file + ": " + summary(), locations, output, hint);
   }
 
   /** Returns the HTTP status, or 0 if there was no response. */
@@ -67,6 +76,10 @@ public final class CliException extends Exception {
 
   List<String> locations() {
     return locations;
+  }
+
+  List<String> output() {
+    return output;
   }
 
   String hint() {

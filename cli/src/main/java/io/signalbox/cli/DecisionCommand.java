@@ -50,11 +50,11 @@ abstract class DecisionCommand extends ServerCommand {
     } else {
       String state = approval.path("status").asText();
       out.println(
-          approval.path("id").asText()
-              + " is "
-              + AnsiStyle.forStatus(state).apply(state)
-              + ": "
-              + approval.path("title").asText());
+          approval.path("id").asText(),
+          " is ",
+          AnsiStyle.forStatus(state).apply(state),
+          ": ",
+          approval.path("title").asText());
     }
     return 0;
   }

@@ -41,7 +41,7 @@ final class DeployCommand extends ServerCommand {
       }
       results.add(deployed);
       if (!isJsonOutput()) {
-        out.println(AnsiStyle.GREEN.apply("deployed") + " " + summary(deployed));
+        out.println(AnsiStyle.GREEN.apply("deployed"), " ", summary(deployed));
       }
     }
     if (isJsonOutput()) {
@@ -79,16 +79,14 @@ final class DeployCommand extends ServerCommand {
         "See the examples/ directory for sample definitions.");
   }
 
-  private static String summary(JsonNode deployed) {
+  private static List<StyledText> summary(JsonNode deployed) {
     ObjectNode definition = (ObjectNode) deployed;
     String namespace = definition.path("namespace").asText("");
-    return (namespace.isEmpty() ? "" : namespace + "/")
-        + definition.path("name").asText()
-        + " "
-        + definition.path("version").asText()
-        + "  "
-        + AnsiStyle.DIM.apply(definition.path("digest").asText())
-        + latestVersionNote(definition);
+    String name = (namespace.isEmpty() ? "" : namespace + "/") + definition.path("name").asText();
+    return List.of(
+        StyledText.plain(name + " " + definition.path("version").asText() + "  "),
+        AnsiStyle.DIM.apply(definition.path("digest").asText()),
+        StyledText.plain(latestVersionNote(definition)));
   }
 
   /**

@@ -46,10 +46,12 @@ public final class DisplayFormat {
     }
   }
 
-  /** Collapses the text to one line and truncates it to the given length. */
+  /** Escapes the text, collapses repeated spaces and truncates it to the given length. */
   public static String truncate(String text, int maxLength) {
-    String line = text.replaceAll("\\s+", " ").strip();
-    return line.length() <= maxLength ? line : line.substring(0, maxLength - 1) + "…";
+    String line = TerminalEscaper.escape(text).replaceAll(" +", " ").strip();
+    return line.codePointCount(0, line.length()) <= maxLength
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, maxLength - 1)) + "…";
   }
 
   /** Returns the elements of a JSON array as strings. */

@@ -112,6 +112,12 @@ public final class GatewayClient implements AutoCloseable {
       if (response.statusCode() >= 400) {
         throw CliException.fromResponse(response.statusCode(), body, requestLine);
       }
+      // Otherwise one unreadable value would make a list of approvals look empty.
+      if (body.isMissingNode() && response.body().startsWith("{")) {
+        throw CliException.local(
+            "The response to " + requestLine + " cannot be read as JSON.",
+            "Inspect the resource in the console or through the HTTP API.");
+      }
       return body;
     } catch (IOException e) {
       throw unreachable();

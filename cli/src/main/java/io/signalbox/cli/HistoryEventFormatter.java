@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Locale;
 
 /** Formats a history event as one line of text. */
@@ -17,16 +18,14 @@ public final class HistoryEventFormatter {
     return !event.type().equals("task.created");
   }
 
-  public static String format(CliHistoryEvent event) {
+  public static List<StyledText> format(CliHistoryEvent event) {
     String details = details(event);
-    return AnsiStyle.DIM.apply(DisplayFormat.timeOfDay(event.time()))
-        + " "
-        + AnsiStyle.DIM.apply(String.format(Locale.ROOT, "%4d", event.seq()))
-        + "  "
-        + colorOf(event.type()).apply(String.format(Locale.ROOT, "%-19s", event.type()))
-        + " "
-        + AnsiStyle.BOLD.apply(DisplayFormat.taskName(event.task()))
-        + (details.isEmpty() ? "" : "  " + details);
+    return List.of(
+        AnsiStyle.DIM.apply(DisplayFormat.timeOfDay(event.time())),
+        AnsiStyle.DIM.apply(String.format(Locale.ROOT, " %4d  ", event.seq())),
+        colorOf(event.type()).apply(String.format(Locale.ROOT, "%-19s ", event.type())),
+        AnsiStyle.BOLD.apply(DisplayFormat.taskName(event.task())),
+        StyledText.plain(details.isEmpty() ? "" : "  " + details));
   }
 
   private static AnsiStyle colorOf(String type) {

@@ -1,11 +1,14 @@
 package io.signalbox.cli;
 
-import java.io.PrintStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The CLI's entry point. The exit code is 0 on success, 2 for a usage error and 1 otherwise. */
 public final class Main {
+  private static final int MAX_CAUSES = 10;
+
   private Main() {}
 
   public static void main(String[] args) {
@@ -17,29 +20,55 @@ public final class Main {
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+        .setParameterExceptionHandler((failure, _) -> handleUsageError(failure))
         .setExecutionExceptionHandler((failure, _, _) -> handleFailure(failure))
         .execute(args);
   }
 
   /** Prints the error, its locations and the remedy to standard error. */
   static void printError(CliException cliError) {
-    PrintStream err = System.err;
-    err.println(AnsiStyle.RED.apply("signalbox: ") + cliError.summary());
+    TerminalWriter err = TerminalWriter.standardError();
+    err.println(AnsiStyle.RED.apply("signalbox: "), cliError.summary());
     cliError.locations().forEach(location -> err.println("  at " + location));
+    cliError.output().forEach(line -> err.println("  | " + line.replace("\t", "    ")));
     err.println("  hint: " + cliError.hint());
   }
 
+  /** Replaces picocli's own handler, which repeats the offending argument without escaping it. */
+  private static int handleUsageError(ParameterException failure) {
+    TerminalWriter.standardError().println(String.valueOf(failure.getMessage()));
+    CommandLine command = failure.getCommandLine();
+    if (!UnmatchedArgumentException.printSuggestions(failure, command.getErr())) {
+      command.usage(command.getErr(), command.getColorScheme());
+    }
+    command.getErr().flush();
+    return CommandLine.ExitCode.USAGE;
+  }
+
   private static int handleFailure(Exception failure) {
-    PrintStream err = System.err;
+    TerminalWriter err = TerminalWriter.standardError();
     if (failure instanceof CliException cliError) {
       printError(cliError);
     } else {
       err.println(
-          AnsiStyle.RED.apply("signalbox: ")
-              + "The CLI failed unexpectedly. This is a bug: "
-              + failure);
-      failure.printStackTrace(err);
+          AnsiStyle.RED.apply("signalbox: "),
+          "The CLI failed unexpectedly. This is a bug: ",
+          failure);
+      printStackTrace(failure, err);
     }
     return 1;
+  }
+
+  private static void printStackTrace(Throwable failure, TerminalWriter err) {
+    Throwable current = failure;
+    for (int depth = 0; current != null && depth < MAX_CAUSES; depth++) {
+      if (depth > 0) {
+        err.println("Caused by: " + current);
+      }
+      for (StackTraceElement frame : current.getStackTrace()) {
+        err.println("    at " + frame);
+      }
+      current = current.getCause();
+    }
   }
 }

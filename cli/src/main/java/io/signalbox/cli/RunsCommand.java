@@ -1,7 +1,6 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.PrintStream;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -71,12 +70,12 @@ final class RunsCommand extends ServerCommand {
     for (JsonNode it : page.path("items")) {
       String state = it.path("status").asText();
       table.row(
-          TextTable.Cell.of(it.path("id").asText()),
-          TextTable.Cell.of(workflowName(it)),
-          new TextTable.Cell(state, AnsiStyle.forStatus(state)),
-          TextTable.Cell.of(DisplayFormat.dateTime(it.path("startedAt").asText())),
-          TextTable.Cell.of(elapsed(it)),
-          TextTable.Cell.of(String.join(", ", DisplayFormat.texts(it.path("waitingFor")))));
+          StyledText.plain(it.path("id").asText()),
+          StyledText.plain(workflowName(it)),
+          new StyledText(state, AnsiStyle.forStatus(state)),
+          StyledText.plain(DisplayFormat.dateTime(it.path("startedAt").asText())),
+          StyledText.plain(elapsed(it)),
+          StyledText.plain(String.join(", ", DisplayFormat.texts(it.path("waitingFor")))));
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
@@ -85,14 +84,14 @@ final class RunsCommand extends ServerCommand {
   }
 
   /** Prints the details of one run. */
-  static void print(JsonNode run, PrintStream out) {
+  static void print(JsonNode run, TerminalWriter out) {
     String state = run.path("status").asText();
     out.println(
-        AnsiStyle.BOLD.apply(run.path("id").asText())
-            + "  "
-            + workflowName(run)
-            + "  "
-            + AnsiStyle.forStatus(state).apply(state));
+        AnsiStyle.BOLD.apply(run.path("id").asText()),
+        "  ",
+        workflowName(run),
+        "  ",
+        AnsiStyle.forStatus(state).apply(state));
     out.println(
         "started  "
             + DisplayFormat.dateTime(run.path("startedAt").asText())
@@ -109,29 +108,29 @@ final class RunsCommand extends ServerCommand {
     }
     for (JsonNode wait : run.path("waitingFor")) {
       out.println(
-          AnsiStyle.YELLOW.apply("waits")
-              + "    for "
-              + wait.path("kind").asText()
-              + " "
-              + wait.path("id").asText("")
-              + " "
-              + wait.path("what").asText(""));
+          AnsiStyle.YELLOW.apply("waits"),
+          "    for ",
+          wait.path("kind").asText(),
+          " ",
+          wait.path("id").asText(""),
+          " ",
+          wait.path("what").asText(""));
     }
     if (run.hasNonNull("error")) {
       JsonNode error = run.path("error");
       out.println(
-          AnsiStyle.RED.apply("error")
-              + "    "
-              + error.path("status").asText()
-              + " "
-              + error.path("title").asText()
-              + ": "
-              + error.path("detail").asText()
-              + " at "
-              + error.path("instance").asText());
+          AnsiStyle.RED.apply("error"),
+          "    ",
+          error.path("status").asText(),
+          " ",
+          error.path("title").asText(),
+          ": ",
+          error.path("detail").asText(),
+          " at ",
+          error.path("instance").asText());
     }
     if (run.hasNonNull("output")) {
-      out.println("output   " + CliJson.pretty(run.path("output")));
+      out.printJson("output   ", run.path("output"));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.PrintStream;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -18,7 +17,7 @@ abstract class ServerCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON instead of text.")
   private boolean json;
 
-  final PrintStream out = System.out;
+  final TerminalWriter out = TerminalWriter.standardOutput();
 
   /**
    * Executes the command and returns the exit code. An expected failure is thrown as a {@link
@@ -42,6 +41,6 @@ abstract class ServerCommand implements Callable<Integer> {
   }
 
   final void printJson(JsonNode node) {
-    out.println(CliJson.pretty(node));
+    out.printJson("", node);
   }
 }

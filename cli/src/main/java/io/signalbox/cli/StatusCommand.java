@@ -34,11 +34,11 @@ final class StatusCommand extends ServerCommand {
     } else {
       new TextTable("URL", "STATUS", "PROCESSES", "DATA")
           .row(
-              TextTable.Cell.of(status.path("url").asText()),
-              new TextTable.Cell(
+              StyledText.plain(status.path("url").asText()),
+              new StyledText(
                   ready ? "ready" : "not ready", ready ? AnsiStyle.GREEN : AnsiStyle.RED),
-              TextTable.Cell.of(String.join(", ", DisplayFormat.texts(pids))),
-              TextTable.Cell.of(status.path("data").asText()))
+              StyledText.plain(String.join(", ", DisplayFormat.texts(pids))),
+              StyledText.plain(status.path("data").asText()))
           .print(out);
     }
     if (!ready) {

@@ -1,6 +1,5 @@
 package io.signalbox.cli;
 
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine;
@@ -21,7 +20,7 @@ final class WatchCommand extends ServerCommand {
     return follow(client, run, isJsonOutput(), out);
   }
 
-  static int follow(GatewayClient client, String run, boolean jsonOutput, PrintStream out)
+  static int follow(GatewayClient client, String run, boolean jsonOutput, TerminalWriter out)
       throws CliException {
     AtomicReference<String> lastType = new AtomicReference<>("");
     new HistoryStreamReader(client, CliPathEncoder.encode(run), MAX_OUTAGE)

@@ -32,9 +32,9 @@ final class WhyCommand extends ServerCommand {
       JsonNode it = causes.get(i);
       String task = it.path("task").asText();
       out.println(
-          (i == 0 ? "" : "Also possible: ")
-              + it.path("why").asText()
-              + (task.isEmpty() ? "" : AnsiStyle.DIM.apply("  at " + task)));
+          (i == 0 ? "" : "Also possible: "),
+          it.path("why").asText(),
+          AnsiStyle.DIM.apply(task.isEmpty() ? "" : "  at " + task));
     }
     for (JsonNode it : diagnosis.path("differs")) {
       out.println(
@@ -49,7 +49,7 @@ final class WhyCommand extends ServerCommand {
               ? "One other run failed in the same way."
               : similarCount + " other runs failed in the same way.");
     }
-    out.println(AnsiStyle.BOLD.apply("Next: ") + diagnosis.path("next").asText());
+    out.println(AnsiStyle.BOLD.apply("Next: "), diagnosis.path("next").asText());
     return 0;
   }
 }

@@ -3,14 +3,14 @@ package io.signalbox.cli.demo;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliHistoryEvent;
 import io.signalbox.cli.HistoryEventFormatter;
-import java.io.PrintStream;
+import io.signalbox.cli.TerminalWriter;
 
 /**
  * Prints the demo's output. Methods are synchronized so that lines from different threads do not
  * interleave.
  */
 final class DemoConsole {
-  private final PrintStream out = System.out;
+  private final TerminalWriter out = TerminalWriter.standardOutput();
   private int headingNumber;
 
   synchronized void heading(String title) {
@@ -24,24 +24,24 @@ final class DemoConsole {
   }
 
   synchronized void success(String text) {
-    out.println("   " + AnsiStyle.GREEN.apply("✔") + " " + text);
+    out.println("   ", AnsiStyle.GREEN.apply("✔"), " ", text);
   }
 
   synchronized void failure(String text) {
-    out.println("   " + AnsiStyle.RED.apply("✘ " + text));
+    out.println("   ", AnsiStyle.RED.apply("✘ " + text));
   }
 
   synchronized void crash(String text) {
-    out.println("   " + AnsiStyle.RED.apply("✖ " + text));
+    out.println("   ", AnsiStyle.RED.apply("✖ " + text));
   }
 
   synchronized void event(CliHistoryEvent event) {
     if (HistoryEventFormatter.isVisible(event)) {
-      out.println("   " + HistoryEventFormatter.format(event));
+      out.println("   ", HistoryEventFormatter.format(event));
     }
   }
 
-  PrintStream out() {
+  TerminalWriter out() {
     return out;
   }
 }

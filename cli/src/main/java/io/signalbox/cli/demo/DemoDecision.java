@@ -46,10 +46,9 @@ enum DemoDecision {
     while (true) {
       console
           .out()
-          .print(
-              "   "
-                  + AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] "));
-      console.out().flush();
+          .prompt(
+              "   ",
+              AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] "));
       try {
         String answer = in.readLine();
         if (answer == null) {

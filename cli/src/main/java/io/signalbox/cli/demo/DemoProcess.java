@@ -60,8 +60,8 @@ final class DemoProcess {
         return line.get().substring(prefix.length()).strip();
       }
       if (!process.isAlive()) {
-        throw CliException.local(
-            "The " + name + " exited before it was ready:\n" + readOutput(), "see " + output);
+        throw CliException.fromProcess(
+            "The " + name + " exited before it was ready:", readOutput(), "see " + output);
       }
       PollDelay.sleep(POLL_INTERVAL);
     }

@@ -1,6 +1,7 @@
 package io.signalbox.cli.demo;
 
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.TerminalWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ record DemoWorkspace(Path directory) {
                   }
                 });
       } catch (IOException | NumberFormatException e) {
-        System.err.println("signalbox: " + file + " cannot be read: " + e.getMessage());
+        TerminalWriter.standardError()
+            .println("signalbox: " + file + " cannot be read: " + e.getMessage());
       }
     }
   }
@@ -72,7 +74,8 @@ record DemoWorkspace(Path directory) {
         Files.deleteIfExists(path);
       }
     } catch (IOException e) {
-      System.err.println("signalbox: " + directory + " could not be deleted: " + e.getMessage());
+      TerminalWriter.standardError()
+          .println("signalbox: " + directory + " could not be deleted: " + e.getMessage());
     }
   }
 

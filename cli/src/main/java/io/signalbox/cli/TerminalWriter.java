@@ -1,0 +1,56 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintStream;
+import java.util.List;
+
+/**
+ * Writes the CLI's output. All text is escaped, so a value can neither control the terminal nor
+ * start a line. Styles apply only on a terminal and only if {@code NO_COLOR} is not set.
+ */
+public final class TerminalWriter {
+  private static final boolean COLOR_ENABLED =
+      Boolean.getBoolean("signalbox.terminal")
+          && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+
+  private final PrintStream stream;
+  private final boolean color;
+
+  TerminalWriter(PrintStream stream, boolean color) {
+    this.stream = stream;
+    this.color = color;
+  }
+
+  public static TerminalWriter standardOutput() {
+    return new TerminalWriter(System.out, COLOR_ENABLED);
+  }
+
+  public static TerminalWriter standardError() {
+    return new TerminalWriter(System.err, COLOR_ENABLED);
+  }
+
+  /** Prints exactly one line. A part is a string, a {@link StyledText} or a list of parts. */
+  public void println(Object... parts) {
+    stream.println(render(List.of(parts)));
+  }
+
+  /** Prints a question and leaves the cursor behind it. */
+  public void prompt(Object... parts) {
+    stream.print(render(List.of(parts)));
+    stream.flush();
+  }
+
+  /** Prints the label and then the value as indented JSON. Line breaks in strings stay escaped. */
+  void printJson(String label, JsonNode value) {
+    (label + CliJson.pretty(value)).lines().forEach(this::println);
+  }
+
+  private String render(Object part) {
+    return switch (part) {
+      case List<?> parts -> String.join("", parts.stream().map(this::render).toList());
+      case StyledText(String text, AnsiStyle style) ->
+          color ? style.wrap(TerminalEscaper.escape(text)) : TerminalEscaper.escape(text);
+      default -> TerminalEscaper.escape(part.toString());
+    };
+  }
+}
