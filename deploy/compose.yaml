@@ -4,6 +4,7 @@
 # The nodes listen on ports 8080, 8081 and 8082, Grafana on 3000 (admin, admin) and Prometheus on 9090. The collector
 # accepts OTLP from your applications and agents on 4317 (gRPC) and 4318 (HTTP). All ports are published on loopback
 # only. Add "-f deploy/compose.connectors.yaml" to accept connectors.
+# Provider keys are taken from your shell. GATEWAY_CONFIG_DIR names a directory with your own signalbox.conf.
 name: signalbox
 
 x-node: &node
@@ -11,9 +12,11 @@ x-node: &node
   build:
     context: ..
     dockerfile: deploy/Containerfile
+  command: ["--config", "/etc/signalbox/signalbox.conf"]
   restart: unless-stopped
   read_only: true
-  tmpfs: [/tmp]
+  # Docker mounts a tmpfs with noexec by default, but the embedding model loads its native libraries from /tmp.
+  tmpfs: ["/tmp:exec"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 165s
@@ -35,6 +38,23 @@ x-environment: &environment
   SIGNALBOX_CLUSTER_PORT: "25520"
   SIGNALBOX_CLUSTER_BIND_HOST: 0.0.0.0
   SIGNALBOX_CLUSTER_SEEDS: node1:25520,node2:25520,node3:25520
+  # A variable without a value is passed on from your shell or from --env-file. If it is not set there, it stays unset.
+  OPENAI_API_KEY:
+  OPENAI_BASE_URL:
+  ANTHROPIC_API_KEY:
+  ANTHROPIC_BASE_URL:
+  AZURE_OPENAI_API_KEY:
+  AZURE_OPENAI_ENDPOINT:
+  GEMINI_API_KEY:
+  VERTEX_API_KEY:
+  AWS_BEARER_TOKEN_BEDROCK:
+  MISTRAL_API_KEY:
+  OLLAMA_API_KEY:
+  OLLAMA_BASE_URL:
+  SIGNALBOX_JAVA_OPTS:
+
+# A relative path is resolved from the directory of this file. User 10001 must be able to read the files.
+x-config: &config "${GATEWAY_CONFIG_DIR:-./config}:/etc/signalbox:ro"
 
 services:
   postgres:
@@ -71,7 +91,7 @@ services:
       <<: *environment
       SIGNALBOX_CLUSTER_HOST: node1
     ports: ["127.0.0.1:8080:8080"]
-    volumes: ["node1:/data", "keys:/keys:ro"]
+    volumes: ["node1:/data", "keys:/keys:ro", *config]
 
   node2:
     <<: *node
@@ -79,7 +99,7 @@ services:
       <<: *environment
       SIGNALBOX_CLUSTER_HOST: node2
     ports: ["127.0.0.1:8081:8080"]
-    volumes: ["node2:/data", "keys:/keys:ro"]
+    volumes: ["node2:/data", "keys:/keys:ro", *config]
 
   node3:
     <<: *node
@@ -87,7 +107,7 @@ services:
       <<: *environment
       SIGNALBOX_CLUSTER_HOST: node3
     ports: ["127.0.0.1:8082:8080"]
-    volumes: ["node3:/data", "keys:/keys:ro"]
+    volumes: ["node3:/data", "keys:/keys:ro", *config]
 
   prometheus:
     image: docker.io/prom/prometheus:v3.5.0

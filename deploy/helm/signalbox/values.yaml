@@ -4,6 +4,8 @@ image:
   repository: signalbox
   # Defaults to the chart's appVersion.
   tag: ""
+  # Pins the image, as "sha256:" and 64 hex digits. If it is set, the tag is ignored.
+  digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -40,7 +42,7 @@ config: ""
 #     api: { replicas: 3, roles: [api] }
 #     runtime: { replicas: 5, roles: [runtime] }
 #     agents: { replicas: 3, roles: [agents] }
-# A workload inherits unset values from "defaults".
+# A workload inherits unset values from "defaults". Maps are merged, and a list replaces the inherited list.
 nodes: {}
 
 defaults:
@@ -61,7 +63,18 @@ defaults:
     cpu: 70
   nodeSelector: {}
   tolerations: []
+  # The pods' affinity. By default, a workload's pods prefer different machines. That rule stays unless you set
+  # podAntiAffinity, and "podAntiAffinity: {}" removes it.
+  affinity: {}
   priorityClassName: ""
+  podAnnotations: {}
+  # Additional environment variables, volumes and mounts, written as in a pod's specification. Their names must differ
+  # from those that the chart uses. Use valueFrom or secrets.environment for secret values.
+  #   extraVolumes: [{ name: database-ca, configMap: { name: database-ca } }]
+  #   extraVolumeMounts: [{ name: database-ca, mountPath: /etc/database-ca, readOnly: true }]
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # Additional JVM options. Without -Xmx, the heap may use 70% of the memory limit, which leaves the rest for off-heap
 # memory.
@@ -73,6 +86,21 @@ terminationGracePeriodSeconds: 180
 service:
   type: ClusterIP
   port: 80
+  annotations: {}
+
+# Publishes the API and the console at the root of each host name. If you restrict networkPolicy.clients, include the
+# ingress controller.
+ingress:
+  enabled: false
+  # The IngressClass. If empty, the cluster's default class is used.
+  className: ""
+  # At least one host name is required.
+  hosts: []
+  # A Secret with the certificate for all hosts (tls.crt, tls.key). Leave it empty only if TLS is configured elsewhere.
+  tlsSecret: ""
+  # For ingress-nginx and the F5 NGINX Ingress Controller, the chart turns off response buffering, allows 600 seconds of
+  # silence and accepts bodies of 32 MB. Annotations given here take precedence. docs/operations/deployment.md describes
+  # what other controllers need.
   annotations: {}
 
 # The endpoint for connectors (docs/administration/connectors.md), enabled by secrets.connectors. A load balancer in

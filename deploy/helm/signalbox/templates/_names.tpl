@@ -14,6 +14,34 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Values.serviceAccount.name | default .Release.Name }}
 {{- end }}
 
+{{- define "signalbox.image" -}}
+{{- .Values.image.repository }}
+{{- if .Values.image.digest }}@{{ .Values.image.digest }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end }}
+{{- end }}
+
+{{- /* Fails if a workload's additional variables or volumes reuse a name, or if a mount has no volume. */ -}}
+{{- define "signalbox.checkExtras" -}}
+{{- $variables := list }}
+{{- range concat (include "signalbox.environment" . | fromYamlArray) (.node.extraEnv | default list) }}
+{{- if has .name $variables }}
+{{- fail (printf "extraEnv sets %s, which is already set. Remove it, or use the chart's value for that setting." .name) }}
+{{- end }}
+{{- $variables = append $variables .name }}
+{{- end }}
+{{- $volumes := list }}
+{{- range .node.extraVolumes }}
+{{- if or (has .name $volumes) (has .name (list "data" "tmp" "config" "tls" "audit" "content" "connectors" "revoked")) }}
+{{- fail (printf "extraVolumes has the name %q, which is reserved or repeated. Choose another name." .name) }}
+{{- end }}
+{{- $volumes = append $volumes .name }}
+{{- end }}
+{{- range .node.extraVolumeMounts }}
+{{- if not (has .name $volumes) }}
+{{- fail (printf "extraVolumeMounts mounts %q, which is not in extraVolumes. Add that volume or correct the name." .name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The name of a workload. It is the release name when no workloads are configured. */ -}}
 {{- define "signalbox.workload" -}}
 {{- .root.Release.Name }}{{ if .root.Values.nodes }}-{{ .name }}{{ end }}

@@ -1,6 +1,7 @@
 {{- range $name, $own := .Values.nodes | default (dict "node" dict) }}
 {{- $node := mergeOverwrite (deepCopy $.Values.defaults) ($own | default dict) }}
 {{- $workload := include "signalbox.workload" (dict "root" $ "name" $name) }}
+{{- include "signalbox.checkExtras" (dict "root" $ "node" $node) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -33,6 +34,9 @@ spec:
         {{- end }}
       annotations:
         checksum/config: {{ $.Values.config | sha256sum }}
+        {{- with $node.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       serviceAccountName: {{ include "signalbox.account" $ }}
       # A Service named signalbox would otherwise inject variables such as SIGNALBOX_PORT.
@@ -62,6 +66,10 @@ spec:
         fsGroup: 10001
         seccompProfile: { type: RuntimeDefault }
       affinity:
+        {{- with $node.affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (hasKey ($node.affinity | default dict) "podAntiAffinity") }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -71,6 +79,7 @@ spec:
                   matchLabels:
                     {{- include "signalbox.selector" $ | nindent 20 }}
                     app.kubernetes.io/component: {{ $name }}
+        {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -81,7 +90,7 @@ spec:
               app.kubernetes.io/component: {{ $name }}
       containers:
         - name: signalbox
-          image: "{{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
+          image: {{ include "signalbox.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           {{- if $.Values.config }}
           args: ["--config", /etc/signalbox/signalbox.conf]
@@ -95,6 +104,9 @@ spec:
             {{- end }}
           env:
             {{- include "signalbox.environment" (dict "root" $ "node" $node) | nindent 12 }}
+            {{- with $node.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- with $.Values.secrets.environment }}
           envFrom:
             - secretRef: { name: {{ . }} }
@@ -145,6 +157,9 @@ spec:
             {{- if $.Values.connectors.revoked }}
             - { name: revoked, mountPath: /etc/signalbox-revoked, readOnly: true }
             {{- end }}
+            {{- with $node.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # This volume holds no run state, which is stored in the database.
         - name: data
@@ -174,6 +189,9 @@ spec:
         {{- with $.Values.connectors.revoked }}
         - name: revoked
           secret: { secretName: {{ . }}, defaultMode: 0440 }
+        {{- end }}
+        {{- with $node.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
 {{- if $node.autoscaling.enabled }}
 ---
