@@ -113,6 +113,16 @@ class Gateway(ThreadingHTTPServer):
         finally:
             self.idle.put(lane)
 
+    @contextmanager
+    def single_lane(self) -> Iterator[None]:
+        """Sends all calls to the same providers, as the turns of one conversation would be."""
+        others = [self.idle.get() for _ in range(LANES - 1)]
+        try:
+            yield
+        finally:
+            for lane in others:
+                self.idle.put(lane)
+
     def reconnect(self) -> None:
         """Closes the connections, which the gateway would close after a pause."""
         for lane in self.lanes:

@@ -46,13 +46,28 @@ def replay_answers(gateway: Gateway, recordings: list[cassettes.Recording]) -> l
     return results
 
 
+def replay_equal_protocols(gateway: Gateway, recordings: list[cassettes.Recording]) -> list[Result]:
+    """Replays in parallel, except for the cassettes in which a request continues an earlier response."""
+
+    def cassette(recording: cassettes.Recording) -> str:
+        return recording.name.rpartition("#")[0]
+
+    continued = {cassette(it) for it in recordings if it.request.get("previous_response_id")}
+    results = run([partial(replay_unchanged, gateway, it) for it in recordings if cassette(it) not in continued])
+    with gateway.single_lane():
+        for name in sorted(continued):
+            turns = [it for it in recordings if cassette(it) == name]
+            results += [replay_unchanged(gateway, it, turns[:index]) for index, it in enumerate(turns)]
+    return results
+
+
 def replay(gateway: Gateway, recordings: list[cassettes.Recording]) -> dict[str, list[Result]]:
     sendable = [it for it in recordings if it.api in CLIENTS and it.provider != "vertex-claude"]
     distinct = {json.dumps([it.api, it.streams, it.request | {"model": ""}]): it for it in sendable}.values()
     gateway.reconnect()
     return {
         "Answers": replay_answers(gateway, recordings),
-        "Equal protocols": run([partial(replay_unchanged, gateway, it) for it in sendable]),
+        "Equal protocols": replay_equal_protocols(gateway, sendable),
         "Translated requests": run(
             [
                 partial(replay_request, gateway, it, target)

@@ -1,6 +1,7 @@
 """Replays one recording through one pair of endpoint and provider."""
 
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import cache
 
@@ -9,7 +10,7 @@ import judge
 import prompts
 from cassettes import Recording
 from harness import PROVIDERS, Exchange, Gateway
-from wire import Json, at, events, parsed
+from wire import Json, at, events, items, parsed
 
 # A request of each client's API that asks to see reasoning and usage.
 QUESTIONS: dict[str, Json] = {
@@ -81,8 +82,8 @@ def replay_request(gateway: Gateway, recording: Recording, provider: str) -> Res
     return result
 
 
-def replay_unchanged(gateway: Gateway, recording: Recording) -> Result:
-    """Sends a recorded request to the provider that recorded it, and compares the JSON in both directions."""
+def replay_unchanged(gateway: Gateway, recording: Recording, earlier: Sequence[Recording] = ()) -> Result:
+    """Sends a recorded request to the provider that recorded it, after `earlier` turns, and compares the JSON in both directions."""
     exchange = gateway.call(recording.api, recording.provider, recording.model, recording.request, recording.streams, recording.response)
     result = Result(recording.name, recording.api, recording.provider)
     if exchange.status == 400 and not exchange.received:
@@ -97,11 +98,35 @@ def replay_unchanged(gateway: Gateway, recording: Recording) -> Result:
     if not failed:
         found |= _response_differences(recording, exchange.body)
     rewrites = _chat_rewrites(recording, received, exchange.body) if recording.api == "chat" else set()
+    if recording.api == "responses" and _has_history(recording, received, earlier):
+        rewrites = {"request: changed .input", "request: removed .previous_response_id"}
     for it in sorted(it.replace("[][]", "") for it in found - {"request: changed .model", "request: removed .model"}):
         (result.notes if ": added " in it or it in rewrites else result.faults).append(it)
     if recording.api != "gemini" and received["model"] != recording.model:
         result.faults.append("request: wrong model")
     return result
+
+
+def _has_history(recording: Recording, received: Json, earlier: Sequence[Recording]) -> bool:
+    """Returns whether the earlier turns arrived in place of the id of a response that does not say that it was stored."""
+    responses = [(it, _whole_response(it)) for it in earlier]
+
+    def turns(request: Json) -> list[Json]:
+        found = [(it, response) for it, response in responses if response.get("id") == request.get("previous_response_id")]
+        before = [*turns(found[0][0].request), *items(found[0][1], "output")] if found else []
+        return [*before, *items(request, "input")]
+
+    previous = recording.request.get("previous_response_id")
+    if not previous or not any(it.get("id") == previous and not it.get("store") for _, it in responses):
+        return False
+    # An item that keeps its id would make the provider look for the stored item.
+    found = judge.differences(turns(recording.request), received.get("input"))
+    return all(it.startswith("added ") or it in ("removed [].id", "removed [].status") for it in found)
+
+
+def _whole_response(recording: Recording) -> Json:
+    last = [data for _, data in events(recording.response) if isinstance(data, dict)][-1]
+    return last.get("response", last)
 
 
 def _response_differences(recording: Recording, body: bytes) -> set[str]:
@@ -124,8 +149,11 @@ def _chat_rewrites(recording: Recording, received: Json, body: bytes) -> set[str
     roles = [[it["role"].replace("developer", "system") for it in request["messages"]] for request in (recording.request, received)]
     if roles[0] == roles[1]:
         harmless.add("request: changed .messages[].role")
-    if answers.read("chat", recording.response) == answers.read("chat", body):
-        # Mistral's lists of parts become strings, and reasoning that a server counts only in the total is added to the completion.
-        paths = (".choices[].message.content", ".choices[].delta.content", ".usage.completion_tokens")
-        harmless |= {f"response: changed {it}" for it in paths}
+    recorded, delivered = answers.read("chat", recording.response), answers.read("chat", body)
+    if recorded == delivered:
+        # Mistral's lists of parts become strings.
+        harmless |= {"response: changed .choices[].message.content", "response: changed .choices[].delta.content"}
+    if recorded.usage == delivered.usage:
+        # Reasoning that a server counts only in the total is added to the completion.
+        harmless.add("response: changed .usage.completion_tokens")
     return harmless
