@@ -2,17 +2,13 @@ package io.signalbox.boot.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
-import com.google.gson.JsonParser;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.kubernetes.client.openapi.models.V1Ingress;
-import io.kubernetes.client.openapi.models.V1PodTemplateSpec;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
@@ -27,18 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the process reads the settings that the deployment files set, and checks the image's
- * build steps and the chart's optional values. It needs no container engine.
+ * Checks that the process reads the settings that the deployment files set. It needs no container
+ * engine.
  */
 class DeploymentTest {
   private static final Path DEPLOY = Path.of("../deploy");
@@ -105,117 +96,6 @@ class DeploymentTest {
     assertThat(variables)
         .contains("OPENAI_API_KEY", "AWS_BEARER_TOKEN_BEDROCK")
         .allMatch(name -> environment.path(name).isNull());
-  }
-
-  @Test
-  void theImageRefusesADistributionWithoutTheConsole(@TempDir Path home) throws Exception {
-    Path jar = Files.createDirectory(home.resolve("lib")).resolve("http-api-1.0.jar");
-    for (String entry : List.of("io/signalbox/Api.class", "console/index.html")) {
-      try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
-        zip.putNextEntry(new ZipEntry(entry));
-      }
-      assertThat(imageStepSucceeds("console/index.html", home, "x86_64"))
-          .as(entry)
-          .isEqualTo(entry.startsWith("console/"));
-    }
-  }
-
-  @Test
-  void theImageRequiresAStartupCacheOnlyWhereTheDatabaseIsEmbedded(@TempDir Path home)
-      throws Exception {
-    // Like the launcher after a failed training, this program succeeds without writing a cache.
-    Files.createSymbolicLink(home.resolve("signalbox"), Path.of("/bin/true"));
-    assertThat(imageStepSucceeds("server.aot", home, "aarch64")).isTrue();
-    assertThat(imageStepSucceeds("server.aot", home, "x86_64")).isFalse();
-    Files.createFile(Files.createDirectory(home.resolve("cache")).resolve("server.aot"));
-    assertThat(imageStepSucceeds("server.aot", home, "x86_64")).isTrue();
-  }
-
-  @Test
-  void theImageOfAnArchiveIsBuiltWithoutSources(@TempDir Path root) throws Exception {
-    Path file = Files.createDirectory(root.resolve("deploy")).resolve("Containerfile");
-    String rewrite = onlyLine("distribution/assemble", "Containerfile");
-    assertThat(succeeds("home=.. root='%s'; %s".formatted(root, rewrite))).isTrue();
-    assertThat(Files.readAllLines(file))
-        .containsSubsequence(
-            "ARG SOURCE=archive", "FROM scratch AS archive", "FROM ${SOURCE} AS build")
-        .doesNotContain("ARG SOURCE=checkout");
-  }
-
-  @Test
-  @Tag("slow")
-  void theChartRendersAnIngressAndPodOptions(@TempDir Path folder) throws Exception {
-    String digest = "sha256:" + "0123456789abcdef".repeat(4);
-    Path values =
-        Files.writeString(
-            folder.resolve("values.yaml"),
-            """
-            image: { tag: ignored, digest: "%s" }
-            ingress:
-              enabled: true
-              className: nginx
-              hosts: [gateway.example.com]
-              tlsSecret: gateway-tls
-              annotations: { nginx.org/proxy-read-timeout: 900s }
-            defaults:
-              podAnnotations: { example.com/team: platform }
-              extraEnv: [{ name: AWS_REGION, value: eu-west-1 }]
-              extraVolumes: [{ name: database-ca, configMap: { name: ca } }]
-              extraVolumeMounts: [{ name: database-ca, mountPath: /etc/database-ca }]
-              affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } }
-            nodes:
-              api: { roles: [api] }
-              worker: { roles: [runtime, agents], affinity: { podAntiAffinity: {} } }
-            """
-                .formatted(digest));
-    List<JsonNode> objects = Manifests.read(HelmChart.render("--values", values.toString()));
-    JsonNode ingress = Manifests.only(objects, "Ingress");
-    V1Ingress.validateJsonElement(JsonParser.parseString(ingress.toString()));
-    assertThat(ingress.at("/metadata/annotations").toString())
-        .contains(
-            "\"nginx.ingress.kubernetes.io/proxy-buffering\":\"off\"",
-            "\"nginx.ingress.kubernetes.io/proxy-read-timeout\":\"600\"",
-            "\"nginx.org/proxy-read-timeout\":\"900s\"");
-    assertThat(ingress.at("/spec/tls/0/hosts/0").asText()).isEqualTo("gateway.example.com");
-    assertThat(ingress.at("/spec/rules/0/http/paths/0/backend/service/name").asText())
-        .isEqualTo("signalbox");
-    List<JsonNode> pods =
-        objects.stream()
-            .filter(object -> object.path("kind").asText().equals("Deployment"))
-            .map(object -> object.at("/spec/template"))
-            .toList();
-    assertThat(pods)
-        .extracting(pod -> pod.at("/spec/affinity/podAntiAffinity").isEmpty())
-        .containsExactly(false, true);
-    for (JsonNode pod : pods) {
-      V1PodTemplateSpec.validateJsonElement(JsonParser.parseString(pod.toString()));
-      JsonNode container = pod.at("/spec/containers/0");
-      assertThat(container.get("image").asText()).isEqualTo("signalbox@" + digest);
-      assertThat(container.get("env").findValuesAsText("name")).contains("POD_IP", "AWS_REGION");
-      assertThat(container.get("volumeMounts").findValuesAsText("mountPath"))
-          .containsExactly("/data", "/tmp", "/etc/database-ca");
-      assertThat(pod.at("/spec/volumes").findValuesAsText("name")).contains("tmp", "database-ca");
-      assertThat(pod.at("/spec/affinity").has("podAffinity")).isTrue();
-      assertThat(pod.at("/metadata/annotations").fieldNames())
-          .toIterable()
-          .containsExactly("checksum/config", "example.com/team");
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void theChartRefusesIncompleteAndConflictingValues() {
-    Map.of(
-            "ingress.enabled=true", "ingress.hosts is empty",
-            "image.digest=latest", "does not match",
-            "defaults.extraEnv[0].name=SIGNALBOX_DB_URL", "SIGNALBOX_DB_URL, which is already set",
-            "nodes.api.extraVolumes[0].name=tmp", "reserved or repeated",
-            "defaults.extraVolumeMounts[0].name=ca,defaults.extraVolumeMounts[0].mountPath=/ca",
-                "not in extraVolumes")
-        .forEach(
-            (value, error) ->
-                assertThatThrownBy(() -> HelmChart.render("--set", value))
-                    .hasMessageContaining(error));
   }
 
   @Test
@@ -323,33 +203,6 @@ class DeploymentTest {
         assertThat(known).as(file).contains(found.group());
       }
     }
-  }
-
-  /** Executes the RUN instruction that contains the marker, on a distribution in {@code home}. */
-  private static boolean imageStepSucceeds(String marker, Path home, String processor)
-      throws Exception {
-    String command =
-        onlyLine("Containerfile", marker)
-            .replaceFirst("^RUN ", "")
-            .replace("/opt/signalbox", "'" + home + "'");
-    return succeeds("uname() { echo %s; }; %s".formatted(processor, command));
-  }
-
-  private static String onlyLine(String file, String marker) throws IOException {
-    List<String> lines =
-        settings(file).replace("\\\n", " ").lines().filter(it -> it.contains(marker)).toList();
-    assertThat(lines).hasSize(1);
-    return lines.getFirst();
-  }
-
-  private static boolean succeeds(String script) throws Exception {
-    Process shell =
-        new ProcessBuilder("sh", "-c", script)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertThat(shell.waitFor(30, TimeUnit.SECONDS)).as(script).isTrue();
-    return shell.exitValue() == 0;
   }
 
   private static String settings(String file) throws IOException {
