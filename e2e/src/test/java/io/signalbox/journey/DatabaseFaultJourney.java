@@ -67,7 +67,8 @@ class DatabaseFaultJourney {
       answers(client, outside, "ship", sent);
       String buying = buy(client, outside);
       AtomicBoolean enough = new AtomicBoolean();
-      try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+      ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
+      try {
         List<Future<?>> calling = new ArrayList<>();
         for (int i = 0; i < CALLERS; i++) {
           int caller = i;
@@ -80,8 +81,9 @@ class DatabaseFaultJourney {
         paid.countDown(); // the answer comes while nobody can write it down
         long refusedBefore = count(503);
         RetryPause.of(OUTAGE);
-        assertThat(count(503)).as("requests turned away").isGreaterThan(refusedBefore);
-        try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
+        Eventually.get("requests are refused", () -> count(503), n -> n > refusedBefore);
+        try (RunningPostgres restarted = EmbeddedPostgres.start(data)) {
+          assertThat(restarted.url()).isEqualTo(away.url());
           ready(client, 200);
           acknowledged((int) count(201) + 20);
           enough.set(true);
@@ -103,6 +105,7 @@ class DatabaseFaultJourney {
         }
       } finally {
         enough.set(true);
+        callers.shutdownNow();
       }
     }
   }

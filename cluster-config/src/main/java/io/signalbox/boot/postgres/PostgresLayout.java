@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,11 @@ record PostgresLayout(
   private static final Logger log = LoggerFactory.getLogger(PostgresLayout.class);
   private static final Path SYSTEM_DATA = Path.of("/var/lib/signalbox");
   private static final Path SYSTEM_CACHE = Path.of("/var/cache/signalbox");
+  // These ports are below those that operating systems give to outgoing connections. Such a
+  // connection could otherwise take the port while the server restarts.
+  private static final int FIRST_PORT = 20_000;
+  private static final int END_PORT = 25_000;
+  private static final int PORT_ATTEMPTS = 100;
 
   PostgresLayout {
     settings = Map.copyOf(settings);
@@ -91,12 +97,14 @@ record PostgresLayout(
       }
       log.info("Port {} of the embedded database is in use by another process.", savedPort);
     }
-    int port;
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = probe.getLocalPort();
+    for (int attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT);
+      if (isFree(port)) {
+        DataFolders.writeSecret(file, Integer.toString(port), account);
+        return port;
+      }
     }
-    DataFolders.writeSecret(file, Integer.toString(port), account);
-    return port;
+    throw new IOException("No port is free between " + FIRST_PORT + " and " + END_PORT + ".");
   }
 
   private static boolean isFree(int port) {
