@@ -260,6 +260,7 @@ public final class GatewayNode implements AutoCloseable {
       if (failure != null) {
         throw failure;
       }
+      store.checkMasterKeys(system.settings().config());
       UniqueAddress self = Cluster.get(system).selfMember().uniqueAddress();
       NodeRegistry registry =
           NodeRegistry.register(

@@ -16,6 +16,7 @@ import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.MasterKeyCheck;
 import io.signalbox.runtime.storage.Database;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +120,15 @@ final class NodeDatabase implements AutoCloseable {
     }
   }
 
+  /** Fails if the stored content needs a master key that this configuration lacks. */
+  void checkMasterKeys(Config config) throws IOException, SQLException {
+    DatabaseAddress patient = address.withoutStatementTimeout();
+    try (Connection connection =
+        DriverManager.getConnection(patient.url(), patient.user(), patient.password())) {
+      MasterKeyCheck.run(connection, config);
+    }
+  }
+
   /** Opens a connection outside the pool. */
   Connection open() throws SQLException {
     return DriverManager.getConnection(address.url(), address.user(), address.password());
@@ -200,6 +210,7 @@ final class NodeDatabase implements AutoCloseable {
         .with("ApplicationName", "signalbox")
         .with("connectTimeout", Math.max(1, settings.connectionTimeout().toSeconds()))
         .with("socketTimeout", settings.socketTimeout().toSeconds())
+        .with("targetServerType", "primary")
         .with("tcpKeepAlive", true);
   }
 }

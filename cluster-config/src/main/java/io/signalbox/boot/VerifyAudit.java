@@ -4,7 +4,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,16 +97,7 @@ public final class VerifyAudit {
       key = Optional.of(Files.readString(Path.of(options.get("--key"))).strip());
     }
     if (options.containsKey("--db-url")) {
-      DatabaseAddress address =
-          DatabaseAddress.parse(
-              new DatabaseSettings(
-                  options.get("--db-url"),
-                  "",
-                  "",
-                  2,
-                  1,
-                  Duration.ofSeconds(10),
-                  Duration.ofMinutes(10)));
+      DatabaseAddress address = DatabaseAddress.parse(options.get("--db-url").strip(), "", "");
       return verifyDatabase(export, key, address.url(), address.user(), address.password());
     }
     if (OfflineAuditVerifier.containsRows(export) && !options.containsKey("--data")) {

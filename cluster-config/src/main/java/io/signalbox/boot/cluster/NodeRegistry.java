@@ -31,9 +31,11 @@ public final class NodeRegistry implements AutoCloseable {
   // This is longer than a downed node that is paused keeps its entry.
   private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(20);
 
+  private static final int MAX_ID_ATTEMPTS = 1_000;
+
   private static final String INSERT =
       "insert into cluster_node (address, incarnation) values (?, ?) returning id,"
-          + " pg_advisory_lock(7420, id)";
+          + " pg_try_advisory_lock(7420, id)";
   // The lock ends with its connection. The entry of a paused node expires after a while.
   private static final String SELECT_PEERS =
       """
@@ -129,10 +131,17 @@ public final class NodeRegistry implements AutoCloseable {
       cleanup.executeUpdate(DELETE_STALE);
       insert.setString(1, node.address());
       insert.setString(2, node.incarnation());
-      try (ResultSet row = insert.executeQuery()) {
-        row.next();
-        return new Entry(connection, row.getInt(1));
+      // Locks belong to the database, so a node of a gateway in another schema may hold an id.
+      for (int attempt = 0; attempt < MAX_ID_ATTEMPTS; attempt++) {
+        try (ResultSet row = insert.executeQuery()) {
+          row.next();
+          if (row.getBoolean(2)) {
+            return new Entry(connection, row.getInt(1));
+          }
+          cleanup.executeUpdate("delete from cluster_node where id = " + row.getInt(1));
+        }
       }
+      throw new SQLException("Other sessions hold the locks of " + MAX_ID_ATTEMPTS + " node ids.");
     } catch (SQLException e) {
       connection.close();
       throw e;

@@ -7,16 +7,26 @@ import java.time.Duration;
  * The database connection settings, from {@code signalbox.database}.
  *
  * @param url empty for the embedded database
+ * @param schema empty for the default schema of the database user
  */
 public record DatabaseSettings(
     String url,
     String user,
     String password,
+    String schema,
     int poolSize,
     int journalConnections,
     Duration connectionTimeout,
     Duration socketTimeout) {
   public DatabaseSettings {
+    SettingCheck.require(
+        schema.matches("([a-z_][a-z0-9_]{0,62})?"),
+        "signalbox.database.schema",
+        "must have only lower-case letters, digits and underscores");
+    SettingCheck.require(
+        schema.isEmpty() || !url.isBlank(),
+        "signalbox.database.schema",
+        "applies only to an external database; set signalbox.database.url");
     SettingCheck.require(poolSize >= 2, "signalbox.database.pool-size", "must be at least 2");
     SettingCheck.require(
         journalConnections >= 1, "signalbox.database.journal-connections", "must be at least 1");
@@ -33,6 +43,7 @@ public record DatabaseSettings(
         config.getString("url"),
         config.getString("user"),
         config.getString("password"),
+        config.getString("schema"),
         config.getInt("pool-size"),
         config.getInt("journal-connections"),
         config.getDuration("connection-timeout"),

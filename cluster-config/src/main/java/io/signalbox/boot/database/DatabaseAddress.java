@@ -2,17 +2,17 @@ package io.signalbox.boot.database;
 
 import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The URL and credentials of the database. Its string form omits the password. */
 public record DatabaseAddress(String url, String user, String password) {
   private static final String JDBC = "jdbc:postgresql:";
+  private static final Pattern SCHEMA =
+      Pattern.compile("[?&]currentSchema=([a-z_][a-z0-9_]*)(?:&|$)");
 
   /**
    * Session options that make the server detect a lost node in seconds instead of hours. The rows
@@ -29,37 +29,43 @@ public record DatabaseAddress(String url, String user, String password) {
           .map("-c%20"::concat)
           .collect(Collectors.joining("%20"));
 
-  /** Parses {@code jdbc:postgresql://...} or {@code postgresql://user:password@...}. */
+  /**
+   * Parses {@code jdbc:postgresql://...} or {@code postgresql://user:password@...}. Both forms may
+   * name several hosts.
+   */
   public static DatabaseAddress parse(DatabaseSettings settings)
       throws InvalidConfigurationException {
-    String url = settings.url().strip();
+    DatabaseAddress address = parse(settings.url().strip(), settings.user(), settings.password());
+    if (settings.schema().isEmpty()) {
+      return address;
+    }
+    DatabaseAddress inSchema = address.with("currentSchema", settings.schema());
+    if (!inSchema.schema().equals(Optional.of(settings.schema()))) {
+      throw new InvalidConfigurationException(
+          "signalbox.database.schema: differs from currentSchema in the URL; remove one of them");
+    }
+    return inSchema;
+  }
+
+  /** Parses a URL. The user and password apply if the URL has none. */
+  public static DatabaseAddress parse(String url, String user, String password)
+      throws InvalidConfigurationException {
     if (url.startsWith(JDBC)) {
-      return new DatabaseAddress(url, settings.user(), settings.password());
+      return new DatabaseAddress(url, user, password);
     }
     if (url.startsWith("postgresql://") || url.startsWith("postgres://")) {
-      try {
-        return of(new URI(url), settings);
-      } catch (URISyntaxException e) {
-        throw new InvalidConfigurationException(
-            "signalbox.database.url: not a URL (%-encode special characters in the password)");
-      }
+      LibpqUrl parsed = LibpqUrl.parse(url);
+      return new DatabaseAddress(
+          parsed.jdbcUrl(), parsed.user().orElse(user), parsed.password().orElse(password));
     }
     throw new InvalidConfigurationException(
         "signalbox.database.url: must begin with jdbc:postgresql:// or postgresql://");
   }
 
-  private static DatabaseAddress of(URI uri, DatabaseSettings settings)
-      throws InvalidConfigurationException {
-    if (uri.getHost() == null) {
-      throw new InvalidConfigurationException("signalbox.database.url: names no host");
-    }
-    String[] login = Optional.ofNullable(uri.getRawUserInfo()).orElse("").split(":", 2);
-    String user = login[0].isEmpty() ? settings.user() : decode(login[0]);
-    String password = login.length < 2 ? settings.password() : decode(login[1]);
-    String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-    String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-    return new DatabaseAddress(
-        JDBC + "//" + uri.getHost() + port + uri.getRawPath() + query, user, password);
+  /** Returns the schema, if the URL names exactly one and its name needs no quotes. */
+  Optional<String> schema() {
+    Matcher found = SCHEMA.matcher(url);
+    return found.find() ? Optional.of(found.group(1)) : Optional.empty();
   }
 
   /** Returns a copy with a driver property added, unless the URL already sets it. */
@@ -92,10 +98,6 @@ public record DatabaseAddress(String url, String user, String password) {
             .replaceAll("(options=[^&]*)", "$1%20-c%20statement_timeout=0"),
         user,
         password);
-  }
-
-  private static String decode(String text) {
-    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
   @Override

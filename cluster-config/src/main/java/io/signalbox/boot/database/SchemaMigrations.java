@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class SchemaMigrations {
   private static final Logger log = LoggerFactory.getLogger(SchemaMigrations.class);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   private SchemaMigrations() {}
 
@@ -50,6 +51,7 @@ public final class SchemaMigrations {
       settings
           .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
           .setTransactionalLock(false);
+      address.schema().ifPresent(settings::schemas);
       Flyway flyway = settings.load();
       int pending = flyway.info().pending().length;
       if (pending > 0) {
@@ -65,8 +67,18 @@ public final class SchemaMigrations {
           address,
           result.migrationsExecuted);
     } catch (FlywayException e) {
-      throw new IOException("The database could not be migrated: " + e.getMessage(), e);
+      throw new IOException("The database could not be migrated: " + e.getMessage() + advice(e), e);
     }
+  }
+
+  private static String advice(Throwable failure) {
+    Throwable cause = failure;
+    while (cause != null && !(cause instanceof SQLException)) {
+      cause = cause.getCause();
+    }
+    return cause instanceof SQLException sql && INSUFFICIENT_PRIVILEGE.equals(sql.getSQLState())
+        ? " Set signalbox.database.schema to a schema that the database user owns."
+        : "";
   }
 
   private static Optional<SQLException> connectionFailure(DataSource pool) {

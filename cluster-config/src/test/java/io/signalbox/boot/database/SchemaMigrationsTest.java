@@ -1,11 +1,18 @@
 package io.signalbox.boot.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.boot.cluster.NodeRegistry;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,7 +41,33 @@ class SchemaMigrationsTest {
   }
 
   @Test
-  void soDoesADatabaseThatDoesNotExist() {
+  void gatewaysInTwoSchemasOfOneDatabaseWorkSideBySide() throws Exception {
+    try (NodeRegistry _ = registerIn("staging");
+        NodeRegistry _ = registerIn("production");
+        Connection connection =
+            DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password());
+        ResultSet counts =
+            connection
+                .createStatement()
+                .executeQuery(
+                    "select (select count(*) from staging.cluster_node), (select count(*) from production.cluster_node)")) {
+      assertThat(counts.next()).isTrue();
+      assertThat(List.of(counts.getInt(1), counts.getInt(2))).containsExactly(1, 1);
+    }
+  }
+
+  private static NodeRegistry registerIn(String schema) throws IOException {
+    String url = new DatabaseAddress(DATABASE.url(), "", "").with("currentSchema", schema).url();
+    start(url, DATABASE.password());
+    return NodeRegistry.register(
+        () -> DriverManager.getConnection(url, DATABASE.user(), DATABASE.password()),
+        new NodeRegistry.Node(schema, schema),
+        () -> Set.of(schema),
+        () -> {});
+  }
+
+  @Test
+  void aMissingDatabaseEndsTheStartAtOnce() {
     String url = DATABASE.url().replaceFirst("/[^/?]+(\\?|$)", "/nowhere$1");
     assertThatThrownBy(() -> start(url, DATABASE.password()))
         .isInstanceOf(IOException.class)

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -100,6 +101,11 @@ public final class ContentKeyStore implements Extension {
     return requireMasterKeys().currentId();
   }
 
+  /** Returns the ids of all master keys in the key file. */
+  Set<String> masterIds() {
+    return masterKeys.map(MasterKeys::ids).orElse(Set.of());
+  }
+
   public byte[] wrap(ContentCipher cipher) {
     return requireMasterKeys().wrap(cipher);
   }
@@ -142,12 +148,14 @@ public final class ContentKeyStore implements Extension {
     try (PreparedStatement select =
             connection.prepareStatement(
                 "select persistence_id, master, wrapped from content_key"
-                    + " where master <> ? and wrapped is not null limit ? for update skip locked");
+                    + " where master <> ? and master = any (?) and wrapped is not null"
+                    + " limit ? for update skip locked");
         PreparedStatement update =
             connection.prepareStatement(
                 "update content_key set master = ?, wrapped = ? where persistence_id = ?")) {
       select.setString(1, currentMasterId());
-      select.setInt(2, max);
+      select.setArray(2, connection.createArrayOf("text", masterIds().toArray()));
+      select.setInt(3, max);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
           update.setString(1, currentMasterId());

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The master keys that wrap content keys. The file has one key of 64 hexadecimal digits per line.
@@ -67,6 +69,10 @@ final class MasterKeys {
     } finally {
       Files.deleteIfExists(tempFile);
     }
+  }
+
+  Set<String> ids() {
+    return Collections.unmodifiableSet(byId.keySet());
   }
 
   /** Returns the id of the key that wraps. */

@@ -1,0 +1,51 @@
+package io.signalbox.runtime.encryption;
+
+import com.typesafe.config.Config;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks at startup that a node has every master key that the stored content needs. A node without
+ * one could not read that content, and would encrypt new content with a key that others lack.
+ */
+public final class MasterKeyCheck {
+  static final String LOST_KEYS = "signalbox.runtime.erasure.lost-keys";
+  private static final String FIND_MISSING =
+      "select master from content_key where master <> all (?) and wrapped is not null limit 1";
+
+  private MasterKeyCheck() {}
+
+  /** Throws an {@link IOException} that names a missing key and the remedy. */
+  public static void run(Connection connection, Config config) throws IOException, SQLException {
+    Set<String> available = ContentKeyStore.of(config).masterIds();
+    List<String> expected = new ArrayList<>(available);
+    expected.addAll(config.getStringList(LOST_KEYS));
+    try (PreparedStatement statement = connection.prepareStatement(FIND_MISSING)) {
+      statement.setArray(1, connection.createArrayOf("text", expected.toArray()));
+      try (ResultSet row = statement.executeQuery()) {
+        if (row.next()) {
+          throw new IOException(describe(row.getString(1), available, config));
+        }
+      }
+    }
+  }
+
+  private static String describe(String missing, Set<String> available, Config config) {
+    String found =
+        available.isEmpty()
+            ? EntityKeyExchange.KEY_FILE + " names no key file"
+            : "%s has only %s"
+                .formatted(
+                    config.getString(EntityKeyExchange.KEY_FILE), String.join(", ", available));
+    return ("The database has content that is encrypted under master key %s, but %s. Add that key"
+            + " to the key file. If the key is lost for good, list its id in %s.")
+        .formatted(missing, found, LOST_KEYS);
+  }
+}
