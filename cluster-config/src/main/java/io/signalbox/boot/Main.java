@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.telemetry.LoggingSetup;
@@ -76,6 +77,7 @@ public final class Main {
       // The launcher shows these lines. In the foreground, the log already goes to standard error.
       warnings.forEach(warning -> stderr.println("warning: " + warning));
     }
+    OutboundNetwork.install(OutboundSettings.from(config), settings.data());
     GatewayNode gateway = GatewayNode.start(config, arguments);
     gateway.closeOnJvmShutdown();
     if (firstStart) {

@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -76,7 +77,7 @@ public final class JudgeDetector {
         options.has("timeout") ? Duration.parse(options.get("timeout").asText()) : DEFAULT_TIMEOUT;
     URI url = URI.create(options.path("url").asText());
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(url)
+        OutboundProxy.newRequest(url)
             .timeout(timeout)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body));

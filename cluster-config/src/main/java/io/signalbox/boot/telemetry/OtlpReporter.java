@@ -2,6 +2,7 @@ package io.signalbox.boot.telemetry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,7 +51,7 @@ final class OtlpReporter implements CombinedReporter {
 
   private void send(String path, JsonNode body) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(settings.endpoint() + path))
+        OutboundProxy.newRequest(URI.create(settings.endpoint() + path))
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()));

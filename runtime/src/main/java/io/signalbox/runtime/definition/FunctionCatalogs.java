@@ -2,6 +2,7 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -118,7 +119,7 @@ public record FunctionCatalogs(
   }
 
   private String download(URI functionUri) throws FunctionUnavailableException {
-    HttpRequest request = HttpRequest.newBuilder(functionUri).timeout(timeout).GET().build();
+    HttpRequest request = OutboundProxy.newRequest(functionUri).timeout(timeout).GET().build();
     try (HttpClient client = HttpClient.newBuilder().connectTimeout(timeout).build()) {
       HttpResponse<InputStream> response =
           client.send(request, HttpResponse.BodyHandlers.ofInputStream());

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.lifecycle;
 
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,7 +37,7 @@ final class LifecycleSinkClient implements AutoCloseable {
   }
 
   private static HttpRequest request(LifecycleSettings.Sink sink, CloudEvent event) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(sink.endpoint()).timeout(sink.timeout());
+    HttpRequest.Builder request = OutboundProxy.newRequest(sink.endpoint()).timeout(sink.timeout());
     sink.headers().forEach(request::setHeader);
     if (!sink.binary()) {
       return request

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.runtime.oidc.OidcIssuer.Client;
 import java.io.IOException;
 import java.net.URI;
@@ -80,7 +81,7 @@ final class OidcClient {
     form.put("code_verifier", verifier);
     URI endpoint = discovery.endpoint("token_endpoint");
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(endpoint)
+        OutboundProxy.newRequest(endpoint)
             .header("Content-Type", "application/x-www-form-urlencoded");
     if (client.secret().isEmpty()) {
       form.put("client_id", client.id());

@@ -3,6 +3,7 @@ package io.signalbox.runtime.oidc;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
   }
 
   String get(URI uri) throws IOException {
-    return send(HttpRequest.newBuilder(uri));
+    return send(OutboundProxy.newRequest(uri));
   }
 
   /** Returns the body of a successful response, and throws for any other. */

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.identity;
 
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,7 +25,7 @@ final class IdentityHttpClient implements IdentityTransport {
   @Override
   public Response send(IdentityRequest request) throws IOException {
     HttpRequest.Builder builder =
-        HttpRequest.newBuilder(request.target())
+        OutboundProxy.newRequest(request.target())
             .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()));
     try {
       request.headers().forEach(builder::header);

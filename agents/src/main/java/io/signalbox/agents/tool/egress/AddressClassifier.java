@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.egress;
 
+import io.signalbox.protocol.support.net.CidrRange;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -36,7 +37,7 @@ final class AddressClassifier {
   private AddressClassifier() {}
 
   private static void put(String network, String category) {
-    NON_PUBLIC_RANGES.put(CidrRange.parse(network), category);
+    NON_PUBLIC_RANGES.put(CidrRange.parse(network, category), category);
   }
 
   /** Returns the category of a non-public address, or empty for a public address. */

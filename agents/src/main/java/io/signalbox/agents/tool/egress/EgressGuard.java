@@ -2,10 +2,12 @@ package io.signalbox.agents.tool.egress;
 
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Allows a request only to destinations that the egress rules permit. While a permit is held, every
@@ -15,6 +17,11 @@ import java.util.Optional;
 public final class EgressGuard {
   /** The prefix of every egress refusal. */
   public static final String REFUSAL_PREFIX = "egress: nothing was sent: ";
+
+  /** Names that a proxy could take for an IP address, for itself or for its metadata service. */
+  private static final Pattern LOCAL_TO_PROXY =
+      Pattern.compile(
+          "(?i)(.*\\.)?([0-9][^.]*|localhost|localdomain|metadata|metadata\\.goog|metadata\\.google\\.internal|instance-data(\\..*)?)\\.?");
 
   private final EgressSettings settings;
 
@@ -59,6 +66,10 @@ public final class EgressGuard {
       if (e instanceof EgressResolverProvider.BlockedAddressException blocked) {
         throw CallException.failed("authorization", 403, blocked.reason())
             .withCode(ErrorCode.EGRESS_DENIED);
+      }
+      if (OutboundProxy.isProxied(uri) && !LOCAL_TO_PROXY.matcher(name).matches()) {
+        // Only the proxy knows the name, so the proxy's own rules decide about its addresses.
+        return () -> {};
       }
       throw CallException.failed(
               "communication", 503, host + " is not reachable: the name does not resolve.")

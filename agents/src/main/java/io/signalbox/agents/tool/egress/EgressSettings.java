@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.egress;
 
 import com.typesafe.config.Config;
+import io.signalbox.protocol.support.net.CidrRange;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -43,7 +44,9 @@ public record EgressSettings(
         };
     return new EgressSettings(
         config.getStringList("hosts"),
-        config.getStringList("networks").stream().map(CidrRange::parse).toList(),
+        config.getStringList("networks").stream()
+            .map(it -> CidrRange.parse(it, "egress.networks"))
+            .toList(),
         allowed,
         trusted);
   }

@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.trace.Traces;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -38,6 +39,9 @@ import kamon.Kamon;
 public final class OutboundHttpTransport implements AutoCloseable {
   /** The JDK's error message for a peer that does not speak TLS. */
   private static final Pattern NO_TLS = Pattern.compile("(?i)unrecognized SSL message");
+
+  /** The start of the JDK's error message for a proxy that refuses a CONNECT request. */
+  private static final String TUNNEL_REFUSED = "Tunnel failed";
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final OutboundHttpSettings settings;
@@ -146,7 +150,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
 
   private static HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
     try {
-      var request = HttpRequest.newBuilder(outbound.uri());
+      var request = OutboundProxy.newRequest(outbound.uri());
       request.version(version(outbound));
       request.header("User-Agent", "signalbox");
       Traces.sampledId(Kamon.currentSpan())
@@ -199,6 +203,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
     return cause instanceof ConnectException
         || cause instanceof HttpConnectTimeoutException
         || cause instanceof UnknownHostException
+        || describe(cause).startsWith(TUNNEL_REFUSED)
         || cause instanceof SSLHandshakeException
         || cause instanceof SSLPeerUnverifiedException
         || (cause instanceof SSLException && NO_TLS.matcher(describe(cause)).find());

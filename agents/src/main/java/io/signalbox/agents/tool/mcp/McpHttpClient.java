@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
 import io.signalbox.agents.tool.http.RetryAfterHeader;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
@@ -38,19 +39,21 @@ final class McpHttpClient extends HttpClient {
   @Override
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler) {
-    return delegate.sendAsync(request, failOnErrorStatus(request, handler));
+    return delegate.sendAsync(
+        OutboundProxy.authorize(request), failOnErrorStatus(request, handler));
   }
 
   @Override
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler, PushPromiseHandler<T> pushes) {
-    return delegate.sendAsync(request, failOnErrorStatus(request, handler), pushes);
+    return delegate.sendAsync(
+        OutboundProxy.authorize(request), failOnErrorStatus(request, handler), pushes);
   }
 
   @Override
   public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
       throws java.io.IOException, InterruptedException {
-    return delegate.send(request, failOnErrorStatus(request, handler));
+    return delegate.send(OutboundProxy.authorize(request), failOnErrorStatus(request, handler));
   }
 
   private static <T> BodyHandler<T> failOnErrorStatus(HttpRequest request, BodyHandler<T> handler) {

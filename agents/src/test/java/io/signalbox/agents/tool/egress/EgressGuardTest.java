@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.support.net.CidrRange;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -60,7 +61,11 @@ class EgressGuardTest {
   void whatIsAllowedIsCalled() throws Exception {
     new EgressGuard(STRICT).permit(URI.create("https://127.0.0.1:8443/x")).close();
     EgressSettings open =
-        new EgressSettings(List.of("*"), List.of(CidrRange.parse("10.1.0.0/16")), true, Set.of());
+        new EgressSettings(
+            List.of("*"),
+            List.of(CidrRange.parse("10.1.0.0/16", "egress.networks")),
+            true,
+            Set.of());
     new EgressGuard(open).permit(URI.create("http://10.1.255.255/")).close();
     new EgressGuard(open).permit(URI.create("http://localhost/")).close();
     assertThatThrownBy(() -> new EgressGuard(open).permit(URI.create("http://10.2.0.1/")))

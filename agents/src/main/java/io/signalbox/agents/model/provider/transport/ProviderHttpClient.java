@@ -3,6 +3,8 @@ package io.signalbox.agents.model.provider.transport;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.ProxyServer;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -13,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.config.TlsConfig;
+import org.apache.hc.client5.http.impl.auth.BasicScheme;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
@@ -165,6 +169,7 @@ public final class ProviderHttpClient {
         HttpUriRequestBase request = newRequest(method, target, headers);
         ProviderExchange exchange = new ProviderExchange(request, body, until, watchdog, pacing);
         HttpClientContext context = HttpClientContext.create();
+        OutboundProxy.serverFor(target).ifPresent(proxy -> logIn(proxy, context));
         long startedAt = System.nanoTime();
         watchdog.watch(exchange);
         try {
@@ -190,6 +195,20 @@ public final class ProviderHttpClient {
         }
       }
     }
+  }
+
+  /** Sends the proxy's login with the first request, because a body cannot always be repeated. */
+  private static void logIn(ProxyServer proxy, HttpClientContext context) {
+    proxy
+        .login()
+        .map(it -> it.split(":", 2))
+        .ifPresent(
+            login -> {
+              BasicScheme scheme = new BasicScheme();
+              scheme.initPreemptive(
+                  new UsernamePasswordCredentials(login[0], login[1].toCharArray()));
+              context.resetAuthExchange(new HttpHost(proxy.host(), proxy.port()), scheme);
+            });
   }
 
   private static HttpUriRequestBase newRequest(

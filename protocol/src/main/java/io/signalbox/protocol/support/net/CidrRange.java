@@ -1,32 +1,32 @@
-package io.signalbox.agents.tool.egress;
+package io.signalbox.protocol.support.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /** A range of IP addresses in CIDR notation, such as {@code 10.1.0.0/16}. */
-record CidrRange(InetAddress base, int bits) {
-  static CidrRange parse(String text) {
+public record CidrRange(InetAddress base, int bits) {
+  /** Parses a range or a single address. Errors name the given setting. */
+  public static CidrRange parse(String text, String setting) {
     int slash = text.indexOf('/');
     String address = slash < 0 ? text : text.substring(0, slash);
     if (!address.matches("[0-9a-fA-F:.]+")) {
       throw new IllegalArgumentException(
-          "egress.networks: " + text + " is not an address or a range such as 10.1.0.0/16");
+          setting + ": " + text + " is not an address or a range such as 10.1.0.0/16");
     }
     try {
       InetAddress base = InetAddress.getByName(address);
       int maxBits = base.getAddress().length * 8;
       int bits = slash < 0 ? maxBits : Integer.parseInt(text.substring(slash + 1));
       if (bits < 0 || bits > maxBits) {
-        throw new IllegalArgumentException(
-            "egress.networks: " + text + " has an invalid prefix length");
+        throw new IllegalArgumentException(setting + ": " + text + " has an invalid prefix length");
       }
       return new CidrRange(base, bits);
     } catch (UnknownHostException | NumberFormatException e) {
-      throw new IllegalArgumentException("egress.networks: " + text + " is not an address", e);
+      throw new IllegalArgumentException(setting + ": " + text + " is not an address", e);
     }
   }
 
-  boolean contains(byte[] address) {
+  public boolean contains(byte[] address) {
     byte[] baseBytes = base.getAddress();
     if (baseBytes.length != address.length) {
       return false;
@@ -40,7 +40,7 @@ record CidrRange(InetAddress base, int bits) {
     return true;
   }
 
-  boolean contains(InetAddress address) {
+  public boolean contains(InetAddress address) {
     return contains(address.getAddress());
   }
 }

@@ -1,0 +1,52 @@
+package io.signalbox.protocol.support.net;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * An HTTP proxy. Its string form omits the login.
+ *
+ * @param login the user and password, separated by a colon
+ */
+public record ProxyServer(String host, int port, Optional<String> login) {
+  /**
+   * Parses {@code http://[USER:PASSWORD@]HOST[:PORT]}. The scheme may be omitted.
+   *
+   * @param setting the name under which errors are reported
+   */
+  public static ProxyServer parse(String text, String setting) {
+    String problem =
+        setting
+            + ": must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with special characters %-encoded";
+    URI uri;
+    try {
+      uri = new URI(text.contains("://") ? text : "http://" + text);
+    } catch (URISyntaxException _) {
+      // The cause is left out, because its message quotes the password.
+      throw new IllegalArgumentException(problem);
+    }
+    if (!"http".equalsIgnoreCase(uri.getScheme())
+        || uri.getHost() == null
+        || uri.getPort() > 65_535) {
+      throw new IllegalArgumentException(problem);
+    }
+    return new ProxyServer(
+        uri.getHost(),
+        uri.getPort() < 0 ? 80 : uri.getPort(),
+        Optional.ofNullable(uri.getUserInfo()).map(it -> it.contains(":") ? it : it + ":"));
+  }
+
+  /** Returns the value of {@code Proxy-Authorization}, if the proxy needs a login. */
+  public Optional<String> authorization() {
+    return login.map(
+        it -> "Basic " + Base64.getEncoder().encodeToString(it.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Override
+  public String toString() {
+    return host + ":" + port;
+  }
+}
