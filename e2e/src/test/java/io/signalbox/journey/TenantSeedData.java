@@ -333,6 +333,7 @@ final class TenantSeedData {
                   + " flag}]}";
           case "POST /v1/policies/replay" -> "{policies: []}";
           case "PUT /v1/taint-rules/{name}" -> "{onSteered: ask}";
+          case "PUT /v1/access-settings" -> "{memberDefault: true}";
           case "PUT /v1/roles/{name}" -> "{permissions: ['tool:read']}";
           case "PUT /v1/policies/{name}" -> "{rules: [{effect: deny, tools: [own]}]}";
           case "POST /v1/policies/simulate" ->

@@ -1755,6 +1755,20 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
     get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/access-settings:
+    get:
+      operationId: getAccessSettings
+      summary: Get the access settings
+      description: Returns the tenant's access settings. Requires `admin:role:read`.
+      tags: [governance]
+      responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    put:
+      operationId: putAccessSettings
+      summary: Change the access settings
+      description: Switches the default role `member` on or off. Requires `admin:role:write`, and takes effect on every node within 2 s.
+      tags: [governance]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}
+      responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/roles/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get: {operationId: getRole, summary: Get a role, description: Returns the current version of the role., tags: [governance], responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -1765,7 +1779,7 @@ paths:
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}
       responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
     get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
@@ -2389,6 +2403,8 @@ components:
               permission: {type: string, examples: ["*", "run:start", "tool:jira.*:call"]}
         localAdmin: {type: boolean, description: "Whether the caller is the single user of local mode, who may approve their own requests."}
         operator: {type: boolean, description: Whether the caller operates the gateway for all tenants.}
+        memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
+        notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
     WaysToSignIn:
       type: object
       required: [key, oidc]
@@ -2626,6 +2642,12 @@ components:
       oneOf:
         - {type: string}
         - {type: object, required: [permission], properties: {namespace: {type: string, default: "*"}, permission: {type: string}}}
+    AccessSettings:
+      type: object
+      additionalProperties: false
+      required: [memberDefault]
+      properties:
+        memberDefault: {type: boolean, description: Whether keys without an exclusive role have the built-in role `member`. It is true until it is changed.}
     Role:
       type: object
       properties:
@@ -2636,6 +2658,7 @@ components:
         grants: {type: array, description: The stored form of `permissions` and `bindings` combined., items: {$ref: "#/components/schemas/Permission"}}
         members: {type: array, description: Principals that have this role regardless of the roles in their credential., items: {type: string}}
         implied: {type: array, readOnly: true, description: Additional permissions that holders of this role have as members., items: {$ref: "#/components/schemas/Permission"}}
+        memberDefault: {type: boolean, readOnly: true, description: Whether a key with only this role has the default role `member`.}
         notice: {type: string, readOnly: true, description: Explains the effect of the implied permissions on a role that is limited to a namespace or to specific tools.}
         version: {type: string}
     Policy:
@@ -3571,6 +3594,8 @@ components:
       required: [id, principal, roles, createdAt]
       properties:
         id: {type: string}
+        memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
+        notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
         principal: {type: string}
         roles: {type: array, items: {type: string}}
         createdAt: {type: string, format: date-time}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.protocol.access.PermissionKinds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,20 @@ class ApiDocumentTest {
       }
     }
     return all;
+  }
+
+  @Test
+  void aRoleCanGrantThePermissionOfEveryRoute() {
+    assertThat(
+            SERVED.stream()
+                .filter(
+                    it ->
+                        it.access() == HttpEndpoint.Access.KEY
+                            || it.access() == HttpEndpoint.Access.ADMIN)
+                .map(it -> it.permission(Map.of()))
+                .filter(it -> !PermissionKinds.BUILT_IN.contains(it)))
+        .as("permissions whose kind is missing from PermissionKinds")
+        .isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -144,6 +145,7 @@ final class Fakes {
       case CatalogCommand.List it -> page(world, it.tenant() + "|" + it.kind() + "|", it.limit());
       case CatalogCommand.ListVersions it ->
           page(world, key(it.tenant(), it.kind(), it.name()), it.limit());
+      case CatalogCommand.GetRoles _ -> new CatalogReply.Roles(TenantRoles.BUILT_IN);
       case CatalogCommand.McpCommand _ -> new CatalogReply.McpStatuses(List.of());
       case CatalogCommand.Delete it -> gone(world, key(it.tenant(), it.kind(), it.name()));
     };

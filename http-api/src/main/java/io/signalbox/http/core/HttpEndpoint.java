@@ -115,6 +115,11 @@ public record HttpEndpoint(
     return access == Access.ADMIN ? "admin:" + text : text;
   }
 
+  /** Returns the kind of the permissions for a collection, such as {@code policy} for policies. */
+  public static String permissionKind(String collection) {
+    return collection.replaceAll("ies$", "y").replaceAll("s$", "");
+  }
+
   private String derivedPermission() {
     List<String> literalSegments =
         Stream.of(
@@ -124,7 +129,7 @@ public record HttpEndpoint(
     if (literalSegments.isEmpty()) {
       return "site:read";
     }
-    String resource = literalSegments.getFirst().replaceAll("ies$", "y").replaceAll("s$", "");
+    String resource = permissionKind(literalSegments.getFirst());
     String action =
         method.equals("GET")
             ? "read"

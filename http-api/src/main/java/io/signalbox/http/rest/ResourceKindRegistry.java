@@ -1,5 +1,6 @@
 package io.signalbox.http.rest;
 
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
 import io.signalbox.http.rest.approval.ChannelKind;
 import io.signalbox.http.rest.governance.BudgetKind;
@@ -9,6 +10,8 @@ import io.signalbox.http.rest.governance.PolicyKind;
 import io.signalbox.http.rest.governance.TaintRuleKind;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
+import io.signalbox.protocol.access.AccessSettings;
+import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +25,7 @@ public final class ResourceKindRegistry {
 
   /** The kinds that share the resource table but have their own routes and checks. */
   private static final Set<String> RESERVED_NAMES =
-      Set.of("workflow", "agent", "tool", "freeze", "grant");
+      Set.of("workflow", "agent", "tool", "freeze", "grant", AccessSettings.KIND);
 
   private final List<ResourceKind<?>> kinds;
 
@@ -43,7 +46,7 @@ public final class ResourceKindRegistry {
         .with(new GuardrailKind(detectors))
         .with(new ModelRouteKind())
         .with(new PolicyKind())
-        .with(new RoleKind())
+        .with(new RoleKind(PermissionKinds.BUILT_IN))
         .with(new TaintRuleKind());
   }
 
@@ -70,6 +73,17 @@ public final class ResourceKindRegistry {
 
   /** Returns the kinds in the order of registration. */
   public List<ResourceKind<?>> kinds() {
-    return kinds;
+    // A role may grant the permissions of kinds that were registered after it.
+    return kinds.stream()
+        .<ResourceKind<?>>map(it -> it instanceof RoleKind ? new RoleKind(permissionKinds()) : it)
+        .toList();
+  }
+
+  /** Returns the built-in kinds of permission and those of the registered resource kinds. */
+  public PermissionKinds permissionKinds() {
+    return PermissionKinds.BUILT_IN.plus(
+        kinds.stream()
+            .map(it -> HttpEndpoint.permissionKind(it.path().substring("/v1/".length())))
+            .toList());
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.hooks.WebhookRoutes;
 import io.signalbox.http.hooks.WebhookSettings;
 import io.signalbox.http.llm.ModelRunAuthorizer;
+import io.signalbox.http.rest.access.AccessSettingsRoutes;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.access.CurrentCallerRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
@@ -96,7 +97,7 @@ public record RestEndpoints(
     RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
-            new CurrentCallerRoutes().endpoints(),
+            new CurrentCallerRoutes(modules).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
             new ThreadRoutes(sharedServices.callLog()).endpoints(),
@@ -132,7 +133,8 @@ public record RestEndpoints(
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
-            new ApiKeyRoutes(modules).endpoints(),
+            new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
+            new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules).endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),

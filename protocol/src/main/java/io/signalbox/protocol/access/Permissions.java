@@ -44,6 +44,13 @@ public record Permissions(List<Set<Grant>> sets) {
     return allSetsAllow(grant -> grant.coversAllNamespaces(permission));
   }
 
+  /** Returns whether these permissions allow everything that the others allow. */
+  public boolean includes(Permissions other) {
+    // A pattern that matches the text of another pattern matches all that the other one matches.
+    return equals(other)
+        || other.simplified().stream().allMatch(it -> allowsIn(it.namespace(), it.permission()));
+  }
+
   /** Returns the same permissions as a single set in which any one grant suffices. */
   public Set<Grant> simplified() {
     if (sets.isEmpty()) {

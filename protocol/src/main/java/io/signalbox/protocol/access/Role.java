@@ -31,8 +31,30 @@ public record Role(String name, String description, Set<Grant> grants, List<Stri
    */
   public static final String OPERATOR = "gateway-operator";
 
+  /**
+   * Stands for the exclusive roles that a principal has lost. It grants nothing, and no role can be
+   * defined with this name.
+   */
+  public static final String RESTRICTED = "(restricted)";
+
+  static final Set<String> BUILT_IN_NAMES = Set.of(ADMIN, MEMBER, EXTERNAL, OPERATOR, RESTRICTED);
+
   public Role {
     grants = Set.copyOf(grants);
     members = List.copyOf(members);
+  }
+
+  /**
+   * Returns whether the role is meant to list all that its holders may do. A permission of an
+   * unknown kind counts, because it may be a misspelling of one that names a specific resource.
+   */
+  public boolean isExclusive() {
+    return grants.stream().anyMatch(it -> it.isParticular() || isMisspelled(it.permission()));
+  }
+
+  /** Registered resource kinds add permissions for reading and for administration. */
+  private static boolean isMisspelled(String permission) {
+    return !PermissionKinds.BUILT_IN.contains(permission)
+        && !permission.matches("admin:.*|[a-z0-9-]+:read");
   }
 }

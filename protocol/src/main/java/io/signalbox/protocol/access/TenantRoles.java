@@ -1,28 +1,82 @@
 package io.signalbox.protocol.access;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The roles of a tenant and the permissions that follow from them. All methods are pure. */
-public record TenantRoles(Map<String, Role> roles) {
+/**
+ * The roles of a tenant and the permissions that follow from them. Deleting a role, or removing
+ * permissions or members from it, never gives a principal the default permissions of a member. All
+ * methods are pure.
+ *
+ * @param roles the roles that are currently defined
+ * @param exclusive the names of the roles that are exclusive or ever were, including deleted ones
+ * @param restricted the principals that an exclusive role lists as members or ever listed
+ * @param memberDefault whether principals without an exclusive role are members by default
+ */
+public record TenantRoles(
+    Map<String, Role> roles, Set<String> exclusive, Set<String> restricted, boolean memberDefault) {
   /** Contains only the built-in roles. */
   public static final TenantRoles BUILT_IN = new TenantRoles(Map.of());
 
   public TenantRoles {
     roles = Map.copyOf(roles);
+    exclusive =
+        Stream.concat(
+                exclusive.stream(),
+                roles.values().stream().filter(Role::isExclusive).map(Role::name))
+            .filter(name -> !name.equals(Role.MEMBER))
+            .collect(Collectors.toUnmodifiableSet());
+    restricted = Set.copyOf(restricted);
+  }
+
+  /** Creates the roles of a tenant that has never changed one and keeps the member default. */
+  public TenantRoles(Map<String, Role> roles) {
+    this(roles, Set.of(), Set.of(), true);
+  }
+
+  /** One stored version of a role, which is deleted if the role was deleted afterwards. */
+  public record Version(Role role, boolean deleted) {}
+
+  /** Derives the roles from every version that was ever stored, oldest first. */
+  public static TenantRoles of(List<Version> history, boolean memberDefault) {
+    Map<String, Role> roles = new HashMap<>();
+    Set<String> exclusive = new HashSet<>();
+    Set<String> restricted = new HashSet<>();
+    for (Version version : history) {
+      Role role = version.role();
+      if (role.isExclusive() && !role.name().equals(Role.MEMBER)) {
+        exclusive.add(role.name());
+      }
+      if (exclusive.contains(role.name())) {
+        restricted.addAll(role.members());
+      }
+      if (!version.deleted()) {
+        roles.put(role.name(), role);
+      }
+    }
+    return new TenantRoles(roles, exclusive, restricted, memberDefault);
   }
 
   /**
    * Returns the roles of a principal's credential together with the roles that list it as a member.
+   * A principal that is no longer a member of any of its exclusive roles gets {@link
+   * Role#RESTRICTED} in their place.
    */
   public Set<String> rolesOf(String principal, Set<String> explicit) {
     Set<String> all = new HashSet<>(explicit);
     roles.values().stream()
         .filter(role -> role.members().contains(principal))
         .forEach(role -> all.add(role.name()));
+    if (restricted.contains(principal) && !restricts(all)) {
+      all.add(Role.RESTRICTED);
+    }
     return all;
   }
 
@@ -44,9 +98,8 @@ public record TenantRoles(Map<String, Role> roles) {
   /**
    * Returns the grants that these roles imply. If the tenant defines {@code member}, every
    * principal gets that role's grants. Otherwise a member has all non-administrative permissions,
-   * and a principal whose roles name a namespace, tools or agents is a member only by explicit
-   * assignment, because those roles would have no effect otherwise. A principal with the role
-   * {@code external} is also a member only by explicit assignment.
+   * and any other principal that has a permission may reach the endpoints at which it is used. A
+   * principal with the role {@code external} is a member only by explicit assignment.
    */
   public Set<Grant> impliedGrants(Set<String> names) {
     boolean explicit = names.contains(Role.MEMBER);
@@ -57,11 +110,34 @@ public record TenantRoles(Map<String, Role> roles) {
     if (member != null) {
       return member.grants();
     }
-    boolean hasSpecificGrants =
-        names.stream()
-            .flatMap(name -> Stream.ofNullable(roles.get(name)))
-            .flatMap(role -> role.grants().stream())
-            .anyMatch(Grant::isParticular);
-    return Set.of(hasSpecificGrants && !explicit ? Grant.ENDPOINT_ACCESS : Grant.ORDINARY);
+    if (explicit || (memberDefault && !restricts(names))) {
+      return Set.of(Grant.ORDINARY);
+    }
+    boolean hasGrants =
+        names.stream().map(roles::get).anyMatch(role -> role != null && !role.grants().isEmpty());
+    return hasGrants ? Set.of(Grant.ENDPOINT_ACCESS) : Set.of();
+  }
+
+  /** Returns whether holders of these roles are members only because that is the default. */
+  public boolean appliesMemberDefault(Set<String> names) {
+    return memberDefault
+        && !roles.containsKey(Role.MEMBER)
+        && Stream.of(Role.ADMIN, Role.MEMBER, Role.EXTERNAL).noneMatch(names::contains)
+        && !restricts(names);
+  }
+
+  /** Returns whether one of these roles keeps its holders from being members by default. */
+  public boolean restricts(Set<String> names) {
+    return names.contains(Role.RESTRICTED) || !Collections.disjoint(names, exclusive);
+  }
+
+  /** Returns whether the role is built in or currently defined. */
+  public boolean isDefined(String name) {
+    return roles.containsKey(name) || Role.BUILT_IN_NAMES.contains(name);
+  }
+
+  /** Returns the defined role of which an undefined name is probably a misspelling. */
+  public Optional<String> findIntended(String name) {
+    return isDefined(name) ? Optional.empty() : SimilarNames.closest(name, roles.keySet(), 1);
   }
 }

@@ -183,6 +183,9 @@ public sealed interface CatalogCommand {
   record Get(String tenant, String kind, String name, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
+  /** Gets the tenant's current roles. The reply is {@link CatalogReply.Roles}. */
+  record GetRoles(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
+
   /** Checks whether a tool exists. This precedes every tool call, so it is answered from memory. */
   record HasTool(String tenant, String tool, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}

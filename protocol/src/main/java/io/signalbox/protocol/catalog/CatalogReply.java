@@ -3,6 +3,7 @@ package io.signalbox.protocol.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
@@ -98,4 +99,7 @@ public sealed interface CatalogReply {
   record Deleted() implements CatalogReply {}
 
   record Refused(Refusal refusal) implements CatalogReply {}
+
+  /** The roles of a tenant. */
+  record Roles(TenantRoles roles) implements CatalogReply {}
 }

@@ -20,6 +20,8 @@ import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -387,15 +389,29 @@ public final class AccessActor {
       return;
     }
     context.pipeToSelf(
-        database
-            .call(connection -> ApiKeyTable.rolesOf(connection, it.by().tenant(), it.behalf()))
-            .thenCombine(
-                tenantRules.get().load(it.by().tenant()),
-                (roles, rules) -> PrincipalResolver.onBehalfOf(it.by(), it.behalf(), roles, rules)),
+        tenantRules
+            .get()
+            .load(it.by().tenant())
+            .thenCompose(
+                rules -> database.call(connection -> representedPrincipal(connection, it, rules))),
         (principal, failure) ->
             new Resolved(
                 it.replyTo(),
                 failure == null ? new Reply.Authenticated(principal) : unavailable(failure)));
+  }
+
+  /** Revoking the last key of a restricted principal must not turn that principal into a member. */
+  private static Principal representedPrincipal(
+      Connection connection, AccessCommand.ActFor it, TenantRules rules) throws SQLException {
+    String tenant = it.by().tenant();
+    Set<String> roles =
+        rules
+                .accessRules()
+                .roles()
+                .restricts(ApiKeyTable.formerRolesOf(connection, tenant, it.behalf()))
+            ? Set.of(Role.RESTRICTED)
+            : ApiKeyTable.rolesOf(connection, tenant, it.behalf());
+    return PrincipalResolver.onBehalfOf(it.by(), it.behalf(), roles, rules);
   }
 
   private void simulate(AccessCommand.Simulate it) {

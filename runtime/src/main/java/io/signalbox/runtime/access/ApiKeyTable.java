@@ -108,13 +108,32 @@ final class ApiKeyTable {
     }
   }
 
+  /** Returns the roles of a principal's expired and revoked keys, unless it has a valid key. */
+  static Set<String> formerRolesOf(Connection connection, String tenant, String principal)
+      throws SQLException {
+    return queryRoles(
+        connection,
+        "with held as (select * from api_key where tenant = ? and principal = ?)"
+            + " select distinct unnest(roles) from held where not exists (select 1 from held"
+            + " where revoked_at is null and (expires_at is null or expires_at > now()))",
+        tenant,
+        principal);
+  }
+
   /** Returns all roles that a principal has through its keys. */
   static Set<String> rolesOf(Connection connection, String tenant, String principal)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select distinct unnest(roles) from api_key where tenant = ? and principal = ?"
-                + " and revoked_at is null and (expires_at is null or expires_at > now())")) {
+    return queryRoles(
+        connection,
+        "select distinct unnest(roles) from api_key where tenant = ? and principal = ?"
+            + " and revoked_at is null and (expires_at is null or expires_at > now())",
+        tenant,
+        principal);
+  }
+
+  private static Set<String> queryRoles(
+      Connection connection, String sql, String tenant, String principal) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
       statement.setString(1, tenant);
       statement.setString(2, principal);
       Set<String> all = new HashSet<>();

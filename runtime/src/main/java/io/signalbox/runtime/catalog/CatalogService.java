@@ -136,6 +136,10 @@ record CatalogService(
               connection ->
                   ResourceRepository.put(connection, it.tenant(), it.kind(), it.name(), it.body()));
       case CatalogCommand.Get it -> get(it);
+      case CatalogCommand.GetRoles it ->
+          database.call(
+              connection ->
+                  new CatalogReply.Roles(RoleHistoryReader.read(connection, it.tenant())));
       case CatalogCommand.HasTool it ->
           catalogs.current(it.tenant()).rules().tools().containsKey(it.tool())
                   || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(it.tool())

@@ -2,8 +2,6 @@ package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.Role;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -171,7 +169,7 @@ final class TenantCatalogCache {
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();
-    Map<String, Role> roles = new HashMap<>();
+
     List<CompiledPolicy> policies = new ArrayList<>();
     List<TaintRule> taint = new ArrayList<>();
     Map<String, ModelRoute> routes = new HashMap<>();
@@ -195,7 +193,7 @@ final class TenantCatalogCache {
         case "agent" -> parse(it, AgentDefinition.class).ifPresent(a -> agents.put(a.name(), a));
         case "budget" -> parse(it, Budget.class).ifPresent(budgets::add);
         case "freeze" -> parse(it, Freeze.class).ifPresent(freezes::add);
-        case "role" -> parse(it, Role.class).ifPresent(r -> roles.put(r.name(), r));
+
         case "policy" -> policies.add(compilePolicy(it));
         case "taint-rule" -> taint.add(parseTaintRule(it));
         case "guardrail" -> parse(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
@@ -206,7 +204,8 @@ final class TenantCatalogCache {
       }
     }
     tools.putAll(builtins);
-    AccessRules accessRules = new AccessRules(new TenantRoles(roles), new PolicySet(policies));
+    AccessRules accessRules =
+        new AccessRules(RoleHistoryReader.read(connection, tenant), new PolicySet(policies));
     return new Snapshot(
         new TenantRules(
             version,

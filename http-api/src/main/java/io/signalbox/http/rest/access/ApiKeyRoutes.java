@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -13,7 +12,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The administrator routes for API keys. A key's secret is returned once and is never stored here.
@@ -40,8 +43,10 @@ public final class ApiKeyRoutes {
   public static final Pattern PRINCIPAL = Pattern.compile("(user|service|agent):[!-~]{1,255}");
 
   private final ModuleClients modules;
+  private final PermissionKinds kinds;
 
-  public ApiKeyRoutes(ModuleClients modules) {
+  public ApiKeyRoutes(ModuleClients modules, PermissionKinds kinds) {
+    this.kinds = kinds;
     this.modules = modules;
   }
 
@@ -64,20 +69,38 @@ public final class ApiKeyRoutes {
     Optional<Instant> expires = fields.time("expires");
     Optional<Set<Grant>> scopes =
         fields.any("scopes").isPresent()
-            ? Optional.of(PermissionParser.parse(fields, "scopes"))
+            ? Optional.of(PermissionParser.parse(fields, "scopes", kinds))
             : Optional.empty();
     fields.validate();
     if (roles.contains(Role.OPERATOR) && !call.caller().operator()) {
       throw ProblemException.notOperator();
     }
-    return modules
-        .access()
-        .ask(
-            Reply.Created.class,
-            replyTo ->
-                new AccessCommand.CreateKey(
-                    call.tenant(), principal, roles, scopes, expires, replyTo))
-        .thenApply(ApiKeyRoutes::createdResponse);
+    return MemberDefaultNotice.loadRoles(modules, call)
+        .thenCompose(
+            tenantRoles -> {
+              rejectMisspelledRoles(roles, tenantRoles, fields);
+              return issue(
+                  tenantRoles,
+                  replyTo ->
+                      new AccessCommand.CreateKey(
+                          call.tenant(), principal, roles, scopes, expires, replyTo));
+            });
+  }
+
+  /** Other undefined roles are accepted, because a group of approvers needs no definition. */
+  private static void rejectMisspelledRoles(
+      Set<String> roles, TenantRoles tenantRoles, JsonFieldReader fields) {
+    for (String role : roles) {
+      tenantRoles
+          .findIntended(role)
+          .ifPresent(
+              intended ->
+                  fields.addError(
+                      "roles",
+                      "holds '%s', which is not defined; use '%s', or first define it with PUT /v1/roles/%s"
+                          .formatted(role, intended, role)));
+    }
+    fields.validate();
   }
 
   private CompletionStage<ApiResponse> rotate(ApiCall call) {
@@ -88,18 +111,31 @@ public final class ApiKeyRoutes {
       fields.addError("overlap", "must be at least PT0S and at most " + MAX_OVERLAP);
     }
     fields.validate();
-    return modules
-        .access()
-        .ask(
-            Reply.Created.class,
-            replyTo ->
-                new AccessCommand.RotateKey(
-                    call.tenant(), id, overlap, call.caller().operator(), replyTo))
-        .thenApply(ApiKeyRoutes::createdResponse);
+    return MemberDefaultNotice.loadRoles(modules, call)
+        .thenCompose(
+            tenantRoles ->
+                issue(
+                    tenantRoles,
+                    replyTo ->
+                        new AccessCommand.RotateKey(
+                            call.tenant(), id, overlap, call.caller().operator(), replyTo)));
   }
 
-  private static ApiResponse createdResponse(Reply.Created created) {
-    JsonNode key = Json.tree(created.key());
+  private CompletionStage<ApiResponse> issue(
+      TenantRoles tenantRoles, Function<ActorRef<Reply>, AccessCommand> command) {
+    return modules
+        .access()
+        .ask(Reply.Created.class, command)
+        .thenApply(created -> createdResponse(created, tenantRoles));
+  }
+
+  private static ObjectNode toJson(AccessCommand.Key key, TenantRoles tenantRoles) {
+    return MemberDefaultNotice.addTo(
+        (ObjectNode) Json.tree(key), tenantRoles, key.principal(), key.roles());
+  }
+
+  private static ApiResponse createdResponse(Reply.Created created, TenantRoles tenantRoles) {
+    ObjectNode key = toJson(created.key(), tenantRoles);
     ObjectNode withSecret = key.deepCopy();
     withSecret.put("secret", created.secret());
     return ApiResponse.created("/v1/keys/" + created.key().id(), withSecret).withReplayBody(key);
@@ -109,10 +145,12 @@ public final class ApiKeyRoutes {
     return modules
         .access()
         .ask(Reply.Keys.class, replyTo -> new AccessCommand.ListKeys(call.tenant(), replyTo))
-        .thenApply(
-            keys ->
+        .thenCombine(
+            MemberDefaultNotice.loadRoles(modules, call),
+            (keys, tenantRoles) ->
                 QueryParameters.pageResponse(
-                    keys.items().stream().map(Json::tree).toList(), Optional.empty()));
+                    keys.items().stream().map(key -> toJson(key, tenantRoles)).toList(),
+                    Optional.empty()));
   }
 
   private CompletionStage<ApiResponse> revoke(ApiCall call) {

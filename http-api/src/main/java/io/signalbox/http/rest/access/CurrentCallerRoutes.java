@@ -1,21 +1,21 @@
 package io.signalbox.http.rest.access;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The route that returns the caller's identity and permissions. */
-public final class CurrentCallerRoutes {
+public record CurrentCallerRoutes(ModuleClients modules) {
   public List<HttpEndpoint> endpoints() {
     return List.of(HttpEndpoint.get("/v1/me", this::me).anyAuthenticated());
   }
@@ -27,7 +27,10 @@ public final class CurrentCallerRoutes {
         .put("name", principal.id().substring(principal.id().indexOf(':') + 1))
         .put("tenant", principal.tenant());
     ArrayNode roles = body.putArray("roles");
-    principal.roles().stream().sorted().forEach(roles::add);
+    principal.roles().stream()
+        .filter(it -> !it.equals(Role.RESTRICTED))
+        .sorted()
+        .forEach(roles::add);
     ArrayNode permissions = body.putArray("permissions");
     principal.rights().simplified().stream()
         .sorted(Comparator.comparing(Grant::namespace).thenComparing(Grant::permission))
@@ -38,6 +41,11 @@ public final class CurrentCallerRoutes {
                     .put("namespace", it.namespace())
                     .put("permission", it.permission()));
     body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
-    return completedStage(ApiResponse.ok(body));
+    return MemberDefaultNotice.loadRoles(modules, call)
+        .thenApply(
+            tenantRoles ->
+                ApiResponse.ok(
+                    MemberDefaultNotice.addTo(
+                        body, tenantRoles, principal.id(), principal.roles())));
   }
 }

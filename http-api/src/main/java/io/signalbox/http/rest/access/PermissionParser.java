@@ -2,10 +2,12 @@ package io.signalbox.http.rest.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Parses permissions. A string applies to every namespace, and an object names one namespace. */
@@ -16,7 +18,7 @@ final class PermissionParser {
 
   private PermissionParser() {}
 
-  static Set<Grant> parse(JsonFieldReader fields, String name) {
+  static Set<Grant> parse(JsonFieldReader fields, String name, PermissionKinds kinds) {
     Set<Grant> grants = new HashSet<>();
     Optional<JsonNode> list = fields.any(name);
     if (list.filter(JsonNode::isArray).isEmpty() || list.get().size() > MAX_PERMISSIONS) {
@@ -25,16 +27,39 @@ final class PermissionParser {
     }
     for (JsonNode entry : list.get()) {
       String permission = entry.isTextual() ? entry.textValue() : entry.path("permission").asText();
-      String namespace = entry.isTextual() ? "*" : entry.path("namespace").asText("*");
-      if (!PERMISSION.matcher(permission).matches() || !NAMESPACE.matcher(namespace).matches()) {
+      String namespace = namespaceOf(entry);
+      // A misspelled field "namespace" would otherwise grant the permission in every namespace.
+      boolean hasOtherFields = entry.size() > (entry.has("namespace") ? 2 : 1);
+      if (hasOtherFields || !PERMISSION.matcher(permission).matches() || !isNamespace(namespace)) {
         fields.addError(
             name,
             "must hold permissions such as \"run:start\" or {namespace: billing, permission:"
                 + " run:*}");
         return grants;
       }
+      if (!kinds.contains(permission)) {
+        fields.addError(
+            name,
+            "holds '%s', but there are no permissions of the kind '%s'; %s"
+                .formatted(
+                    permission,
+                    PermissionKinds.kindOf(permission),
+                    kinds
+                        .suggest(permission)
+                        .map(it -> "did you mean '" + it + "'?")
+                        .orElseGet(() -> "the kinds are " + new TreeSet<>(kinds.names()))));
+      }
       grants.add(new Grant(namespace, permission));
     }
     return grants;
+  }
+
+  /** Returns the namespace of a permission or a binding. A null does not mean every namespace. */
+  static String namespaceOf(JsonNode entry) {
+    return entry.has("namespace") ? entry.get("namespace").asText("") : "*";
+  }
+
+  static boolean isNamespace(String text) {
+    return NAMESPACE.matcher(text).matches();
   }
 }

@@ -2,24 +2,22 @@ package io.signalbox.http.rest.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Roles, which grant permissions in namespaces and list their members. */
-public record RoleKind() implements ResourceKind<Role> {
+public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
 
   @Override
   public String name() {
@@ -39,28 +37,13 @@ public record RoleKind() implements ResourceKind<Role> {
   @Override
   public CompletionStage<List<ObjectNode>> describeAll(
       ResourceContext context, List<CatalogResource> stored) {
-    return findMemberRole(context)
-        .thenApply(
-            memberRole -> stored.stream().map(it -> RoleJson.toJson(it, memberRole)).toList());
-  }
-
-  /** Finds the tenant's member role, which defines what every caller may do. */
-  private static CompletionStage<Optional<CatalogResource>> findMemberRole(
-      ResourceContext context) {
-    return context
-        .resources()
-        .find(context.call(), Role.MEMBER)
-        .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                ProblemMapper.toProblem(failure).status() == 404
-                    ? CompletableFuture.completedStage(Optional.empty())
-                    : CompletableFuture.failedStage(failure));
+    return MemberDefaultNotice.loadRoles(context.resources().modules(), context.call())
+        .thenApply(roles -> stored.stream().map(it -> RoleJson.toJson(it, roles)).toList());
   }
 
   @Override
   public Role parse(String name, JsonFieldReader fields) {
-    fields.ignore("implied", "notice");
+    fields.ignore("implied", "notice", "memberDefault");
     if (name.equals(Role.ADMIN)) {
       fields.addError(
           "name", "must not be admin, because that role has all permissions and cannot be changed");
@@ -75,7 +58,7 @@ public record RoleKind() implements ResourceKind<Role> {
     Set<Grant> grants = new HashSet<>();
     for (String field : List.of("permissions", "grants")) {
       if (fields.any(field).isPresent()) {
-        grants.addAll(PermissionParser.parse(fields, field));
+        grants.addAll(PermissionParser.parse(fields, field, kinds));
       }
     }
     if (fields.any("bindings").isPresent()) {
@@ -90,11 +73,19 @@ public record RoleKind() implements ResourceKind<Role> {
   }
 
   /** Parses the alternative syntax, in which each binding has a namespace and its permissions. */
-  private static void addBindings(JsonFieldReader fields, Set<Grant> grants) {
-    for (JsonNode binding : fields.any("bindings").orElseGet(Json::object)) {
-      String namespace = binding.path("namespace").asText("*");
+  private void addBindings(JsonFieldReader fields, Set<Grant> grants) {
+    JsonNode bindings = fields.any("bindings").orElseGet(Json::object);
+    if (bindings.isValueNode() && !bindings.isNull()) {
+      fields.addError("bindings", "must be an array of {namespace, permissions}");
+    }
+    for (JsonNode binding : bindings) {
+      String namespace = PermissionParser.namespaceOf(binding);
+      if (!PermissionParser.isNamespace(namespace)) {
+        fields.addError(
+            "bindings", "has '" + namespace + "', which is not the name of a namespace");
+      }
       JsonFieldReader bindingFields = JsonFieldReader.of(binding);
-      PermissionParser.parse(bindingFields, "permissions")
+      PermissionParser.parse(bindingFields, "permissions", kinds)
           .forEach(it -> grants.add(new Grant(namespace, it.permission())));
       bindingFields.ignore("namespace");
       bindingFields.validate();

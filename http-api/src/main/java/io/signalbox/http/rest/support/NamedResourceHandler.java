@@ -38,6 +38,10 @@ public final class NamedResourceHandler {
     }
   }
 
+  public ModuleClients modules() {
+    return modules;
+  }
+
   public CompletionStage<CatalogResource> find(ApiCall call, String name) {
     return modules
         .catalog()

@@ -1,0 +1,52 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Adds to a key or an identity whether it has its permissions only by default. */
+final class MemberDefaultNotice {
+  private MemberDefaultNotice() {}
+
+  /** Reads the tenant's current roles. */
+  static CompletionStage<TenantRoles> loadRoles(ModuleClients modules, ApiCall call) {
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Roles.class,
+            replyTo -> new CatalogCommand.GetRoles(call.tenant(), replyTo))
+        .thenApply(CatalogReply.Roles::roles);
+  }
+
+  /** Sets {@code memberDefault}, and {@code notice} if the permissions need an explanation. */
+  static ObjectNode addTo(
+      ObjectNode json, TenantRoles tenantRoles, String principal, Set<String> credentialRoles) {
+    Set<String> roles = tenantRoles.rolesOf(principal, credentialRoles);
+    boolean applies = tenantRoles.appliesMemberDefault(roles);
+    List<String> sentences = new ArrayList<>();
+    roles.stream()
+        .filter(it -> !tenantRoles.isDefined(it))
+        .sorted()
+        .forEach(
+            it ->
+                sentences.add(
+                    "The role '" + it + "' is not defined, so it grants no permissions."));
+    if (applies) {
+      sentences.add(
+          "The default role member applies, which allows everything except administration within"
+              + " the key's scopes. To restrict the key, give it a role that names a namespace,"
+              + " tool, agent or model, or set memberDefault to false with PUT /v1/access-settings.");
+    } else if (tenantRoles.rights(roles).simplified().isEmpty()) {
+      sentences.add("No role grants a permission. Assign a role that does, such as member.");
+    }
+    json.put("memberDefault", applies);
+    return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
+  }
+}

@@ -1,0 +1,14 @@
+package io.signalbox.protocol.access;
+
+/**
+ * A tenant's settings for access control, which the catalog stores as one resource.
+ *
+ * @param memberDefault whether keys without an exclusive role have the built-in role {@code member}
+ */
+public record AccessSettings(boolean memberDefault) {
+  /** The resource kind under which the settings are stored. */
+  public static final String KIND = "access-settings";
+
+  /** The name of a tenant's only resource of that kind. */
+  public static final String NAME = "tenant";
+}

@@ -1,0 +1,77 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessSettings;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a tenant's roles from all their stored versions, because a role that was emptied or deleted
+ * still restricts its holders.
+ */
+final class RoleHistoryReader {
+  private static final Logger log = LoggerFactory.getLogger(RoleHistoryReader.class);
+
+  private RoleHistoryReader() {}
+
+  static TenantRoles read(Connection connection, String tenant) throws SQLException {
+    List<TenantRoles.Version> history = new ArrayList<>();
+    Set<String> unreadable = new HashSet<>();
+    boolean memberDefault = true;
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select kind, name, body, deleted_at is not null from resource"
+                + " where tenant = ? and kind in ('role', ?) order by ordinal")) {
+      statement.setString(1, tenant);
+      statement.setString(2, AccessSettings.KIND);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          String name = rows.getString(2);
+          if (rows.getString(1).equals(AccessSettings.KIND)) {
+            memberDefault =
+                parse(name, rows.getString(3), AccessSettings.class)
+                    .filter(AccessSettings::memberDefault)
+                    .isPresent();
+          } else {
+            Optional<Role> role = parse(name, rows.getString(3), Role.class);
+            if (role.isEmpty()) {
+              unreadable.add(name);
+            }
+            history.add(
+                new TenantRoles.Version(
+                    role.orElseGet(() -> new Role(name, "", Set.of(), List.of())),
+                    rows.getBoolean(4)));
+          }
+        }
+      }
+    }
+    TenantRoles roles = TenantRoles.of(history, memberDefault);
+    unreadable.addAll(roles.exclusive());
+    return new TenantRoles(roles.roles(), unreadable, roles.restricted(), memberDefault);
+  }
+
+  private static <T> Optional<T> parse(String name, String body, Class<T> type) {
+    try {
+      return Optional.ofNullable(Json.MAPPER.readValue(body, type));
+    } catch (JsonProcessingException | IllegalArgumentException e) {
+      log.error(
+          "A version of the {} '{}' cannot be read, so it grants nothing.",
+          type.getSimpleName(),
+          name,
+          e);
+      return Optional.empty();
+    }
+  }
+}
