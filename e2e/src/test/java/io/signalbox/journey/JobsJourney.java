@@ -157,7 +157,7 @@ class JobsJourney {
   @Test
   void aCallThatWaitsIsJoinedAndTheWaitIsNoPartOfTheTranscript() throws Exception {
     tool("approvers: ['role:admin'],");
-    ExternalAgentSession agent = life("Pay");
+    ExternalAgentSession agent = life("Pay", "Signalbox-Wait", "0");
     waits(agent.step(1));
     waits(agent.step(1));
     client.get("/v1/runs/" + agent.run() + "/diagnosis").expect(200);
@@ -167,6 +167,26 @@ class JobsJourney {
     ExternalAgentSession next = life("Pay");
     assertThat(next.step()).containsExactly("payment 1");
     assertThat(next.ask().header("Signalbox-Recalled")).isEqualTo("true");
+  }
+
+  @Test
+  void theModelGetsTheResultOfACallThatWaitedAndARestartReplaysIt() throws Exception {
+    tool("approvers: ['role:admin'],");
+    ExternalAgentSession agent = life("Pay");
+    waits(agent.step(1));
+    agent
+        .post("/v1/chat/completions?wait=1", "{model: m, messages: " + agent.messages() + "}")
+        .expect(409);
+    assertThat(asked).hasValue(1);
+
+    crews.decide(agent.run(), "approve", "yes");
+    agent.think();
+    assertThat(MODEL.lastPrompt()).contains("payment 1").doesNotContain(JobRequest.NOT_YET);
+
+    ExternalAgentSession next = life("Pay");
+    assertThat(next.step()).containsExactly("payment 1");
+    assertThat(next.ask().header("Signalbox-Recalled")).isEqualTo("true");
+    assertThat(asked).hasValue(2);
   }
 
   @Test
@@ -223,7 +243,8 @@ class JobsJourney {
                 .asText())
         .contains("before this restart", "45", "41");
     crews.decide(second.run(), "reject", "it was paid");
-    assertThat(second.step().getFirst()).contains("it was paid");
+    second.think();
+    assertThat(MODEL.lastPrompt()).contains("it was paid");
     assertThat(paid).hasValue(2);
   }
 

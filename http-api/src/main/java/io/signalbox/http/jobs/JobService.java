@@ -33,6 +33,9 @@ public record JobService(ModuleClients modules, RunStarter starter) {
   /** The path prefix of a job's endpoints. */
   public static final String PATH = "/jobs/{job}";
 
+  /** This is longer than the cluster needs to recover from the loss of a node. */
+  public static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(45);
+
   private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofHours(24);
   private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(90);
 
@@ -180,13 +183,17 @@ public record JobService(ModuleClients modules, RunStarter starter) {
                     .map(it -> "session:" + ResourceNames.requireValid("session", it)));
   }
 
+  /** Reads the query parameter {@code NAME} or the header {@code Signalbox-NAME}. */
+  public static Optional<String> parameter(ApiCall call, String name) {
+    return call.query(name).or(() -> call.header("Signalbox-" + name));
+  }
+
   /**
    * Reads a duration from the query parameter {@code NAME} or the header {@code Signalbox-NAME}, in
    * seconds or in ISO 8601 format.
    */
   public static Optional<Duration> durationParameter(ApiCall call, String name, Duration max) {
-    return call.query(name)
-        .or(() -> call.header("Signalbox-" + name))
+    return parameter(call, name)
         .map(
             text -> {
               ProblemException invalid =

@@ -6,6 +6,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.job.JobRequest;
@@ -100,8 +101,16 @@ final class PendingJobToolCall {
   }
 
   private JsonNode pendingResult() {
-    ObjectNode result =
-        McpResults.failure(JobRequest.NOT_YET + " " + statusMessage).put("isError", false);
+    String text =
+        callState
+            .flatMap(
+                state ->
+                    state
+                        .toolCall()
+                        .map(it -> new PendingCallMarker(state.call(), it.reference(), raw)))
+            .map(it -> it.toText(statusMessage))
+            .orElse(JobRequest.NOT_YET + " " + statusMessage);
+    ObjectNode result = McpResults.failure(text).put("isError", false);
     result
         .putObject("_meta")
         .set(
@@ -110,20 +119,7 @@ final class PendingJobToolCall {
     return result;
   }
 
-  /**
-   * Formats an outcome. The prefixes must not change: agents put these results into model requests,
-   * and a job replays a request only if its digest matches the stored one.
-   */
   private JsonNode toResult(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Succeeded it ->
-          raw && it.result().has("content") ? it.result() : McpResults.toToolResult(it.result());
-      case Outcome.Failed it ->
-          McpResults.failureWithCode("Error: " + it.detail(), it.errorCode().id());
-      case Outcome.Unknown it ->
-          McpResults.failureWithCode(
-              "It may have taken effect: " + it.detail(), it.errorCode().id());
-      case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
-    };
+    return JobToolResults.format(outcome, callState.flatMap(RunReply.IsCall::toolCall), raw);
   }
 }

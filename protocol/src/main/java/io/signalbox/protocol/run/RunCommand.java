@@ -1,5 +1,7 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -258,9 +260,23 @@ public interface RunCommand extends Sent {
    * @param heard how much streamed output a node of an earlier version is to leave out
    * @param patient whether the caller already knows that the call waits, and needs no reply for
    *     that
+   * @param atOnce whether to reply with the current status, whatever it is
    */
-  record Follow(long call, int heard, boolean patient, ActorRef<RunReply> replyTo)
-      implements RunCommand {}
+  record Follow(
+      long call,
+      int heard,
+      boolean patient,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atOnce,
+      ActorRef<RunReply> replyTo)
+      implements RunCommand {
+    @JsonCreator
+    public Follow {}
+
+    /** Creates a command that waits for news of the call. */
+    public Follow(long call, int heard, boolean patient, ActorRef<RunReply> replyTo) {
+      this(call, heard, patient, false, replyTo);
+    }
+  }
 
   /**
    * A chunk of streamed model output from a node of an earlier version. It is ignored, because the

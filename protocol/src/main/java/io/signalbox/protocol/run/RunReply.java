@@ -1,9 +1,11 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.job.JobToolCallView;
 import java.util.Optional;
 
 /** A run's reply to a command. */
@@ -31,12 +33,27 @@ public sealed interface RunReply extends Sent {
    * @param call the id of the call's task execution
    * @param recalled whether the request repeated a call that the job already had
    * @param words the model output that the caller has not received yet
+   * @param toolCall describes the call, if it is a call of an open job
    */
   record IsCall(
       long call,
       boolean recalled,
       String words,
       Optional<Outcome> outcome,
-      Optional<RunView.WaitingFor> waitsFor)
-      implements RunReply {}
+      Optional<RunView.WaitingFor> waitsFor,
+      Optional<JobToolCallView> toolCall)
+      implements RunReply {
+    @JsonCreator
+    public IsCall {}
+
+    /** Creates the status of a call without a description. */
+    public IsCall(
+        long call,
+        boolean recalled,
+        String words,
+        Optional<Outcome> outcome,
+        Optional<RunView.WaitingFor> waitsFor) {
+      this(call, recalled, words, outcome, waitsFor, Optional.empty());
+    }
+  }
 }

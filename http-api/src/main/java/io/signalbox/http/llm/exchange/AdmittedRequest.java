@@ -39,6 +39,10 @@ public record AdmittedRequest(
     tags = Map.copyOf(tags);
   }
 
+  AdmittedRequest withRequest(ClientRequest other) {
+    return new AdmittedRequest(other, form, threadName, tags, keepContent, replacedResponseId);
+  }
+
   boolean isForAgent() {
     return request.model().startsWith(AGENT_PREFIX);
   }

@@ -42,7 +42,7 @@ final class ModelCallFollower {
   Outcome followRun(CompletionStage<RunView> settled) {
     CompletableFuture<RunView> future = settled.toCompletableFuture();
     while (!Blocking.awaitDone(future, POLL_TIMEOUT)) {
-      requireClient();
+      exchange.requireClient();
       exchange.keepAlive(false);
     }
     RunView view = Blocking.await(future);
@@ -63,7 +63,7 @@ final class ModelCallFollower {
             "The model did not respond within %d minutes. Run %s continues."
                 .formatted(ChatFormat.MAX_CALL_DURATION.toMinutes(), run.id()));
       }
-      requireClient();
+      exchange.requireClient();
       exchange.keepAlive(holdsStream(state));
       RunReply.IsCall known = state;
       state =
@@ -120,14 +120,6 @@ final class ModelCallFollower {
         : ProblemException.notReady(
             "The request is held by a " + waitingFor.kind() + " of " + waitingFor.what() + ".",
             RETRY_AFTER);
-  }
-
-  /** Stops following a call whose client has left. The call itself does not need the exchange. */
-  private void requireClient() {
-    if (exchange.isAbandoned()) {
-      throw ProblemException.of(503, "client-disconnected", "The client closed its connection.")
-          .withCode(ErrorCode.CLIENT_DISCONNECTED);
-    }
   }
 
   private boolean hasElapsed(Duration time) {

@@ -6,6 +6,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
@@ -51,12 +52,12 @@ final class ModelExchange implements ExchangeChannel {
   private final ResponseIdentity identity;
   private final CompletableFuture<ApiResponse> response;
   private final Delivery delivery;
-  private final CompletionStage<?> stored;
   private final ResponseBuffer buffer = new ResponseBuffer();
   private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private final Map<String, String> headers = new HashMap<>();
   private final long startNanos = System.nanoTime();
+  private final CompletableFuture<ClientRequest> stored = new CompletableFuture<>();
   private volatile long lastWriteNanos = startNanos;
   private volatile boolean sentEvents;
   private volatile boolean begun;
@@ -67,19 +68,16 @@ final class ModelExchange implements ExchangeChannel {
    * Creates an exchange.
    *
    * @param response is completed when the HTTP response begins
-   * @param stored completes when the request is committed
    */
   ModelExchange(
       AdmittedRequest admitted,
       ResponseIdentity identity,
       CompletableFuture<ApiResponse> response,
-      Delivery delivery,
-      CompletionStage<?> stored) {
+      Delivery delivery) {
     this.admitted = admitted;
     this.identity = identity;
     this.response = response;
     this.delivery = delivery;
-    this.stored = stored;
     var _ =
         buffer
             .closed()
@@ -95,14 +93,14 @@ final class ModelExchange implements ExchangeChannel {
 
   @Override
   public Optional<ClientRequest> attach() {
-    Blocking.await(stored);
+    ClientRequest request = Blocking.await(stored);
     if (sentEvents) {
       // The client need not wait for a second response, which could not continue the first.
       fail(ModelProblems.streamBroken(REPEATED));
     }
     return sentEvents || ended.isDone() || cancelled.isDone()
         ? Optional.empty()
-        : Optional.of(admitted.request());
+        : Optional.of(request);
   }
 
   @Override
@@ -127,6 +125,19 @@ final class ModelExchange implements ExchangeChannel {
 
   // The side that follows the run
 
+  /** Sets the request that the executor gets, once {@code committed} has completed. */
+  void offer(ClientRequest request, CompletionStage<?> committed) {
+    var _ =
+        committed.whenComplete(
+            (_, failure) -> {
+              if (failure == null) {
+                stored.complete(request);
+              } else {
+                stored.completeExceptionally(failure);
+              }
+            });
+  }
+
   /** Completes when the exchange has ended and its response has left, or its client has. */
   CompletionStage<Done> closed() {
     return ended.thenCompose(_ -> begun ? buffer.closed() : ended);
@@ -146,9 +157,12 @@ final class ModelExchange implements ExchangeChannel {
     return !begun || System.nanoTime() - lastWriteNanos > SILENCE.toNanos();
   }
 
-  /** Returns whether the client has left or has had its error, so that nothing can reach it. */
-  boolean isAbandoned() {
-    return ended.isDone() || buffer.closed().toCompletableFuture().isDone();
+  /** Fails if the client has left or has had its error, so that nothing can reach it. */
+  void requireClient() {
+    if (ended.isDone() || buffer.closed().toCompletableFuture().isDone()) {
+      throw ProblemException.of(503, "client-disconnected", "The client closed its connection.")
+          .withCode(ErrorCode.CLIENT_DISCONNECTED);
+    }
   }
 
   /** Ends the exchange with an error because this node stops. */

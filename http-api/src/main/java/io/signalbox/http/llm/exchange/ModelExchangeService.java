@@ -11,6 +11,7 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.ModelRequestFingerprint;
 import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.llm.pending.ModelRequestHold;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -34,7 +35,6 @@ import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +55,6 @@ public record ModelExchangeService(
     LiveExchanges live,
     ClientConnections connections,
     InstantSource clock) {
-
-  /** This is longer than the cluster needs to recover from the loss of a node. */
-  private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(45);
 
   /**
    * Serves one request on a virtual thread, which lives until the call has ended. The stage
@@ -95,6 +92,58 @@ public record ModelExchangeService(
             ? JobService.runId(call)
             : jobs.starter().newRunId(call.tenant(), call.seed().filter(_ -> !counts), true);
     String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
+    ModelExchange exchange =
+        new ModelExchange(
+            admitted,
+            new ResponseIdentity(id, admitted.request().model(), clock.instant()),
+            response,
+            delivery);
+    exchange.addHeader("Signalbox-Run", run.id());
+    exchange.addHeader("Signalbox-Recalled", "false");
+    Target target = new Target(run, id, delivery);
+
+    Optional<ModelRequestHold> hold =
+        inJob ? ModelRequestHold.find(jobs, threads, call, admitted.request()) : Optional.empty();
+    // A request that is held can be stored only when it has its tool results.
+    Optional<JsonNode> input =
+        hold.isEmpty() ? Optional.of(store(call, admitted, target, exchange)) : Optional.empty();
+
+    CompletionStage<Done> closed = exchange.closed();
+    live.register(run, id, exchange, exchange::abort, closed);
+    connections.watch(call.request(), exchange::isSilent, exchange::onClientGone, closed);
+    try {
+      AdmittedRequest complete = hold.map(it -> await(it, admitted, exchange)).orElse(admitted);
+      JsonNode with = input.orElseGet(() -> store(call, complete, target, exchange));
+      Concluded concluded =
+          inJob
+              ? askInJob(call, complete, with, exchange)
+              : askInOwnRun(call, run, complete, with, exchange);
+      exchange.cancel();
+      deliver(run, complete, concluded, exchange);
+    } catch (RuntimeException | Error e) {
+      exchange.fail(ProblemMapper.toProblem(e).withMember("run", TextNode.valueOf(run.id())));
+    }
+  }
+
+  /** The run that makes a call, and the id of the call's exchange. */
+  private record Target(RunId run, String exchange, Delivery delivery) {}
+
+  private static AdmittedRequest await(
+      ModelRequestHold hold, AdmittedRequest admitted, ModelExchange exchange) {
+    ClientRequest complete =
+        hold.await(
+            forApproval -> {
+              exchange.requireClient();
+              exchange.keepAlive(forApproval && admitted.request().stream());
+            });
+    exchange.requireClient();
+    return admitted.withRequest(complete);
+  }
+
+  /** Stores the request, offers it to the executor, and returns the input of the call. */
+  private JsonNode store(
+      ApiCall call, AdmittedRequest admitted, Target target, ModelExchange exchange) {
+    boolean counts = admitted.form() == AdmittedRequest.Form.TOKEN_COUNT;
     boolean inline = !admitted.isForAgent() && !live.isSupportedByAllNodes();
     ThreadStore.Receipt receipt =
         counts || inline || admitted.isForAgent()
@@ -102,7 +151,7 @@ public record ModelExchangeService(
                 new StoredRequest("", ""), CompletableFuture.completedStage(Done.getInstance()))
             : threads.store(
                 new ThreadStore.Submission(
-                    run,
+                    target.run(),
                     call.caller().id(),
                     admitted.threadName(),
                     admitted.request(),
@@ -120,41 +169,21 @@ public record ModelExchangeService(
                         new ModelCallReference(
                                 admitted.request().api(),
                                 receipt.reference(),
-                                id,
+                                target.exchange(),
                                 live.node(),
-                                delivery,
-                                admitted.keepContent() || inJob,
+                                target.delivery(),
+                                admitted.keepContent() || target.delivery() == Delivery.JOB,
                                 counts,
                                 admitted.tags())
                             .toRequest());
-    ModelExchange exchange =
-        new ModelExchange(
-            admitted,
-            new ResponseIdentity(id, admitted.request().model(), clock.instant()),
-            response,
-            delivery,
-            receipt.durable());
-    exchange.addHeader("Signalbox-Run", run.id());
-    exchange.addHeader("Signalbox-Recalled", "false");
+    exchange.offer(admitted.request(), receipt.durable());
     if (!receipt.reference().thread().isEmpty()) {
       exchange.addHeader("Signalbox-Thread", receipt.reference().thread());
     }
     if (!losses.names().isEmpty()) {
       exchange.addHeader("Signalbox-Dropped", String.join(", ", losses.names()));
     }
-    CompletionStage<Done> closed = exchange.closed();
-    live.register(run, id, exchange, exchange::abort, closed);
-    connections.watch(call.request(), exchange::isSilent, exchange::onClientGone, closed);
-    try {
-      Concluded concluded =
-          inJob
-              ? askInJob(call, admitted, input, exchange)
-              : askInOwnRun(call, run, admitted, input, exchange);
-      exchange.cancel();
-      deliver(run, admitted, concluded, exchange);
-    } catch (RuntimeException | Error e) {
-      exchange.fail(ProblemMapper.toProblem(e).withMember("run", TextNode.valueOf(run.id())));
-    }
+    return input;
   }
 
   /** The journalled outcome of a call, and its number in its job, or 0. */
@@ -181,7 +210,7 @@ public record ModelExchangeService(
                 fingerprint.digest(),
                 admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
                 fingerprint.recentCalls()),
-            FAILOVER_TIMEOUT);
+            JobService.FAILOVER_TIMEOUT);
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
     return new Concluded(
         follower(JobService.runId(call), admitted, exchange).followCall(accepted), accepted.call());

@@ -47,7 +47,7 @@ final class CallFollowers {
 
     RunReply.IsCall call = JobEventApplier.callStatus(run, state, it.call(), false);
     boolean hasUpdate =
-        call.outcome().isPresent() || (call.waitsFor().isPresent() && !it.patient());
+        it.atOnce() || call.outcome().isPresent() || (call.waitsFor().isPresent() && !it.patient());
 
     if (hasUpdate) {
       it.replyTo().tell(call);

@@ -205,6 +205,20 @@ public final class CallEventApplier {
     return ApprovalEventApplier.requested(event, "", at);
   }
 
+  /** Applies a vote. A job's call keeps edited arguments, so that its result can name them. */
+  static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
+    RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
+    TaskExecution execution = voted.get(event.id());
+    boolean wasExecuted =
+        execution.work() instanceof TaskState.Approving work
+            && work.approval().details().path(HELD_FIELD).has("result");
+    return event
+        .arguments()
+        .filter(_ -> !wasExecuted && JobEventApplier.delivery(execution).isPresent())
+        .map(it -> voted.put(execution.withEditedArguments(it)))
+        .orElse(voted);
+  }
+
   /** Updates the approval that the task execution waits for. */
   static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
     TaskExecution execution = state.get(id);

@@ -118,6 +118,7 @@ public final class JobEventApplier {
         recalled,
         "",
         outcome,
-        Optional.ofNullable(execution).stream().flatMap(RunViews::waitsOf).findFirst());
+        Optional.ofNullable(execution).stream().flatMap(RunViews::waitsOf).findFirst(),
+        Optional.ofNullable(execution).flatMap(it -> JobToolCallViews.of(run, it)));
   }
 }

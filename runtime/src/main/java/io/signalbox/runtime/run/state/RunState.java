@@ -181,9 +181,7 @@ public record RunState(
               this,
               escalated.id(),
               approval -> ApprovalEventApplier.escalated(approval, escalated));
-      case RunEvent.ApprovalDecided decided ->
-          CallEventApplier.updateApproval(
-              this, decided.id(), approval -> ApprovalEventApplier.voted(approval, decided));
+      case RunEvent.ApprovalDecided decided -> CallEventApplier.decided(this, decided);
       case RunEvent.ApprovalExpired expired ->
           CallEventApplier.updateApproval(
               this, expired.id(), approval -> ApprovalEventApplier.withStatus(approval, "expired"));

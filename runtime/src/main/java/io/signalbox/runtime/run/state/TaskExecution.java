@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePSet;
@@ -88,20 +89,48 @@ public record TaskExecution(
   /**
    * The agent's session and the model's id of the tool call. In a job, it holds the call's identity
    * and the processes that received its result.
+   *
+   * @param edited the arguments with which an approver replaced the requested ones
    */
   public record ToolCallOrigin(
       SessionId session,
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<JobCallRequests> told) {
+      Optional<JobCallRequests> told,
+      Optional<JsonNode> edited) {
 
     ToolCallOrigin(SessionId session, String callId, String tool, JsonNode arguments) {
-      this(session, callId, tool, arguments, Optional.empty());
+      this(session, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
   }
 
   TaskExecution withDelivery(JobCallRequests delivery) {
+    return withOrigin(
+        it ->
+            new ToolCallOrigin(
+                it.session(),
+                it.callId(),
+                it.tool(),
+                it.arguments(),
+                Optional.of(delivery),
+                it.edited()));
+  }
+
+  /** Records an approver's edit of a tool call. An edit that restores the arguments clears it. */
+  TaskExecution withEditedArguments(JsonNode arguments) {
+    return withOrigin(
+        it ->
+            new ToolCallOrigin(
+                it.session(),
+                it.callId(),
+                it.tool(),
+                it.arguments(),
+                it.told(),
+                Optional.of(arguments).filter(edited -> !edited.equals(it.arguments()))));
+  }
+
+  private TaskExecution withOrigin(UnaryOperator<ToolCallOrigin> change) {
     return new TaskExecution(
         id,
         parent,
@@ -110,10 +139,7 @@ public record TaskExecution(
         startedAt,
         deadline,
         children,
-        asked.map(
-            it ->
-                new ToolCallOrigin(
-                    it.session(), it.callId(), it.tool(), it.arguments(), Optional.of(delivery))),
+        asked.map(change),
         work,
         raw,
         extensions,

@@ -1,0 +1,60 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobToolCallView;
+import io.signalbox.protocol.run.Outcome;
+import java.util.Optional;
+
+/**
+ * Formats the outcome of a job's tool call as an MCP result, for both the tool endpoint and the
+ * model endpoint. The texts must not change: agents put these results into model requests, and a
+ * job replays a request only if its digest matches the stored one.
+ */
+public final class JobToolResults {
+
+  private static final String EDITED = "An approver changed the arguments of this call to: ";
+
+  private JobToolResults() {}
+
+  /**
+   * Returns the result of a call that has settled.
+   *
+   * @param raw whether the tool's output is already an MCP result
+   */
+  public static JsonNode format(Outcome outcome, Optional<JobToolCallView> call, boolean raw) {
+    JsonNode result = format(outcome, raw);
+    return call.flatMap(JobToolCallView::editedArguments)
+        .map(it -> withEditedArguments(result, it))
+        .orElse(result);
+  }
+
+  private static JsonNode format(Outcome outcome, boolean raw) {
+    return switch (outcome) {
+      case Outcome.Succeeded it ->
+          raw && it.result().has("content") ? it.result() : McpResults.toToolResult(it.result());
+      case Outcome.Failed it ->
+          McpResults.failureWithCode("Error: " + it.detail(), it.errorCode().id());
+      case Outcome.Unknown it ->
+          McpResults.failureWithCode(
+              "It may have taken effect: " + it.detail(), it.errorCode().id());
+      case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
+    };
+  }
+
+  /** The note is a block of its own, so the tool's blocks and structured content stay the same. */
+  private static JsonNode withEditedArguments(JsonNode result, JsonNode arguments) {
+    ObjectNode noted = Json.object().setAll((ObjectNode) result);
+    ArrayNode content = noted.putArray("content");
+    result.path("content").forEach(content::add);
+    content.addObject().put("type", "text").put("text", EDITED + arguments);
+    ObjectNode meta = noted.putObject("_meta");
+    if (result.get("_meta") instanceof ObjectNode own) {
+      meta.setAll(own);
+    }
+    meta.set("io.signalbox/editedArguments", arguments);
+    return noted;
+  }
+}
