@@ -28,6 +28,43 @@ class BadInputJourney {
   }
 
   @Test
+  void theDeepestPermittedValueStaysReadableAndADeeperOneIsRefused() throws Exception {
+    client
+        .put(
+            "/v1/tools/deep",
+            "{kind: http, description: Acts, risk: write, approvers: ['role:admin'], config: {method: post, url: 'http://127.0.0.1:1/'}}")
+        .expect(201);
+    String call =
+        "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"tools/call\",\"params\":{\"name\":\"deep\",\"arguments\":%s}}";
+    String[] headers = {"Content-Type", "application/json", "Accept", "application/json"};
+
+    assertThat(
+            client
+                .send("POST", "/jobs/deep/mcp", call.formatted(nested(998)), headers)
+                .expect(400)
+                .response()
+                .body())
+        .contains("512");
+    client
+        .send("POST", "/v1/tools/deep/call", "{\"arguments\":" + nested(998) + "}", headers)
+        .problem(400);
+    client.send("POST", "/jobs/deep/mcp", call.formatted(nested(510)), headers).expect(200);
+
+    Eventually.get(
+        "the approval",
+        () -> client.get("/v1/approvals").expect(200).response().body(),
+        it -> it.contains("deep.job"));
+    for (String path :
+        List.of("/v1/runs/deep.job", "/v1/runs/deep.job/history", "/v1/runs", "/v1/audit")) {
+      client.get(path).expect(200);
+    }
+  }
+
+  private static String nested(int levels) {
+    return "{\"a\":".repeat(levels) + "1" + "}".repeat(levels);
+  }
+
+  @Test
   void anUnknownFieldIs422AndNamed() throws Exception {
     JsonNode problem =
         client

@@ -2,10 +2,12 @@ package io.signalbox.http;
 
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Limits the total memory held by request bodies. A request that would exceed the limit is rejected
@@ -14,10 +16,18 @@ import java.util.function.Function;
 final class RequestBodyBudget {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  /** The approximate size of one node of a parsed JSON tree. */
+  private static final int BYTES_PER_NODE = 64;
+
+  /** Trees up to this size are not counted, so ordinary requests never compete with large ones. */
+  private static final int SMALL_TREE_NODES = 20_000;
+
   private final AtomicLong availableBytes;
+  private final long totalBytes;
 
   RequestBodyBudget(long bytes) {
     this.availableBytes = new AtomicLong(bytes);
+    this.totalBytes = bytes;
   }
 
   /** The bytes that one request holds. */
@@ -33,23 +43,48 @@ final class RequestBodyBudget {
       long before = held.getAndUpdate(it -> Math.min(it, bytes));
       availableBytes.addAndGet(Math.max(0, before - bytes));
     }
+
+    /**
+     * Also reserves the memory of the parsed body. Trees never take the last quarter of the budget,
+     * which is left for small requests. A request that is alone always succeeds.
+     */
+    void addTree(ByteString body) {
+      int nodes =
+          body.size() > SMALL_TREE_NODES ? UntrustedJson.estimateNodes(body.toArrayUnsafe()) : 0;
+      if (nodes <= SMALL_TREE_NODES) {
+        return;
+      }
+      long kept = totalBytes / 4;
+      long bytes =
+          Math.min(
+              (long) Math.min(nodes, UntrustedJson.MAX_TOKENS) * BYTES_PER_NODE,
+              totalBytes - kept - held.get());
+      if (bytes > 0) {
+        take(bytes, kept);
+        held.addAndGet(bytes);
+      }
+    }
   }
 
   /** Reserves the given number of bytes until the work completes. */
   <T> CompletionStage<T> withReservation(
       long bytes, Function<Reservation, CompletionStage<T>> work) {
-    if (availableBytes.addAndGet(-bytes) < 0) {
-      availableBytes.addAndGet(bytes);
-      throw ProblemException.notReady(
-              "The server is processing too many large requests. Retry in a moment.", RETRY_AFTER)
-          .withCode(ErrorCode.OVERLOADED);
-    }
+    take(bytes, 0);
     Reservation reservation = new Reservation(bytes);
     try {
       return work.apply(reservation).whenComplete((_, _) -> reservation.shrinkTo(0));
     } catch (RuntimeException e) {
       reservation.shrinkTo(0);
       throw e;
+    }
+  }
+
+  private void take(long bytes, long mustRemain) {
+    if (availableBytes.addAndGet(-bytes) < mustRemain) {
+      availableBytes.addAndGet(bytes);
+      throw ProblemException.notReady(
+              "The server is processing too many large requests. Retry in a moment.", RETRY_AFTER)
+          .withCode(ErrorCode.OVERLOADED);
     }
   }
 }

@@ -223,6 +223,7 @@ final class RequestPipeline {
         .thenCompose(
             call -> {
               reservation.shrinkTo(call.body().size());
+              reservation.addTree(call.body());
               return scopeGuard.check(call).thenApply(_ -> call);
             })
         .thenCompose(call -> idempotency.handle(call, blobInliner.wrap(match.endpoint().handler())))

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.http.core.ProblemException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class RequestBodyBudgetTest {
@@ -47,5 +50,26 @@ class RequestBodyBudgetTest {
         .isCompletedWithValue("fits");
     assertThatThrownBy(() -> budget.withReservation(91, _ -> new CompletableFuture<>()))
         .isInstanceOf(ProblemException.class);
+  }
+
+  @Test
+  void largeTreesCountAndLeaveRoomForSmallRequests() {
+    RequestBodyBudget shared = new RequestBodyBudget(4_000_000);
+    ByteString dense = ByteString.fromString("[" + "{},".repeat(50_000) + "{}]");
+    CompletableFuture<String> first = new CompletableFuture<>();
+    Function<RequestBodyBudget.Reservation, CompletionStage<String>> parse =
+        reservation -> {
+          reservation.addTree(dense);
+          return first;
+        };
+
+    var _ = shared.withReservation(dense.size(), parse);
+    assertThatThrownBy(() -> shared.withReservation(dense.size(), parse))
+        .isInstanceOf(ProblemException.class);
+    assertThat(shared.withReservation(1_000_000, _ -> CompletableFuture.completedFuture("small")))
+        .isCompletedWithValue("small");
+
+    first.complete("done");
+    assertThat(shared.withReservation(dense.size(), parse)).isCompletedWithValue("done");
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.net.URI;
@@ -107,7 +108,7 @@ public final class JudgeDetector {
             "judge-" + status,
             "The judge responded with HTTP status " + status + " instead of 200.");
       }
-      body = Json.MAPPER.readTree(response.body());
+      body = UntrustedJson.READER.readTree(response.body());
       return body;
     } catch (IOException e) {
       status = e instanceof HttpTimeoutException ? 504 : 502;

@@ -1,15 +1,13 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,8 +18,7 @@ final class AgentOutputValidator {
   private static final int MAX_ERRORS = 20;
   private static final Pattern FENCED =
       Pattern.compile("\\s*```(?:json)?\\s*\\n(.*)\\n\\s*```\\s*", Pattern.DOTALL);
-  private static final ObjectReader STRICT =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
   private static final SchemaRegistry SCHEMAS =
       SchemaRegistry.withDefaultDialect(
           SpecificationVersion.DRAFT_2020_12,
@@ -51,7 +48,7 @@ final class AgentOutputValidator {
     JsonNode value;
     try {
       Matcher fenced = FENCED.matcher(text);
-      value = STRICT.readTree(fenced.matches() ? fenced.group(1) : text);
+      value = UntrustedJson.STRICT_READER.readTree(fenced.matches() ? fenced.group(1) : text);
     } catch (JsonProcessingException e) {
       return new Verdict.Invalid(List.of("not one JSON value: " + e.getOriginalMessage()));
     }

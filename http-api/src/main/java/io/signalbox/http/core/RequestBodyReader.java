@@ -3,13 +3,12 @@ package io.signalbox.http.core;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NumericNode;
 import com.fasterxml.jackson.databind.node.ValueNode;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -29,10 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads request bodies within size and time limits, and reports where they are malformed. */
 public final class RequestBodyReader {
   private static final ObjectReader STRICT_READER =
-      Json.MAPPER
-          .reader()
+      UntrustedJson.STRICT_READER
           .with(new FiniteNumberNodes())
-          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
   /**
@@ -141,7 +138,7 @@ public final class RequestBodyReader {
               ? ""
               : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
       throw ProblemException.malformed(
-          "The body is malformed JSON" + position + ": " + e.getOriginalMessage());
+          "The body is malformed JSON" + position + ": " + UntrustedJson.describe(e));
     }
   }
 

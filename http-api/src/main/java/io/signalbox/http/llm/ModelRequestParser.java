@@ -151,7 +151,7 @@ final class ModelRequestParser {
   private static RawJson body(ApiCall call) {
     RawJson body;
     try {
-      body = RawJson.scan(call.jsonBytes());
+      body = RawJson.scanRequest(call.jsonBytes());
     } catch (RefusalException e) {
       throw ProblemException.malformed(e.refusal().detail());
     }

@@ -11,6 +11,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -81,13 +82,13 @@ final class McpRoutes {
     }
     JsonNode message;
     try {
-      message = Json.MAPPER.readTree(call.body().toArrayUnsafe());
+      message = UntrustedJson.READER.readTree(call.body().toArrayUnsafe());
     } catch (JsonProcessingException e) {
       return McpResponse.error(
           400,
           MissingNode.getInstance(),
           McpJsonRpc.PARSE_ERROR,
-          "The body is not JSON: " + e.getOriginalMessage());
+          "The body is not JSON: " + UntrustedJson.describe(e));
     } catch (IOException e) {
       return McpResponse.error(
           400,

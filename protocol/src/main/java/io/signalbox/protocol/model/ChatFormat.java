@@ -1,10 +1,9 @@
 package io.signalbox.protocol.model;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -21,9 +20,6 @@ public final class ChatFormat {
 
   /** The maximum duration of a model call, including all retries and fallbacks of its route. */
   public static final Duration MAX_CALL_DURATION = Duration.ofMinutes(90);
-
-  private static final ObjectReader STRICT_READER =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private ChatFormat() {}
 
@@ -45,7 +41,8 @@ public final class ChatFormat {
       return Json.object();
     }
     try {
-      JsonNode parsed = raw.isTextual() ? STRICT_READER.readTree(raw.textValue()) : raw;
+      JsonNode parsed =
+          raw.isTextual() ? UntrustedJson.STRICT_READER.readTree(raw.textValue()) : raw;
       return parsed.isNull() ? Json.object() : parsed;
     } catch (JsonProcessingException _) {
       return raw;

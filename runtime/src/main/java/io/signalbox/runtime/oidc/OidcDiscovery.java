@@ -2,7 +2,7 @@ package io.signalbox.runtime.oidc;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +40,7 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
 
   static JsonNode parseJson(String text, URI uri) throws IOException {
     try {
-      return Json.MAPPER.readTree(text);
+      return UntrustedJson.READER.readTree(text);
     } catch (JsonProcessingException e) {
       throw new IOException("the response from " + uri + " is not JSON", e);
     }

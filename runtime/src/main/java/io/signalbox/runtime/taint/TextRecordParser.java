@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +73,7 @@ final class TextRecordParser {
 
   private static JsonNode parseJson(String text, JsonNode value) {
     try {
-      JsonNode tree = Json.MAPPER.readTree(text);
+      JsonNode tree = UntrustedJson.READER.readTree(text);
       return tree.isContainerNode() ? tree : value;
     } catch (JsonProcessingException e) {
       return value; // Text that only starts like JSON stays text.

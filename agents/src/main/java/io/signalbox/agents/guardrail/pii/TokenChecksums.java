@@ -1,7 +1,7 @@
 package io.signalbox.agents.guardrail.pii;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -55,7 +55,7 @@ final class TokenChecksums {
   static boolean hasJwtHeader(String token) {
     try {
       byte[] header = Base64.getUrlDecoder().decode(token.substring(0, token.indexOf('.')));
-      JsonNode json = Json.MAPPER.readTree(header);
+      JsonNode json = UntrustedJson.READER.readTree(header);
       return json.isObject() && json.has("alg");
     } catch (IllegalArgumentException | IOException e) {
       return false;

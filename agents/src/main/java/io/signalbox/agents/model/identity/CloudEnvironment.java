@@ -3,7 +3,7 @@ package io.signalbox.agents.model.identity;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -118,7 +118,7 @@ public record CloudEnvironment(
   /** Returns a missing node for malformed JSON, because a parser's message quotes its input. */
   static JsonNode parse(String body) {
     try {
-      return Json.MAPPER.readTree(body);
+      return UntrustedJson.READER.readTree(body);
     } catch (JsonProcessingException _) {
       return MissingNode.getInstance();
     }

@@ -15,6 +15,7 @@ import io.signalbox.agents.tool.http.RetryAfterHeader;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -122,7 +123,10 @@ final class OAuthIssuerClient {
       return "";
     }
     try {
-      return Json.MAPPER.readTree(Base64.getUrlDecoder().decode(parts[1])).path("iss").asText("");
+      return UntrustedJson.READER
+          .readTree(Base64.getUrlDecoder().decode(parts[1]))
+          .path("iss")
+          .asText("");
     } catch (IllegalArgumentException | JsonProcessingException _) {
       return "";
     } catch (IOException _) {

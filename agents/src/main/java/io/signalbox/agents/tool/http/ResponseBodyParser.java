@@ -1,21 +1,18 @@
 package io.signalbox.agents.tool.http;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.util.Base64;
 
 /** Converts a response body to JSON data. */
 public final class ResponseBodyParser {
-  private static final ObjectReader STRICT_READER =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private ResponseBodyParser() {}
 
@@ -40,16 +37,19 @@ public final class ResponseBodyParser {
   public static JsonNode json(OutboundResponse response, OutcomeClassifier classifier)
       throws CallException {
     try {
-      return STRICT_READER.readTree(response.body().toArray());
-    } catch (IOException _) {
+      return UntrustedJson.STRICT_READER.readTree(response.body().toArray());
+    } catch (IOException e) {
+      String problem =
+          e instanceof StreamConstraintsException limit
+              ? "JSON beyond the gateway's limits: " + UntrustedJson.describe(limit)
+              : "something that is not JSON: " + response.excerpt();
       throw new CallException(
           classifier.classify(
               new CallEnding.ResponseUnreadable(
                   CallException.error(
                       "runtime",
                       502,
-                      "The server answered %d with something that is not JSON: %s"
-                          .formatted(response.status(), response.excerpt())))));
+                      "The server answered %d with %s".formatted(response.status(), problem)))));
     }
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -78,7 +78,7 @@ final class McpHttpException extends RuntimeException {
 
   private static JsonNode parseJson(String body) {
     try {
-      return Json.MAPPER.readTree(body);
+      return UntrustedJson.READER.readTree(body);
     } catch (JsonProcessingException e) {
       return MissingNode.getInstance();
     }

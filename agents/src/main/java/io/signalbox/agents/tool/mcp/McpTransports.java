@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.mcp;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -25,6 +26,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,7 +44,10 @@ import org.slf4j.LoggerFactory;
 final class McpTransports implements AutoCloseable {
   static final McpJsonMapper MAPPER =
       new JacksonMcpJsonMapper(
-          JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build());
+          JsonMapper.builder(
+                  JsonFactory.builder().streamReadConstraints(UntrustedJson.LIMITS).build())
+              .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+              .build());
 
   /**
    * The gateway's environment variables that a server process inherits. They locate programs and

@@ -12,6 +12,7 @@ import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -115,7 +116,7 @@ public final class SlackDecisionHandler {
 
   private static JsonNode parseButtonValue(String value) {
     try {
-      return Json.MAPPER.readTree(value);
+      return UntrustedJson.READER.readTree(value);
     } catch (JsonProcessingException _) {
       throw ProblemException.malformed("The button's value was not created by this gateway.");
     }

@@ -1,16 +1,13 @@
 package io.signalbox.protocol.llm.anthropic;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 
 /** Converts between the argument text of a tool call and the JSON object that both APIs use. */
 public final class ToolInputs {
-  private static final ObjectReader READER =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private ToolInputs() {}
 
@@ -26,7 +23,7 @@ public final class ToolInputs {
       return Json.object();
     }
     try {
-      JsonNode input = READER.readTree(arguments);
+      JsonNode input = UntrustedJson.STRICT_READER.readTree(arguments);
       return input.isObject() ? input : TextNode.valueOf(arguments);
     } catch (JsonProcessingException _) {
       return TextNode.valueOf(arguments);

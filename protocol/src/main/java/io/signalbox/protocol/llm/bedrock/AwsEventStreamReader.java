@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,7 +133,7 @@ public final class AwsEventStreamReader {
 
   private static JsonNode parse(String payload) {
     try {
-      return payload.isBlank() ? Json.object() : Json.MAPPER.readTree(payload);
+      return payload.isBlank() ? Json.object() : UntrustedJson.READER.readTree(payload);
     } catch (JsonProcessingException _) {
       return TextNode.valueOf(payload);
     }

@@ -1,13 +1,12 @@
 package io.signalbox.protocol.llm.gemini;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.net.URLConnection;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +32,6 @@ final class GeminiParts {
   private static final Pattern GOOGLE_ONLY =
       Pattern.compile(
           "(?!https?://)|https?://(generativelanguage\\.googleapis\\.com|([a-z]+\\.)?youtube\\.com|youtu\\.be)/");
-
-  private static final ObjectReader ARGUMENTS =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private GeminiParts() {}
 
@@ -112,7 +108,8 @@ final class GeminiParts {
       return Optional.of(Json.object());
     }
     try {
-      return Optional.of(ARGUMENTS.readTree(call.arguments())).filter(JsonNode::isObject);
+      return Optional.of(UntrustedJson.STRICT_READER.readTree(call.arguments()))
+          .filter(JsonNode::isObject);
     } catch (JsonProcessingException _) {
       return Optional.empty();
     }

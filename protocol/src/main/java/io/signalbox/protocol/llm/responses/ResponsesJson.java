@@ -1,7 +1,6 @@
 package io.signalbox.protocol.llm.responses;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -9,6 +8,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -55,11 +55,7 @@ final class ResponsesJson {
   /** Parses text that a model wrote, if it is one JSON object. */
   static Optional<ObjectNode> parseObject(String text) {
     try {
-      return Json.MAPPER
-                  .reader()
-                  .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                  .readTree(text)
-              instanceof ObjectNode object
+      return UntrustedJson.STRICT_READER.readTree(text) instanceof ObjectNode object
           ? Optional.of(object)
           : Optional.empty();
     } catch (JsonProcessingException _) {

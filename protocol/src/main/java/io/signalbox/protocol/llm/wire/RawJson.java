@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,18 +38,11 @@ public final class RawJson {
   private static final int MAX_FIELDS = 256;
   private static final int MAX_ELEMENTS = 200_000;
 
-  /** The body limit bounds a string, and one file may take up a whole request. */
-  private static final JsonFactory FACTORY =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxStringLength(Integer.MAX_VALUE)
-                  .maxNestingDepth(200)
-                  .build())
-          .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
-          .disable(JsonFactory.Feature.CHARSET_DETECTION)
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .build();
+  private static final int MAX_DEPTH = 200;
+  private static final int MAX_REQUEST_TOKENS = 1_000_000;
+  private static final int NO_LIMIT = -1;
+  private static final JsonFactory FACTORY = factory(NO_LIMIT);
+  private static final JsonFactory REQUEST_FACTORY = factory(MAX_REQUEST_TOKENS);
 
   private final byte[] bytes;
   private final Map<String, Field> fields;
@@ -75,9 +68,28 @@ public final class RawJson {
    * @throws RefusalException if the bytes are not one JSON object
    */
   public static RawJson scan(byte[] bytes) {
+    return scan(bytes, FACTORY);
+  }
+
+  /** Scans a caller's request, which may also have only a limited number of JSON tokens. */
+  public static RawJson scanRequest(byte[] bytes) {
+    return scan(bytes, REQUEST_FACTORY);
+  }
+
+  /** The body limit bounds a string, and one file may take up a whole request. */
+  private static JsonFactory factory(int maxTokens) {
+    return JsonFactory.builder()
+        .streamReadConstraints(UntrustedJson.limits(MAX_DEPTH, maxTokens, Integer.MAX_VALUE))
+        .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
+        .disable(JsonFactory.Feature.CHARSET_DETECTION)
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .build();
+  }
+
+  private static RawJson scan(byte[] bytes, JsonFactory factory) {
     int start = startsWithByteOrderMark(bytes) ? 3 : 0;
     byte[] json = start == 0 ? bytes : Arrays.copyOfRange(bytes, start, bytes.length);
-    try (JsonParser parser = FACTORY.createParser(json)) {
+    try (JsonParser parser = factory.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw RefusalException.invalid("The body must be a JSON object.");
       }
@@ -92,7 +104,7 @@ public final class RawJson {
           "The body is malformed JSON%s: %s"
               .formatted(
                   at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr(),
-                  e.getOriginalMessage()));
+                  UntrustedJson.describe(e)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

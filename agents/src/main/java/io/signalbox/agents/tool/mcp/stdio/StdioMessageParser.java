@@ -7,7 +7,7 @@ import io.modelcontextprotocol.spec.McpSchema.JSONRPCMessage;
 import io.modelcontextprotocol.spec.McpSchema.JSONRPCNotification;
 import io.modelcontextprotocol.spec.McpSchema.JSONRPCRequest;
 import io.modelcontextprotocol.spec.McpSchema.JSONRPCResponse;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ record StdioMessageParser(McpJsonMapper mapper) {
     // A prompt or a colour code may precede the message on its line.
     for (int from : batch >= 0 && batch < start ? new int[] {batch, start} : new int[] {start}) {
       try {
-        JsonNode tree = Json.MAPPER.readTree(line.substring(from));
+        JsonNode tree = UntrustedJson.READER.readTree(line.substring(from));
         for (JsonNode element : tree.isArray() ? tree : List.of(tree)) {
           messages.add(toMessage(element));
         }

@@ -1,0 +1,86 @@
+package io.signalbox.protocol.support.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.signalbox.protocol.Json;
+
+/**
+ * Parses JSON from callers, models and tools. Its depth and size are limited while it is read, so a
+ * small document can exhaust neither the stack nor the heap. Stored data is read with {@link Json}
+ * instead, because earlier versions accepted more.
+ */
+public final class UntrustedJson {
+  /** Workflow values may have 500 levels, and a request wraps its value in a few more. */
+  public static final int MAX_DEPTH = 512;
+
+  /** Each name, scalar and bracket is one token. */
+  public static final int MAX_TOKENS = 2_000_000;
+
+  public static final StreamReadConstraints LIMITS =
+      limits(MAX_DEPTH, MAX_TOKENS, StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
+
+  /** Reads the first value of a document. */
+  public static final ObjectReader READER =
+      new ObjectMapper(
+              JsonFactory.builder()
+                  .streamReadConstraints(LIMITS)
+                  .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
+                  .build())
+          .reader();
+
+  /** Reads a document that must consist of one value. */
+  public static final ObjectReader STRICT_READER =
+      READER.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private UntrustedJson() {}
+
+  /** Returns parser limits for an entrance whose documents differ from the usual ones. */
+  public static StreamReadConstraints limits(int depth, int tokens, int stringLength) {
+    return StreamReadConstraints.builder()
+        .maxNestingDepth(depth)
+        .maxTokenCount(tokens)
+        .maxStringLength(stringLength)
+        .build();
+  }
+
+  /** Returns why a document was refused, without the parser's class names. */
+  public static String describe(JsonProcessingException failure) {
+    String message = String.valueOf(failure.getOriginalMessage());
+    return failure instanceof StreamConstraintsException
+        ? message.replaceFirst(", from `[^`]*`", "")
+        : message;
+  }
+
+  /**
+   * Estimates the number of nodes in a JSON object or array without parsing it. Any other document
+   * has none.
+   */
+  public static int estimateNodes(byte[] json) {
+    int nodes = 0;
+    for (int i = 0; i < json.length; i++) {
+      byte next = json[i];
+      if (next == '{' || next == '[' || (nodes > 0 && (next == ',' || next == ':'))) {
+        nodes++;
+      } else if (nodes == 0 && next > ' ') {
+        return 0;
+      } else if (next == '"') {
+        i = closingQuote(json, i + 1);
+      }
+    }
+    return nodes;
+  }
+
+  private static int closingQuote(byte[] json, int start) {
+    int i = start;
+    while (i < json.length && json[i] != '"') {
+      i += json[i] == '\\' ? 2 : 1;
+    }
+    return i;
+  }
+}
