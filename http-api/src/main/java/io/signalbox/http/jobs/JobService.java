@@ -132,7 +132,12 @@ public record JobService(ModuleClients modules, RunStarter starter) {
                   runId(call),
                   replyTo ->
                       new RunCommand.Drive(
-                          new JobRequest.End(), call.caller().id(), processId(call), "", replyTo)));
+                          new JobRequest.End(),
+                          call.caller().id(),
+                          processId(call),
+                          "",
+                          Optional.empty(),
+                          replyTo)));
     }
     return ApiResponse.noContent();
   }
@@ -156,7 +161,12 @@ public record JobService(ModuleClients modules, RunStarter starter) {
                     timeout,
                     replyTo ->
                         new RunCommand.Drive(
-                            stored, call.caller().id(), processId(call), ticket, replyTo));
+                            stored,
+                            call.caller().id(),
+                            processId(call),
+                            ticket,
+                            Optional.of(call.caller().caller()),
+                            replyTo));
         if (accepted.isPresent()) {
           return accepted.get();
         }

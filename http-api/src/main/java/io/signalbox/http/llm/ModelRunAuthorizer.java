@@ -22,7 +22,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Applies a key's scopes to a run of {@code ask-model} that is started or forked through the runs
- * API. The run checks its starter's roles itself, but it does not record the scopes.
+ * API. The run checks its starter's rights too, but it cannot read a stored request, and a fork can
+ * continue behind that check.
  */
 public final class ModelRunAuthorizer {
 

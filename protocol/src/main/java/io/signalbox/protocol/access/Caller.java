@@ -10,8 +10,11 @@ import java.util.Set;
  * @param id the principal's id, such as {@code user:carol}
  * @param roles absent if no credential started the run, as with a timer, an event or another run
  * @param behalf the principal on whose behalf the run was started, with its roles
+ * @param scopes a limit on what the roles allow: the scopes of the credential, and the rights of
+ *     the authors of the workflows that led to the run; absent if there is no limit
  */
-public record Caller(String id, Optional<Set<String>> roles, Optional<Behalf> behalf) {
+public record Caller(
+    String id, Optional<Set<String>> roles, Optional<Behalf> behalf, Optional<Permissions> scopes) {
   public Caller {
     roles = roles.map(Set::copyOf);
   }
@@ -21,10 +24,40 @@ public record Caller(String id, Optional<Set<String>> roles, Optional<Behalf> be
     return new Caller(id, Optional.empty(), Optional.empty());
   }
 
+  /** Creates a caller without scopes. */
+  public Caller(String id, Optional<Set<String>> roles, Optional<Behalf> behalf) {
+    this(id, roles, behalf, Optional.empty());
+  }
+
+  /**
+   * Returns the caller's current permissions: those that its roles, its scopes and the principal
+   * for which it acts all allow. The result is empty if nothing limits the caller, as with a timer.
+   */
+  public Optional<Permissions> rights(TenantRoles tenantRoles) {
+    Optional<Permissions> own =
+        intersect(roles.map(it -> tenantRoles.rights(tenantRoles.rolesOf(id, it))), scopes);
+    return intersect(own, behalf.map(it -> it.rights(tenantRoles)));
+  }
+
+  /** Returns a caller that may do only what the limit also allows. */
+  public Caller limitedTo(Optional<Permissions> limit) {
+    return limit.isEmpty() ? this : new Caller(id, roles, behalf, intersect(scopes, limit));
+  }
+
+  private static Optional<Permissions> intersect(
+      Optional<Permissions> one, Optional<Permissions> other) {
+    return one.isEmpty() ? other : other.map(one.get()::intersect).or(() -> one);
+  }
+
   /** A principal on whose behalf another one acts. */
   public record Behalf(String id, Set<String> roles) {
     public Behalf {
       roles = Set.copyOf(roles);
+    }
+
+    /** Returns the current permissions of this principal's roles. */
+    public Permissions rights(TenantRoles tenantRoles) {
+      return tenantRoles.rights(tenantRoles.rolesOf(id, roles));
     }
   }
 }

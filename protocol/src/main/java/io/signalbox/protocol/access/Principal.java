@@ -11,6 +11,7 @@ import java.util.Set;
  * @param granted its permissions; absent if only the built-in roles are known
  * @param onBehalfOf the principal for which it acts; it then has only the permissions that both
  *     have
+ * @param scopes the limit that its credential sets, which {@code granted} already includes
  */
 public record Principal(
     String tenant,
@@ -18,9 +19,21 @@ public record Principal(
     Set<String> roles,
     boolean localAdmin,
     Optional<Permissions> granted,
-    Optional<Caller.Behalf> onBehalfOf) {
+    Optional<Caller.Behalf> onBehalfOf,
+    Optional<Permissions> scopes) {
   public Principal {
     roles = Set.copyOf(roles);
+  }
+
+  /** Creates a principal whose permissions have not been resolved to roles and scopes. */
+  public Principal(
+      String tenant,
+      String id,
+      Set<String> roles,
+      boolean localAdmin,
+      Optional<Permissions> granted,
+      Optional<Caller.Behalf> onBehalfOf) {
+    this(tenant, id, roles, localAdmin, granted, onBehalfOf, Optional.empty());
   }
 
   /** Creates a principal whose roles have their built-in permissions. */
@@ -45,7 +58,7 @@ public record Principal(
 
   /** Returns the identity that is recorded in runs that the principal starts. */
   public Caller caller() {
-    return new Caller(id, Optional.of(roles), onBehalfOf);
+    return new Caller(id, Optional.of(roles), onBehalfOf, scopes);
   }
 
   /** Whether an approver entry ({@code role:NAME} or {@code user:ID}) names this principal. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
@@ -243,12 +244,14 @@ public interface RunCommand extends Sent {
    * @param by the principal, which must be the one that opened the job
    * @param process the requesting process or MCP session, if known
    * @param ticket a unique id of the request
+   * @param caller the credential of this request; if absent, the one that opened the job applies
    */
   record Drive(
       JobRequest wish,
       String by,
       Optional<String> process,
       String ticket,
+      Optional<Caller> caller,
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 

@@ -27,7 +27,8 @@ final class PrincipalResolver {
         roles,
         authenticated.localAdmin(),
         Optional.of(authenticated.granted().map(permissions::intersect).orElse(permissions)),
-        authenticated.onBehalfOf());
+        authenticated.onBehalfOf(),
+        authenticated.granted());
   }
 
   /**
@@ -44,6 +45,7 @@ final class PrincipalResolver {
         by.roles(),
         false,
         Optional.of(by.rights().intersect(tenantRoles.rights(roles))),
-        Optional.of(new Caller.Behalf(other, roles)));
+        Optional.of(new Caller.Behalf(other, roles)),
+        by.scopes());
   }
 }

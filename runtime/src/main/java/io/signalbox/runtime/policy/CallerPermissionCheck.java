@@ -5,22 +5,19 @@ import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
-import java.util.Optional;
-import java.util.Set;
 
 /**
- * Lets an agent use a tool only if the principal that started the run may use it. If that principal
- * acted on behalf of another, both need the permission. A workflow's own tasks are exempt, because
- * its author was allowed to deploy them.
+ * Lets an agent use a tool only if the principal that started the run may use it, within the scopes
+ * of its credential. If that principal acted on behalf of another, both need the permission. A
+ * workflow's own tasks are exempt, because they act with the rights of its author.
  */
 final class CallerPermissionCheck implements PolicyCheck {
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
     Caller caller = request.run().startedBy();
-    Optional<Set<String>> roles = caller.roles();
+
     boolean direct = request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
-    if (roles.isEmpty()
-        || (request.requester() instanceof PolicyRequest.Requester.Workflow && !direct)) {
+    if (request.requester() instanceof PolicyRequest.Requester.Workflow && !direct) {
       return PolicyCheckResult.NONE;
     }
     if (request.definition().filter(InternalTools::sendsMessage).isPresent()) {
@@ -29,20 +26,19 @@ final class CallerPermissionCheck implements PolicyCheck {
     }
     TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";
-    Permissions rights = tenantRoles.rights(tenantRoles.rolesOf(caller.id(), roles.get()));
-    if (!isPermitted(rights, request, permission, direct)) {
-      return refuse(caller.id(), permission);
+    if (caller
+        .rights(tenantRoles)
+        .filter(it -> !isPermitted(it, request, permission, direct))
+        .isEmpty()) {
+      return PolicyCheckResult.NONE;
     }
-    Optional<Caller.Behalf> behalf = caller.behalf();
-    if (behalf.isPresent()
-        && !isPermitted(
-            tenantRoles.rights(tenantRoles.rolesOf(behalf.get().id(), behalf.get().roles())),
-            request,
-            permission,
-            direct)) {
-      return refuse(behalf.get().id(), permission);
-    }
-    return PolicyCheckResult.NONE;
+    return refuse(
+        caller
+            .behalf()
+            .filter(it -> !isPermitted(it.rights(tenantRoles), request, permission, direct))
+            .map(Caller.Behalf::id)
+            .orElse(caller.id()),
+        permission);
   }
 
   /** The gateway's built-in one-task workflows belong to none of the tenant's namespaces. */

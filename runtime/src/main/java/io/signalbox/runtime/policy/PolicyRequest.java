@@ -45,6 +45,13 @@ public record PolicyRequest(
         rules, requester, run, tool, arguments, taintContext, granted, at, calls);
   }
 
+  /** Returns a copy in which the call is made for another caller than the run's starter. */
+  public PolicyRequest withCaller(Caller caller) {
+    Run other = new Run(run.id(), run.workflow(), caller, run.labels(), run.usage());
+    return new PolicyRequest(
+        rules, requester, other, tool, arguments, taintContext, granted, at, earlierCalls);
+  }
+
   /** Creates a request without taint context or earlier calls. */
   public PolicyRequest(
       TenantRules rules,

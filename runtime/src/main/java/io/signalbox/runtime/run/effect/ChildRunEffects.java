@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -67,7 +68,7 @@ final class ChildRunEffects {
                 startInfo.startedBy(),
                 false,
                 Optional.of(parent),
-                startInfo.caller())
+                JobCallCaller.of(execution).or(startInfo::caller))
             .withParentSpan(Optional.of(startInfo.span(run))),
         retry);
   }

@@ -415,7 +415,11 @@ public final class RunEntity
           submit(
               persisted,
               new RunInput.JobRequested(
-                  request.wish(), request.by(), request.process(), request.ticket()),
+                  request.wish(),
+                  request.by(),
+                  request.process(),
+                  request.ticket(),
+                  request.caller()),
               Optional.of(request.replyTo()));
       case RunCommand.Follow request -> {
         followers.follow(request, persisted.state());

@@ -137,6 +137,9 @@ final class CallHandler {
           new PolicyDecision.Refused("agent-known", "there is no agent named " + name, List.of()));
       return;
     }
+    if (RunCallers.refuseDirectMessage(context, execution, name)) {
+      return;
+    }
     dispatch(
         execution,
         CallKind.AGENT,

@@ -191,7 +191,7 @@ public final class JobHandler {
             it.process(),
             request.print(),
             request.model(),
-            callDetails));
+            RunCallers.recordIn(context, it, (ObjectNode) callDetails)));
     if (request.with().has("input")) {
       context.children.begin(context.state().get(id), request.with());
     } else {
@@ -205,7 +205,7 @@ public final class JobHandler {
       JobRequest.Tool request,
       String name,
       List<TaskExecution> unseen) {
-    ObjectNode callDetails = Json.object();
+    ObjectNode callDetails = RunCallers.recordIn(context, it, Json.object());
     unseen.reversed().stream()
         .limit(MAX_EARLIER_CALLS)
         .forEach(execution -> callDetails.withArrayProperty(EARLIER).add(execution.id()));
@@ -265,6 +265,7 @@ public final class JobHandler {
         context
             .policy
             .policyRequest("", tool, arguments, Optional.empty(), granted)
+            .withCaller(RunCallers.ofJobCall(context, callDetails))
             .withEarlierCalls(
                 callDetails
                     .path(EARLIER)

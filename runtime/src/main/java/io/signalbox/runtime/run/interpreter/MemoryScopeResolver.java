@@ -3,8 +3,6 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -65,6 +63,7 @@ final class MemoryScopeResolver {
               it ->
                   isPermitted(
                       context,
+                      execution,
                       new MemoryScope(context.run.tenant(), it),
                       writes ? "write" : "read"))
           .stream()
@@ -80,33 +79,19 @@ final class MemoryScopeResolver {
   }
 
   /** A workflow may use the scopes of its namespace and those of the principal that started it. */
-  private static boolean isPermitted(DecisionContext context, MemoryScope scope, String action) {
+  private static boolean isPermitted(
+      DecisionContext context, TaskExecution execution, MemoryScope scope, String action) {
     RunStartInfo startInfo = context.state().startInfo();
     String namespace = startInfo.workflow().namespace();
     if (!namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
         && scope.namespace().equals(Optional.of(namespace))) {
       return true;
     }
-    TenantRoles tenantRoles = context.rules.accessRules().roles();
-    return startInfo
-        .caller()
-        .flatMap(
-            caller ->
-                caller
-                    .roles()
-                    .map(
-                        roles -> {
-                          Permissions own =
-                              tenantRoles.rights(tenantRoles.rolesOf(caller.id(), roles));
-                          return caller
-                              .behalf()
-                              .map(
-                                  it ->
-                                      own.intersect(
-                                          tenantRoles.rights(
-                                              tenantRoles.rolesOf(it.id(), it.roles()))))
-                              .orElse(own);
-                        }))
+    Caller caller = RunCallers.of(context, execution);
+    // A timer or an event has no roles, and so no scopes outside the namespace.
+    return caller
+        .roles()
+        .flatMap(_ -> caller.rights(context.rules.accessRules().roles()))
         .filter(rights -> scope.missingPermission(person(startInfo), rights, action).isEmpty())
         .isPresent();
   }

@@ -3,9 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ParentRun;
@@ -29,7 +27,7 @@ public final class ModelCallHandler {
     RunStartInfo startInfo = context.state().startInfo();
     String model = with.path("model").asText();
     Result result =
-        directCallerRights(startInfo, context.rules.accessRules().roles())
+        directCallerRights(context, execution)
             .map(
                 rights ->
                     ModelCallPermissionCheck.check(
@@ -60,20 +58,10 @@ public final class ModelCallHandler {
    * was allowed to deploy it.
    */
   private static Optional<Permissions> directCallerRights(
-      RunStartInfo startInfo, TenantRoles roles) {
-    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)) {
-      return Optional.empty();
-    }
-    Optional<Permissions> behalf =
-        startInfo
-            .caller()
-            .flatMap(Caller::behalf)
-            .map(it -> roles.rights(roles.rolesOf(it.id(), it.roles())));
-    return startInfo
-        .caller()
-        .flatMap(Caller::roles)
-        .map(names -> roles.rights(roles.rolesOf(startInfo.startedBy(), names)))
-        .map(own -> behalf.map(own::intersect).orElse(own));
+      DecisionContext context, TaskExecution execution) {
+    return context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        ? RunCallers.of(context, execution).rights(context.rules.accessRules().roles())
+        : Optional.empty();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -152,8 +153,18 @@ public sealed interface RunInput {
   }
 
   /** A request to a job. */
-  record JobRequested(JobRequest request, String by, Optional<String> process, String ticket)
-      implements RunInput {}
+  record JobRequested(
+      JobRequest request,
+      String by,
+      Optional<String> process,
+      String ticket,
+      Optional<Caller> caller)
+      implements RunInput {
+    /** Creates a request that has the rights of the credential that opened the job. */
+    public JobRequested(JobRequest request, String by, Optional<String> process, String ticket) {
+      this(request, by, process, ticket, Optional.empty());
+    }
+  }
 
   /** Time has passed, so due work is executed. */
   record Tick() implements RunInput {}

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -116,7 +115,7 @@ final class ToolCallAuthorizer {
         new PolicyRequest.Run(
             context.run.id(),
             startInfo.workflow(),
-            startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy())),
+            RunCallers.starter(context),
             startInfo.labels(),
             context.state().usage()),
         tool,

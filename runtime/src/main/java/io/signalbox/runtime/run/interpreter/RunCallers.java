@@ -1,0 +1,72 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
+
+/** Determines whose rights apply to a call of a run. */
+final class RunCallers {
+  private RunCallers() {}
+
+  /** Returns the caller that started the run. */
+  static Caller starter(DecisionContext context) {
+    RunStartInfo startInfo = context.state().startInfo();
+    return startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+  }
+
+  /** Returns the caller of an execution: the sender of a job's request, or else the starter. */
+  static Caller of(DecisionContext context, TaskExecution execution) {
+    return JobCallCaller.of(execution).orElseGet(() -> starter(context));
+  }
+
+  /** Returns the caller of the job's call that has these details. */
+  static Caller ofJobCall(DecisionContext context, JsonNode callDetails) {
+    return JobCallCaller.read(callDetails).orElseGet(() -> starter(context));
+  }
+
+  /** Adds the request's credential to the details of its call, unless it opened the job. */
+  static ObjectNode recordIn(
+      DecisionContext context, RunInput.JobRequested request, ObjectNode callDetails) {
+    request
+        .caller()
+        .filter(it -> !it.equals(starter(context)))
+        .ifPresent(it -> JobCallCaller.write(callDetails, it));
+    return callDetails;
+  }
+
+  /**
+   * Refuses the message of a caller that started {@code ask-agent} itself and may not message the
+   * agent. For a child run, the parent has made this check.
+   *
+   * @return whether the message was refused
+   */
+  static boolean refuseDirectMessage(
+      DecisionContext context, TaskExecution execution, String agent) {
+    RunStartInfo startInfo = context.state().startInfo();
+    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        || startInfo.parent().isPresent()) {
+      return false;
+    }
+    String permission = "agent:" + agent + ":message";
+    boolean refused =
+        starter(context)
+            .rights(context.rules.accessRules().roles())
+            .filter(it -> !it.allowsInAnyNamespace(permission))
+            .isPresent();
+    if (refused) {
+      context.approvals.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "permission:" + permission,
+              startInfo.startedBy() + " lacks the permission " + permission,
+              List.of()));
+    }
+    return refused;
+  }
+}
