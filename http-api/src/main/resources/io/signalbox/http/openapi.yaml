@@ -2054,7 +2054,7 @@ paths:
   /jobs/{job}/v1/chat/completions:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/JobWait"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobChatCompletion
       summary: Create a chat completion in a job
       description: If the job has already made this request, the response is replayed from the journal.
@@ -2066,7 +2066,7 @@ paths:
   /jobs/{job}/v1/responses:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/JobWait"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobResponse
       summary: Create a model response in a job
       description: If the job has already made this request, the response is replayed from the journal.
@@ -2098,7 +2098,7 @@ paths:
   /jobs/{job}/v1/messages:
     parameters: [{$ref: "#/components/parameters/Job"}]
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/JobWait"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}]
       operationId: createJobAnthropicMessage
       summary: Create an Anthropic message in a job
       description: Compatible with Anthropic's Messages API, including streaming. The key may be sent in `x-api-key`.
@@ -2129,7 +2129,7 @@ paths:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/ModelError"}
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/JobWait"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
       operationId: generateJobGeminiContentV1
       summary: Generate Gemini content at v1 in a job
       description: Compatible with version `v1` of Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
@@ -2159,7 +2159,7 @@ paths:
         "200": {description: The response in Gemini's format., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/GeminiError"}
     post:
-      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
+      parameters: [{$ref: "#/components/parameters/Idle"}, {$ref: "#/components/parameters/Process"}, {$ref: "#/components/parameters/JobWait"}, {$ref: "#/components/parameters/ModelThread"}, {$ref: "#/components/parameters/ModelTags"}, {name: alt, in: query, description: With `sse` the response is an event stream., schema: {type: string}}]
       operationId: generateJobGeminiContent
       summary: Generate Gemini content in a job
       description: Compatible with Google's Gemini API. The path ends with `MODEL:generateContent`, `MODEL:streamGenerateContent` or `MODEL:countTokens`. The key may be sent in `x-goog-api-key`.
@@ -2290,6 +2290,7 @@ components:
     ModelTags: {name: Signalbox-Tags, in: header, description: "Up to ten tags for usage reports, such as `team=support,env=prod`.", schema: {type: string}}
     Job: {name: job, in: path, required: true, description: A job name chosen by the caller., schema: {type: string, minLength: 1, maxLength: 200}}
     Idle: {name: idle, in: query, description: "The idle timeout of a job that this request opens, in seconds or as a duration. The job ends after this time without requests. The `Signalbox-Idle` header has the same effect.", schema: {type: string, default: PT24H}}
+    JobWait: {name: Signalbox-Wait, in: header, description: "How long to hold the request while a tool call in it is pending, in seconds or as a duration, up to 24 hours. With `0`, the model sees the pending result. The query parameter `wait` has the same effect.", schema: {type: string, default: PT90M}}
     Process: {name: Signalbox-Process, in: header, description: An identifier that the client process generates each time it starts., schema: {type: string}}
     Skill: {name: skill, in: path, required: true, description: "An agent's name, `crew.NAME` or `workflow.NAMESPACE.NAME`.", schema: {type: string}}
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}

@@ -20,6 +20,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,9 +30,11 @@ import java.util.stream.Collectors;
  * digest omits everything that differs between two executions of an agent: call IDs, the current
  * time, and rounds in which the agent was asked to call again. All methods are pure.
  *
+ * @param formerDigest the digest that earlier releases computed, if it differs
  * @param recentCalls the most recent tool calls in the request
  */
-public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptCall> recentCalls) {
+public record ModelRequestFingerprint(
+    String digest, Optional<String> formerDigest, List<JobRequest.TranscriptCall> recentCalls) {
   private static final int MAX_RECENT_CALLS = 256;
   private static final int PREFIX_LENGTH = 300;
   private static final List<String> IGNORED_FIELDS =
@@ -68,9 +71,8 @@ public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptC
       return of(chat, now);
     } catch (RefusalException _) {
       // Only a provider of the same API understands this request, so it is taken as it is.
-      return new ModelRequestFingerprint(
-          JsonDigest.of(request.body().tree().remove(IGNORED_FIELDS).put("model", request.model())),
-          List.of());
+      ObjectNode whole = request.body().tree().remove(IGNORED_FIELDS).put("model", request.model());
+      return withNormalizedResults(whole, whole.path("input"), "output", List.of());
     }
   }
 
@@ -110,10 +112,27 @@ public record ModelRequestFingerprint(String digest, List<JobRequest.TranscriptC
         lines.add(ChatFormat.text(message.path("content")));
       }
     }
-    return new ModelRequestFingerprint(
-        JsonDigest.of(normalized),
+    return withNormalizedResults(
+        normalized,
+        lines,
+        "result",
         recentCalls.subList(
             Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()));
+  }
+
+  /** Normalizes the tool results in a field of the request's items, and computes the digest. */
+  private static ModelRequestFingerprint withNormalizedResults(
+      ObjectNode request, JsonNode items, String field, List<JobRequest.TranscriptCall> calls) {
+    Optional<String> former = Optional.empty();
+    for (JsonNode item : items) {
+      String result = item.path(field).textValue();
+      String normalized = result == null ? null : ToolResultNormalizer.normalize(result);
+      if (!Objects.equals(result, normalized)) {
+        former = former.or(() -> Optional.of(JsonDigest.of(request)));
+        ((ObjectNode) item).put(field, normalized);
+      }
+    }
+    return new ModelRequestFingerprint(JsonDigest.of(request), former, calls);
   }
 
   /** Adds one round of tool calls. A late result is placed where its call was first made. */

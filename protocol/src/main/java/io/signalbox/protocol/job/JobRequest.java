@@ -1,5 +1,6 @@
 package io.signalbox.protocol.job;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -40,11 +41,24 @@ public sealed interface JobRequest {
    *     answer
    * @param shown the last tool calls in the request's transcript, which tell the job which results
    *     the model has seen
+   * @param formerPrint the fingerprint under which an earlier release recorded the same request, if
+   *     it differs
    */
-  record Model(String model, String print, JsonNode with, List<TranscriptCall> shown)
+  record Model(
+      String model,
+      String print,
+      JsonNode with,
+      List<TranscriptCall> shown,
+      Optional<String> formerPrint)
       implements JobRequest {
+    @JsonCreator
     public Model {
       shown = List.copyOf(shown);
+    }
+
+    /** Creates a request whose fingerprint is the same in all releases. */
+    public Model(String model, String print, JsonNode with, List<TranscriptCall> shown) {
+      this(model, print, with, shown, Optional.empty());
     }
   }
 

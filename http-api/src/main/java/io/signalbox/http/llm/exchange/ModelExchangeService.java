@@ -209,7 +209,8 @@ public record ModelExchangeService(
                 admitted.request().model(),
                 fingerprint.digest(),
                 admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
-                fingerprint.recentCalls()),
+                fingerprint.recentCalls(),
+                fingerprint.formerDigest()),
             JobService.FAILOVER_TIMEOUT);
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
     return new Concluded(

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -28,6 +29,9 @@ final class PendingResultText {
   private static final Pattern SERIALIZED_PREFIX =
       Pattern.compile(
           "(?s)\\s*\\w*[\\[{(](\\s*|(.*\\W)?(" + FIELDS + ")[\"']?\\s*[:=]\\s*\\[?)[\"']");
+
+  private static final List<String> CACHE_FIELDS =
+      List.of("cache_control", "prompt_cache_breakpoint");
 
   private static final int MAX_SERIALIZED_LENGTH = 4_096;
 
@@ -78,7 +82,13 @@ final class PendingResultText {
     }
     if (value.isArray()) {
       ArrayNode copy = Json.MAPPER.createArrayNode();
-      value.forEach(it -> copy.add(replace(it, result)));
+      for (JsonNode element : value) {
+        if (element.path("text").isTextual() && find(element).isPresent()) {
+          addParts(copy, element, result);
+        } else {
+          copy.add(replace(element, result));
+        }
+      }
       return copy;
     }
     if (value.path("content").isArray() && isMcpResult(value)) {
@@ -87,6 +97,17 @@ final class PendingResultText {
     ObjectNode copy = Json.object();
     value.forEachEntry((name, it) -> copy.set(name, replace(it, result)));
     return copy;
+  }
+
+  /**
+   * Adds one part for each text. A request may have few cache markers, so only the last has one.
+   */
+  private static void addParts(ArrayNode parts, JsonNode part, SettledToolResult result) {
+    List<SettledToolResult> pieces = result.splitTexts();
+    for (int i = 0; i < pieces.size(); i++) {
+      ObjectNode replaced = (ObjectNode) replace(part, pieces.get(i));
+      parts.add(i == pieces.size() - 1 ? replaced : replaced.remove(CACHE_FIELDS));
+    }
   }
 
   /** Such an object also says that the call is pending and has not failed, so all of it goes. */

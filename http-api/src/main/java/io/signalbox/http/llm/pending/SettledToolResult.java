@@ -45,17 +45,25 @@ record SettledToolResult(JsonNode mcpResult, List<String> texts, List<Media> med
         texts.add("[The tool returned " + type + " data, which this model API cannot carry.]");
       }
     }
+    texts.removeIf(String::isEmpty);
     if (texts.isEmpty() && mcpResult.has("structuredContent")) {
       texts.add(mcpResult.get("structuredContent").toString());
     }
-    if (texts.isEmpty() && !media.isEmpty()) {
-      texts.add("[The tool's result is attached.]");
+    // Anthropic refuses an empty text block.
+    if (texts.isEmpty()) {
+      texts.add(
+          media.isEmpty() ? "[The tool returned nothing.]" : "[The tool's result is attached.]");
     }
     return new SettledToolResult(mcpResult, List.copyOf(texts), List.copyOf(media));
   }
 
   String text() {
     return String.join("\n", texts);
+  }
+
+  /** Returns one result for each text. */
+  List<SettledToolResult> splitTexts() {
+    return texts.stream().map(it -> new SettledToolResult(mcpResult, List.of(it), media)).toList();
   }
 
   boolean failed() {

@@ -92,6 +92,16 @@ class PendingTranscriptTest {
   }
 
   @Test
+  void eachTextBecomesAPartAndTheLastKeepsTheCacheMarker() throws IOException {
+    ToolMessageFormat format = ToolMessageFormat.ANTHROPIC;
+    String part = json("[{'type':'text','text':'%s','cache_control':{}}]").formatted(PENDING);
+
+    assertThat(substitute(format, body(format, part), "{'content':[{'text':'a'},{'text':'b'}]}"))
+        .contains(
+            json("[{'type':'text','text':'a'},{'type':'text','text':'b','cache_control':{}}]"));
+  }
+
+  @Test
   void aFrameworksSerializedFormIsKept() throws IOException {
     Map<String, String> forms =
         Map.of(

@@ -91,6 +91,7 @@ public final class JobHandler {
               job,
               calls
                   .findByName(request.print())
+                  .or(() -> request.formerPrint().flatMap(calls::findByName))
                   .filter(execution -> !JobCallMatcher.hasFailed(execution)),
               () -> startModelCall(it, job, request, calls.transcriptPosition(request.shown())));
       case JobRequest.Tool request -> {
