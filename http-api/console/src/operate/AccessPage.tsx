@@ -15,7 +15,8 @@ export default function AccessPage() {
   const roles = usePages(['/v1/roles'], (cursor, signal) => unwrap(gateway.GET('/v1/roles', { params: { query: { cursor } }, signal })))
   const keys = usePages(['/v1/keys'], (_, signal) => unwrap(gateway.GET('/v1/keys', { signal })))
   const [secret, show] = useState('')
-  const made = (answer: unknown) => show((answer as { secret?: string }).secret ?? '')
+  const [notice, setNotice] = useState('')
+  const made = (answer: unknown) => { const key = answer as { secret?: string; notice?: string }; show(key.secret ?? ''); setNotice(key.notice ?? '') }
   const keep = ({ name: role, permissions, members, description }: Record<string, string>) => unwrap(gateway.PUT('/v1/roles/{name}', { params: { path: { name: role! } }, body: { description, permissions: splitList(permissions!).map(parsePermission), members: splitList(members!) } }))
   const fields = (role?: Schemas['Role']) => [
     { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One per line, for example run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(formatPermission).join('\n') },
@@ -23,7 +24,7 @@ export default function AccessPage() {
   ]
   return (
     <Page title="Roles and API keys">
-      {secret && <Card title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p></Card>}
+      {secret && <Card title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p>{notice && <p>{notice}</p>}</Card>}
       <Card title="Roles" actions={<FormDialog button="New role …" title="New role" act="Save" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
         <Table label="Roles" rows={roles.rows} of={({ name: role }) => role!} more={roles.more} empty={roles.ready ? 'No roles yet. The admin key has all permissions. Select “New role” to create one.' : '…'} columns={[
           { name: 'Role', show: ({ name: role, description }) => <>{role}{description && <p className="quiet">{description}</p>}</> },
@@ -39,7 +40,7 @@ export default function AccessPage() {
         send={({ principal, roles: given, days }) => unwrap(gateway.POST('/v1/keys', { body: { principal: principal!, roles: splitList(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
         <Table label="API keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'No API keys yet. Select “New key” to create one.' : '…'} columns={[
           { name: 'Principal', show: ({ principal }) => principal },
-          { name: 'Roles', show: ({ roles: given }) => given.join(', ') },
+          { name: 'Roles', show: ({ roles: given, memberDefault, notice: explanation }) => <>{given.join(', ')}{explanation && <p className="quiet" title={explanation}>{memberDefault ? 'Member by default: everything except administration' : explanation}</p>}</> },
           { name: 'Created', show: ({ createdAt }) => moment(createdAt) },
           { name: 'Expires', show: ({ expires }) => (expires ? moment(expires) : 'Never') },
           { name: 'Actions', acts: true, show: ({ id, principal }) => <>

@@ -27,7 +27,8 @@ final class StatusCommand extends ServerCommand {
     ArrayNode pids = status.putArray("processes");
     runningPids.forEach(pids::add);
     if (ready) {
-      status.set("members", clusterMembers(client));
+      status.set("members", readIfAllowed(client, "/v1/cluster").withArray("members"));
+      status.set("caller", readIfAllowed(client, "/v1/me"));
     }
     if (isJsonOutput()) {
       printJson(status);
@@ -40,6 +41,10 @@ final class StatusCommand extends ServerCommand {
               StyledText.plain(String.join(", ", DisplayFormat.texts(pids))),
               StyledText.plain(status.path("data").asText()))
           .print(out);
+      JsonNode caller = status.path("caller");
+      if (caller.has("notice")) {
+        out.println(caller.path("principal").asText() + ": " + caller.path("notice").asText());
+      }
     }
     if (!ready) {
       throw runningPids.isEmpty()
@@ -51,11 +56,11 @@ final class StatusCommand extends ServerCommand {
     return 0;
   }
 
-  private static JsonNode clusterMembers(GatewayClient client) {
+  private static JsonNode readIfAllowed(GatewayClient client, String path) {
     try {
-      return client.get("/v1/cluster").path("members");
+      return client.get(path);
     } catch (CliException unavailable) {
-      return CliJson.object().arrayNode();
+      return CliJson.object();
     }
   }
 

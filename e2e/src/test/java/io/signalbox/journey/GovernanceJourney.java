@@ -174,6 +174,31 @@ class GovernanceJourney {
     }
   }
 
+  @Test
+  void aMisspelledOrDeletedRoleAddsNoPermission() throws Exception {
+    new FailClosedScenarios(GATEWAY).rolesAndTheDefault();
+  }
+
+  @Test
+  void aMemberNeitherWeakensAToolNorReadsItsCredential() throws Exception {
+    new FailClosedScenarios(GATEWAY).toolSafeguardsAndStoredCredentials();
+  }
+
+  @Test
+  void idempotencyKeysAndTasksBelongToOneCaller() throws Exception {
+    new FailClosedScenarios(GATEWAY).idempotencyAndReservedLabels();
+  }
+
+  @Test
+  void aForkIsNotATaskOfAnotherCaller() throws Exception {
+    new FailClosedScenarios(GATEWAY).aForkIsNotATaskOfAnotherCaller();
+  }
+
+  @Test
+  void lostAccessEndsStreamsAndWaits() throws Exception {
+    new FailClosedScenarios(GATEWAY).lostAccessEndsStreamsAndWaits();
+  }
+
   private Client narrow(String principal, String scope) throws Exception {
     JsonNode made =
         admin

@@ -67,7 +67,7 @@ final class HttpAuditor {
       @Nullable Throwable failure) {
     if (failure != null) {
       recordRejection(request, match, Optional.empty(), failure);
-    } else if (visitor instanceof RequestCaller.Local(Optional<Principal> caller)
+    } else if (visitor instanceof RequestCaller.Local(Optional<Principal> caller, String _)
         && caller.isPresent()
         && isFirstLoginInInterval(caller.get())) {
       Principal principal = caller.get();

@@ -231,6 +231,7 @@ public final class HttpModule {
         settings,
         new RequestRouter(Stream.concat(site.stream(), api.stream()).toList(), console::find),
         new RequestAuthenticator(modules.access()),
+        AccessWatcher.start(system, modules.access()),
         new HomeClusterProxy(
             system, settings.homeClusters(), settings.maxRequestDuration().plusSeconds(10)),
         new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),

@@ -9,6 +9,7 @@ import io.signalbox.http.core.HttpEndpoint.Handler;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
@@ -25,12 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes a request with an Idempotency-Key once and replays its response for a day. Only final
- * responses are stored, so a retry after a 429 or 5xx executes the request again.
+ * Executes a request with an Idempotency-Key once and replays its response for a day. Each
+ * principal has its own keys, whichever of its credentials it uses. Only final responses are
+ * stored, so a retry after a 429 or 5xx executes the request again.
  */
 final class IdempotencyFilter {
   private static final Logger LOG = LoggerFactory.getLogger(IdempotencyFilter.class);
   private static final String HEADER = "Idempotency-Key";
+  private static final String RIGHTS = "rights";
   private static final Pattern KEY_PATTERN = Pattern.compile("[\\x21-\\x7e]{1,256}");
 
   private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
@@ -57,24 +60,42 @@ final class IdempotencyFilter {
         call.request().getUri().path()
             + call.request().getUri().rawQueryString().map(q -> "?" + q).orElse("");
     String hash = HexDigests.sha256("POST", target, HexDigests.sha256(call.body().toArrayUnsafe()));
-    ApiCall seeded = call.withIdempotencySeed(HexDigests.sha256(key.get(), hash));
-    return claim(call.tenant(), key.get(), hash)
+    String sharedSeed = HexDigests.sha256(key.get(), hash);
+    String caller = call.caller().id();
+    return ask(replyTo ->
+            new AccessCommand.ClaimIdempotencyKey(
+                call.tenant(),
+                caller,
+                key.get(),
+                RunIds.derive(sharedSeed),
+                hash,
+                maxRequestDuration,
+                replyTo))
         .thenCompose(
-            stored ->
-                stored
-                    .<CompletionStage<ApiResponse>>map(CompletableFuture::completedStage)
-                    .orElseGet(() -> execute(seeded, key.get(), handler)));
+            reply -> {
+              if (reply instanceof AccessCommand.Reply.Claimed claim) {
+                String seed =
+                    claim.begunEarlier() ? sharedSeed : HexDigests.sha256(caller, sharedSeed);
+                return execute(call.withIdempotencySeed(seed), claim.key(), handler);
+              }
+              return CompletableFuture.completedStage(
+                  replay(call, (AccessCommand.Reply.Replay) reply));
+            });
   }
 
-  private CompletionStage<Optional<ApiResponse.JsonResponse>> claim(
-      String tenant, String key, String hash) {
-    return ask(replyTo ->
-            new AccessCommand.ClaimIdempotencyKey(tenant, key, hash, maxRequestDuration, replyTo))
-        .thenApply(
-            reply ->
-                reply instanceof AccessCommand.Reply.Replay replay
-                    ? Optional.of(deserialize(replay))
-                    : Optional.empty());
+  /** A principal's narrower key must not read what its broader key was told. */
+  private static ApiResponse replay(ApiCall call, AccessCommand.Reply.Replay replay) {
+    for (JsonNode grant : replay.body().path(RIGHTS)) {
+      String permission = grant.path("permission").asText();
+      if (!call.caller().rights().allowsIn(grant.path("namespace").asText(), permission)) {
+        throw ProblemException.notPermitted(
+            permission,
+            "A request with this Idempotency-Key was already executed. Its response is replayed only with the permissions that it had, which include "
+                + permission
+                + ".");
+      }
+    }
+    return deserialize(replay);
   }
 
   private CompletionStage<ApiResponse> execute(ApiCall call, String key, Handler handler) {
@@ -83,7 +104,7 @@ final class IdempotencyFilter {
         .exceptionally(
             failure ->
                 ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(call.request())))
-        .thenCompose(response -> storeOrRelease(call.tenant(), key, response));
+        .thenCompose(response -> storeOrRelease(call, key, response));
   }
 
   private static CompletionStage<? extends ApiResponse> invokeHandler(
@@ -96,13 +117,18 @@ final class IdempotencyFilter {
   }
 
   private CompletionStage<ApiResponse> storeOrRelease(
-      String tenant, String key, ApiResponse response) {
+      ApiCall call, String key, ApiResponse response) {
+    String tenant = call.tenant();
     CompletionStage<AccessCommand.Reply> settled =
         response instanceof ApiResponse.JsonResponse it && it.status() < 500 && it.status() != 429
             ? ask(
                 replyTo ->
                     new AccessCommand.StoreResponse(
-                        tenant, key, it.status(), serialize(it), replyTo))
+                        tenant,
+                        key,
+                        it.status(),
+                        serialize(it).set(RIGHTS, Json.tree(call.caller().rights().simplified())),
+                        replyTo))
             : ask(replyTo -> new AccessCommand.ReleaseIdempotencyKey(tenant, key, replyTo));
     return settled.handle(
         (_, failure) -> {
@@ -118,7 +144,7 @@ final class IdempotencyFilter {
     return access.ask(AccessCommand.Reply.class, command);
   }
 
-  private static JsonNode serialize(ApiResponse.JsonResponse response) {
+  private static ObjectNode serialize(ApiResponse.JsonResponse response) {
     ObjectNode json = Json.object();
     json.set("headers", Json.tree(response.headers()));
     response.kept().or(response::body).ifPresent(body -> json.set("body", body));

@@ -35,7 +35,7 @@ final class RequestAuthenticator {
 
   CompletionStage<RequestCaller> authenticate(HttpRequest request, RequestRouter.Match match) {
     return match.endpoint().access() == Access.OPEN
-        ? completedStage(new RequestCaller.Local(Optional.empty()))
+        ? completedStage(new RequestCaller.Local(Optional.empty(), ""))
         : resolveCaller(request);
   }
 
@@ -77,7 +77,7 @@ final class RequestAuthenticator {
             reply ->
                 switch (reply) {
                   case AccessCommand.Reply.Authenticated(Principal principal) ->
-                      new RequestCaller.Local(Optional.of(principal));
+                      new RequestCaller.Local(Optional.of(principal), credential);
                   case AccessCommand.Reply.OtherCluster(String tenant) ->
                       new RequestCaller.Remote(tenant);
                   default -> throw rejection(reply);

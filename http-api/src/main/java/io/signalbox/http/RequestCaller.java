@@ -9,8 +9,14 @@ sealed interface RequestCaller {
    * A caller that this cluster serves.
    *
    * @param principal the principal, or empty on a public endpoint
+   * @param credential the secret that authenticated the principal, for checking it again
    */
-  record Local(Optional<Principal> principal) implements RequestCaller {}
+  record Local(Optional<Principal> principal, String credential) implements RequestCaller {
+    @Override
+    public String toString() {
+      return "Local[" + principal + "]";
+    }
+  }
 
   /**
    * A caller whose tenant has another home cluster. That cluster determines the caller's identity

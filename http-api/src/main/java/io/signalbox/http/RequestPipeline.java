@@ -50,6 +50,7 @@ final class RequestPipeline {
   private final HttpSettings settings;
   private final RequestRouter router;
   private final RequestAuthenticator authenticator;
+  private final AccessWatcher watcher;
   private final HomeClusterProxy homeClusterProxy;
   private final IdempotencyFilter idempotency;
   private final BlobInliner blobInliner;
@@ -65,6 +66,7 @@ final class RequestPipeline {
       HttpSettings settings,
       RequestRouter router,
       RequestAuthenticator authenticator,
+      AccessWatcher watcher,
       HomeClusterProxy homeClusterProxy,
       IdempotencyFilter idempotency,
       NamespaceScopeGuard scopeGuard,
@@ -75,6 +77,7 @@ final class RequestPipeline {
     this.settings = settings;
     this.router = router;
     this.authenticator = authenticator;
+    this.watcher = watcher;
     this.homeClusterProxy = homeClusterProxy;
     this.idempotency = idempotency;
     this.blobInliner = blobInliner;
@@ -177,8 +180,11 @@ final class RequestPipeline {
           .thenCompose(
               visitor ->
                   switch (visitor) {
-                    case RequestCaller.Local(Optional<Principal> caller) ->
-                        serve(request, match, caller);
+                    case RequestCaller.Local(Optional<Principal> caller, String credential) ->
+                        caller.isEmpty()
+                            ? serve(request, match, caller)
+                            : watcher.watch(
+                                request, credential, caller.get(), serve(request, match, caller));
                     case RequestCaller.Remote(String tenant) ->
                         homeClusterProxy
                             .forward(request, tenant)

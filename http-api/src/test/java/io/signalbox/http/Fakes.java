@@ -340,7 +340,9 @@ final class Fakes {
               String key = it.tenant() + "|" + it.key();
               String known = hashes.putIfAbsent(key, it.requestHash());
               it.replyTo()
-                  .tell(claimed(known, it.requestHash(), Optional.ofNullable(claims.get(key))));
+                  .tell(
+                      claimed(
+                          it.key(), known, it.requestHash(), Optional.ofNullable(claims.get(key))));
             }
             case AccessCommand.StoreResponse it -> {
               claims.put(
@@ -421,9 +423,9 @@ final class Fakes {
   }
 
   private static AccessCommand.Reply claimed(
-      @Nullable String known, String hash, Optional<AccessCommand.Reply> kept) {
+      String key, @Nullable String known, String hash, Optional<AccessCommand.Reply> kept) {
     if (known == null) {
-      return new AccessCommand.Reply.Claimed();
+      return new AccessCommand.Reply.Claimed(key, false);
     }
     if (!known.equals(hash)) {
       return new AccessCommand.Reply.Refused(

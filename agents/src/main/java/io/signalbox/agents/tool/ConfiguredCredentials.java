@@ -2,6 +2,7 @@ package io.signalbox.agents.tool;
 
 import io.signalbox.agents.tool.http.AuthorizationHeaders;
 import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.run.Perform;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,12 @@ final class ConfiguredCredentials {
   /** Adds the credential of the call's tool, and all others that are long enough, to the masker. */
   void addTo(SecretMasker masker, Perform call) {
     var own = label(call.tool().map(it -> it.config().path("credential").asText("")).orElse(""));
+    // A tool that an earlier version stored may have credentials in its config.
+    for (var plain :
+        call.tool().map(it -> PlainCredentials.findIn(it.config())).orElse(List.of())) {
+      masker.addSensitiveValue(plain, "config");
+      masker.addUnreferencedValue(plain.substring(plain.indexOf(' ') + 1), "config");
+    }
     for (var credential : credentials) {
       if (credential.label().equals(own)) {
         masker.addSensitiveValue(credential.value(), credential.label());

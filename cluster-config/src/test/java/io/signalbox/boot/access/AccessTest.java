@@ -148,6 +148,28 @@ class AccessTest {
   }
 
   @Test
+  void eachCallerHasItsOwnKeys() {
+    Function<ActorRef<Reply>, AccessCommand> bob =
+        to ->
+            new AccessCommand.ClaimIdempotencyKey(
+                "acme", "user:bob", "k5", "run", "other", MINUTE, to);
+    assertThat(claim("k5", "hash")).isEqualTo(new Reply.Claimed("k5", false));
+    String key = ((Reply.Claimed) ask(actor, bob)).key();
+    ask(actor, to -> new AccessCommand.StoreResponse("acme", key, 201, Json.object(), to));
+    ask(actor, to -> new AccessCommand.ReleaseIdempotencyKey("acme", "k5", to));
+    assertThat(ask(actor, bob)).isEqualTo(new Reply.Replay(201, Json.object()));
+    assertThat(claim("k5", "hash")).isInstanceOf(Reply.Claimed.class);
+  }
+
+  @Test
+  void aClaimOfAnEarlierVersionKeepsItsDerivedIds() throws SQLException {
+    sql(
+        "insert into idempotency (tenant, key, request_hash, lapses_at)"
+            + " values ('acme', 'k6', 'hash', now() - interval '1 second')");
+    assertThat(claim("k6", "hash")).isEqualTo(new Reply.Claimed("k6", true));
+  }
+
+  @Test
   void aClaimGivenUpOrStaleMayBeMadeAgain() throws SQLException {
     assertThat(claim("k2", "hash")).isInstanceOf(Reply.Claimed.class);
     ask(actor, to -> new AccessCommand.ReleaseIdempotencyKey("acme", "k2", to));
@@ -167,7 +189,9 @@ class AccessTest {
     ActorRef<AccessCommand> lost = start(DATABASE.database(), "a:1#1");
     ActorRef<AccessCommand> other = start(DATABASE.database(), "a:2#1");
     Function<ActorRef<Reply>, AccessCommand> claim =
-        to -> new AccessCommand.ClaimIdempotencyKey("acme", "k4", "hash", MINUTE, to);
+        to ->
+            new AccessCommand.ClaimIdempotencyKey(
+                "acme", "user:ada", "k4", "run", "hash", MINUTE, to);
     try (Connection alive =
             DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password());
         Statement enter = alive.createStatement()) {
@@ -192,7 +216,9 @@ class AccessTest {
   void ofManyClaimsAtOnceOneIsFresh() {
     TestProbe<Reply> probe = KIT.createTestProbe();
     for (int i = 0; i < 50; i++) {
-      actor.tell(new AccessCommand.ClaimIdempotencyKey("acme", "k3", "hash", MINUTE, probe.ref()));
+      actor.tell(
+          new AccessCommand.ClaimIdempotencyKey(
+              "acme", "user:ada", "k3", "run", "hash", MINUTE, probe.ref()));
     }
     int fresh = 0;
     for (int i = 0; i < 50; i++) {
@@ -221,7 +247,11 @@ class AccessTest {
   }
 
   private Reply claim(String key, String hash) {
-    return ask(actor, to -> new AccessCommand.ClaimIdempotencyKey("acme", key, hash, MINUTE, to));
+    return ask(
+        actor,
+        to ->
+            new AccessCommand.ClaimIdempotencyKey(
+                "acme", "user:ada", key, "run", hash, MINUTE, to));
   }
 
   private static Reply authenticate(ActorRef<AccessCommand> actor, String secret) {

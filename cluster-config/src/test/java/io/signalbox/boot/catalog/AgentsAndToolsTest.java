@@ -12,6 +12,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -60,7 +61,9 @@ class AgentsAndToolsTest {
     assertThat(
             ((Saved)
                     catalog.ask(
-                        to -> new CatalogCommand.PutAgent("t9", agent, Json.tree(agent), to)))
+                        to ->
+                            new CatalogCommand.PutAgent(
+                                "t9", agent, Json.tree(agent), Permissions.ALL, to)))
                 .resource()
                 .kind())
         .isEqualTo("agent");
@@ -80,12 +83,15 @@ class AgentsAndToolsTest {
   void agentsAndToolsThatCannotWorkAreRefused() {
     ToolDefinition bad = tool("github.comment", "grpc", "x");
     CatalogReply reply =
-        catalog.ask(to -> new CatalogCommand.PutTool("t10", bad, Json.tree(bad), to));
+        catalog.ask(
+            to -> new CatalogCommand.PutTool("t10", bad, Json.tree(bad), Permissions.ALL, to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/name", "/kind");
     AgentDefinition agent = agent("a b", "gpt");
-    reply = catalog.ask(to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), to));
+    reply =
+        catalog.ask(
+            to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), Permissions.ALL, to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/name", "/model");

@@ -2,6 +2,7 @@ package io.signalbox.boot.catalog;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -52,7 +53,8 @@ record CatalogHarness(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand
   }
 
   Saved put(String tenant, ToolDefinition tool) {
-    return (Saved) ask(to -> new CatalogCommand.PutTool(tenant, tool, Json.tree(tool), to));
+    return (Saved)
+        ask(to -> new CatalogCommand.PutTool(tenant, tool, Json.tree(tool), Permissions.ALL, to));
   }
 
   static Refusal refusal(CatalogReply reply) {

@@ -11,6 +11,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
@@ -31,9 +32,9 @@ import java.util.stream.Stream;
  * block.
  */
 record A2aTasks(ModuleClients modules, ApiCall call) {
-  static final String OWNER = "a2a.owner";
-  static final String CONTEXT = "a2a.context";
-  static final String SKILL = "a2a.skill";
+  static final String OWNER = ReservedLabels.A2A_OWNER;
+  static final String CONTEXT = ReservedLabels.A2A_CONTEXT;
+  static final String SKILL = ReservedLabels.A2A_SKILL;
   private static final int PAGE_SIZE = 500;
 
   /** A listing covers at most this many of the newest runs. */

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.view.ViewQuery;
@@ -25,9 +26,9 @@ import java.util.regex.Pattern;
  * the caller that started it, in any session.
  */
 final class McpTasks {
-  private static final String OWNER = "mcp.owner";
-  private static final String TOOL = "mcp.tool";
-  private static final String RESULT = "mcp.result";
+  private static final String OWNER = ReservedLabels.MCP_OWNER;
+  private static final String TOOL = ReservedLabels.MCP_TOOL;
+  private static final String RESULT = ReservedLabels.MCP_RESULT;
   private static final String RAW = "raw";
   private static final Set<String> METHODS = Set.of("tasks/get", "tasks/list", "tasks/cancel");
   private static final Pattern ID = Pattern.compile("mcp-[0-9a-f]{32}\\.[0-9]{1,18}");

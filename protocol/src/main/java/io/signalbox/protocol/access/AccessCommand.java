@@ -20,8 +20,16 @@ public sealed interface AccessCommand {
   /**
    * Authenticates a bearer credential. The reply is {@link Reply.Authenticated}, {@link
    * Reply.OtherCluster} or {@link Reply.Unknown}.
+   *
+   * @param recheck whether the request is already open, which does not keep a console session alive
    */
-  record Authenticate(String bearer, ActorRef<Reply> replyTo) implements AccessCommand {}
+  record Authenticate(String bearer, boolean recheck, ActorRef<Reply> replyTo)
+      implements AccessCommand {
+    /** Authenticates a new request. */
+    public Authenticate(String bearer, ActorRef<Reply> replyTo) {
+      this(bearer, false, replyTo);
+    }
+  }
 
   record CreateKey(
       String tenant,
@@ -146,10 +154,18 @@ public sealed interface AccessCommand {
    * ones are {@link Reply.Replay} with the stored response. The reply is {@link Reply.Refused}
    * while the first request is in progress (Conflict) or if the body differs (Invalid).
    *
+   * @param caller the principal to which the key belongs
+   * @param sharedRun the ID that versions with tenant-wide keys gave to this request's run
    * @param within the maximum duration of the request, after which the claim expires
    */
   record ClaimIdempotencyKey(
-      String tenant, String key, String requestHash, Duration within, ActorRef<Reply> replyTo)
+      String tenant,
+      String caller,
+      String key,
+      String sharedRun,
+      String requestHash,
+      Duration within,
+      ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
   /** Stores the response to a claimed request for 24 hours. */
@@ -264,7 +280,14 @@ public sealed interface AccessCommand {
 
     record PendingResult(Optional<String> run) implements Reply {}
 
-    record Claimed() implements Reply {}
+    /**
+     * The request may be executed.
+     *
+     * @param key the key under which to store the response or release the claim
+     * @param begunEarlier whether a version with tenant-wide keys began this request, so that the
+     *     IDs that it derived must be used again
+     */
+    record Claimed(String key, boolean begunEarlier) implements Reply {}
 
     record Replay(int status, JsonNode body) implements Reply {}
 

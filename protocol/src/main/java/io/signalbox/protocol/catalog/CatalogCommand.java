@@ -103,11 +103,22 @@ public sealed interface CatalogCommand {
       String tenant, String namespace, String name, String version, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
+  /** Stores an agent. Replacing an owner whom a tool excludes from approving is administration. */
   record PutAgent(
-      String tenant, AgentDefinition agent, JsonNode body, ActorRef<CatalogReply> replyTo)
+      String tenant,
+      AgentDefinition agent,
+      JsonNode body,
+      Permissions rights,
+      ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  record PutTool(String tenant, ToolDefinition tool, JsonNode body, ActorRef<CatalogReply> replyTo)
+  /** Stores a tool. Weakening its safeguards is administration. */
+  record PutTool(
+      String tenant,
+      ToolDefinition tool,
+      JsonNode body,
+      Permissions rights,
+      ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
   /**

@@ -37,6 +37,19 @@ public record RunDiagnosis(
         next);
   }
 
+  /** Returns a copy that tells which fields of a tool have changed, but not their values. */
+  public RunDiagnosis withoutToolValues() {
+    List<Difference> hidden =
+        differs.stream()
+            .map(
+                it ->
+                    it.what().matches("tool \\S+ \\S+")
+                        ? new Difference(it.what(), "an earlier value", "another value")
+                        : it)
+            .toList();
+    return new RunDiagnosis(state, causes, chain, hidden, alike, next);
+  }
+
   /** The condition of a run. */
   public enum State {
     FAILED,

@@ -80,6 +80,8 @@ public final class AccessActor {
 
   private record Resolved(ActorRef<Reply> replyTo, Reply reply) {}
 
+  private record Rechecked(ActorRef<Reply> replyTo, Reply reply) {}
+
   private record TokenVerified(AccessCommand.RevokeToken order, Reply holder) {}
 
   private record WorkCompleted(ActorRef<Reply> replyTo, Reply reply, boolean revoked) {}
@@ -189,6 +191,12 @@ public final class AccessActor {
               return Behaviors.same();
             })
         .onMessage(
+            Rechecked.class,
+            it -> {
+              replyWithPermissions(it.replyTo(), it.reply());
+              return Behaviors.same();
+            })
+        .onMessage(
             Resolved.class,
             it -> {
               it.replyTo().tell(it.reply());
@@ -287,6 +295,14 @@ public final class AccessActor {
     Optional<Principal> admin = credentials.administrator(hash);
     if (admin.isPresent()) {
       replyWithPermissions(it.replyTo(), new Reply.Authenticated(admin.get()));
+      return;
+    }
+    if (it.recheck() && CredentialVerifier.isSession(it.bearer())) {
+      // A cached result would keep the session's real requests from renewing it.
+      context.pipeToSelf(
+          credentials.recheckSession(hash),
+          (reply, failure) ->
+              new Rechecked(it.replyTo(), failure == null ? reply : unavailable(failure)));
       return;
     }
     Instant now = clock.instant();
@@ -577,7 +593,8 @@ public final class AccessActor {
           .ifPresent(it.replyTo()::tell);
       return;
     }
-    submit(it.replyTo(), connection -> IdempotencyKeyTable.claim(connection, node, it));
+    ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(context.getSystem()));
+    submit(it.replyTo(), connection -> IdempotencyClaimResolver.claim(connection, keys, node, it));
   }
 
   private void submit(ActorRef<Reply> replyTo, Work<Reply> work) {

@@ -69,7 +69,8 @@ final class ConsoleSessionTable {
   }
 
   /** Returns the origin of an active session, and counts the lookup as use of the session. */
-  static Optional<Origin> use(Connection connection, String hash, ConsoleSessionSettings settings)
+  static Optional<Origin> use(
+      Connection connection, String hash, ConsoleSessionSettings settings, boolean renews)
       throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -82,7 +83,7 @@ final class ConsoleSessionTable {
         if (!row.next()) {
           return Optional.empty();
         }
-        if (row.getBoolean(4)) {
+        if (renews && row.getBoolean(4)) {
           renew(connection, hash, settings);
         }
         return Optional.of(

@@ -56,9 +56,18 @@ record CredentialVerifier(
     }
     return database.call(
         connection ->
-            bearer.startsWith(SESSION_PREFIX)
-                ? authenticateSession(connection, hash)
+            isSession(bearer)
+                ? authenticateSession(connection, hash, true)
                 : authenticateKey(connection, hash));
+  }
+
+  static boolean isSession(String bearer) {
+    return bearer.startsWith(SESSION_PREFIX);
+  }
+
+  /** Authenticates a session without postponing its idle timeout. */
+  CompletionStage<Reply> recheckSession(String hash) {
+    return database.call(connection -> authenticateSession(connection, hash, false));
   }
 
   private boolean isToken(String bearer) {
@@ -71,8 +80,9 @@ record CredentialVerifier(
         .orElseGet(Reply.Unknown::new);
   }
 
-  private Reply authenticateSession(Connection connection, String hash) throws SQLException {
-    Optional<Origin> origin = ConsoleSessionTable.use(connection, hash, sessions);
+  private Reply authenticateSession(Connection connection, String hash, boolean renews)
+      throws SQLException {
+    Optional<Origin> origin = ConsoleSessionTable.use(connection, hash, sessions, renews);
     if (origin.isEmpty()) {
       return new Reply.Unknown();
     }

@@ -8,11 +8,15 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Stores requests that have an Idempotency-Key, together with their responses. */
 final class IdempotencyKeyTable {
@@ -27,14 +31,36 @@ final class IdempotencyKeyTable {
 
   private IdempotencyKeyTable() {}
 
-  /** Claims a key for a request that this node is about to process. */
-  static Reply claim(Connection connection, String node, AccessCommand.ClaimIdempotencyKey command)
+  /** Maps those of the two keys that are in use to their callers, which are empty if unknown. */
+  static Map<String, String> findCallers(
+      Connection connection, String tenant, String key, String otherKey) throws SQLException {
+    return Sql.query(
+            connection,
+            "select key, coalesce(caller, '') from idempotency where tenant = ? and key in (?, ?)"
+                + " and claimed_at >= now() - "
+                + RETENTION,
+            row -> Map.entry(row.getString(1), row.getString(2)),
+            tenant,
+            key,
+            otherKey)
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  /**
+   * Claims a key for a request that this node is about to process. Returns nothing if that
+   * succeeds, and otherwise the reply to the request.
+   */
+  static Optional<Reply> claim(
+      Connection connection, String node, String key, AccessCommand.ClaimIdempotencyKey command)
       throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
-            "insert into idempotency as i (tenant, key, request_hash, owner, lapses_at) values (?,"
-                + " ?, ?, ?, now() + ? * interval '1 second') on conflict (tenant, key) do update"
-                + " set request_hash = excluded.request_hash, owner = excluded.owner, lapses_at ="
+            "insert into idempotency as i (tenant, key, request_hash, owner, lapses_at, caller)"
+                + " values (?, ?, ?, ?, now() + ? * interval '1 second', ?)"
+                + " on conflict (tenant, key) do update"
+                + " set caller = excluded.caller,"
+                + " request_hash = excluded.request_hash, owner = excluded.owner, lapses_at ="
                 + " excluded.lapses_at, status = null, body = null, claimed_at = now() where"
                 + " i.claimed_at < now() - "
                 + RETENTION
@@ -42,13 +68,14 @@ final class IdempotencyKeyTable {
                 + STALE
                 + ")")) {
       statement.setString(1, command.tenant());
-      statement.setString(2, command.key());
+      statement.setString(2, key);
       statement.setString(3, command.requestHash());
       statement.setString(4, node);
       statement.setLong(5, command.within().toSeconds());
+      statement.setString(6, command.caller());
       return statement.executeUpdate() == 1
-          ? new Reply.Claimed()
-          : replyForExisting(connection, command.tenant(), command.key(), command.requestHash());
+          ? Optional.empty()
+          : Optional.of(replyForExisting(connection, command.tenant(), key, command.requestHash()));
     }
   }
 

@@ -82,16 +82,14 @@ record CatalogService(
               AgentAndToolValidator.validate(it.agent()),
               it.tenant(),
               connection ->
-                  ResourceRepository.put(
-                      connection, it.tenant(), "agent", it.agent().name(), it.body()));
+                  SafeguardCheck.putAgent(
+                      connection, it, catalogs.current(it.tenant()).rules().tools().values()));
       case CatalogCommand.PutTool it ->
           validate(
               "tool",
               AgentAndToolValidator.validate(it.tool(), builtinTools),
               it.tenant(),
-              connection ->
-                  ResourceRepository.put(
-                      connection, it.tenant(), "tool", it.tool().name(), it.body()));
+              connection -> SafeguardCheck.putTool(connection, it));
       case CatalogCommand.PutCrew it ->
           new CrewDeployer(database, builtinTools, this::deploy).put(it);
       case CatalogCommand.PutMcpServer it ->
@@ -136,10 +134,7 @@ record CatalogService(
               connection ->
                   ResourceRepository.put(connection, it.tenant(), it.kind(), it.name(), it.body()));
       case CatalogCommand.Get it -> get(it);
-      case CatalogCommand.GetRoles it ->
-          database.call(
-              connection ->
-                  new CatalogReply.Roles(RoleHistoryReader.read(connection, it.tenant())));
+      case CatalogCommand.GetRoles it -> RoleHistoryReader.load(database, it.tenant());
       case CatalogCommand.HasTool it ->
           catalogs.current(it.tenant()).rules().tools().containsKey(it.tool())
                   || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(it.tool())

@@ -237,8 +237,7 @@ final class ResourceRepository {
   }
 
   /** Serializes changes to one resource across all nodes. */
-  private static void lock(
-      Connection connection, String tenant, String kind, String namespace, String name)
+  static void lock(Connection connection, String tenant, String kind, String namespace, String name)
       throws SQLException {
     ResourceRows.queryLong(
         connection,

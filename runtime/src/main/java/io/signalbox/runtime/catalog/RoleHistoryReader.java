@@ -5,6 +5,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,10 @@ final class RoleHistoryReader {
   private static final Logger log = LoggerFactory.getLogger(RoleHistoryReader.class);
 
   private RoleHistoryReader() {}
+
+  static CompletionStage<CatalogReply> load(Database database, String tenant) {
+    return database.call(connection -> new CatalogReply.Roles(read(connection, tenant)));
+  }
 
   static TenantRoles read(Connection connection, String tenant) throws SQLException {
     List<TenantRoles.Version> history = new ArrayList<>();

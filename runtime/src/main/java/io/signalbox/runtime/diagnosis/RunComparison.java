@@ -2,6 +2,7 @@ package io.signalbox.runtime.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.view.RunDiagnosis.Difference;
@@ -71,11 +72,12 @@ final class RunComparison {
       JsonNode before = Json.tree(expected);
       for (var field : Json.tree(actual).properties()) {
         if (!field.getValue().equals(before.path(field.getKey()))) {
+          // Masking comes first, because a shortened credential may no longer be recognized.
           differences.add(
               new Difference(
                   "tool " + actual.name() + " " + field.getKey(),
-                  abbreviate(before.path(field.getKey())),
-                  abbreviate(field.getValue())));
+                  abbreviate(PlainCredentials.maskSettings(before.path(field.getKey()))),
+                  abbreviate(PlainCredentials.maskSettings(field.getValue()))));
         }
       }
     }

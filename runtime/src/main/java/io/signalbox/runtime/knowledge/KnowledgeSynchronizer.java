@@ -3,6 +3,7 @@ package io.signalbox.runtime.knowledge;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.KnowledgeService.Sources;
 import io.signalbox.runtime.storage.Database;
@@ -82,7 +83,14 @@ public record KnowledgeSynchronizer(
         .forEach(it -> unseen.put(it.getKey(), it.getValue()));
     sources
         .urls()
-        .forEach(url -> indexIfChanged(id, url, url, unseen, () -> fetcher.apply(URI.create(url))));
+        .forEach(
+            url ->
+                indexIfChanged(
+                    id,
+                    url,
+                    PlainCredentials.maskText(url),
+                    unseen,
+                    () -> fetcher.apply(URI.create(url))));
     for (String folder : sources.folders()) {
       try {
         for (Path file : listFiles(id, folder)) {

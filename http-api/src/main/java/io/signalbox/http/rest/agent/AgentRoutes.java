@@ -69,7 +69,12 @@ public final class AgentRoutes {
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid("agent", call.path("name"));
-    AgentDefinition agent = parseAgent(name, JsonFieldReader.of(call.json()));
+    return agents
+        .readDefinition(call, name)
+        .thenCompose(fields -> store(call, parseAgent(name, fields)));
+  }
+
+  private CompletionStage<ApiResponse> store(ApiCall call, AgentDefinition agent) {
     // Without this check, any caller that may write agents could read every memory scope through
     // one.
     Stream.concat(
@@ -97,7 +102,11 @@ public final class AgentRoutes {
                         CatalogReply.Saved.class,
                         replyTo ->
                             new CatalogCommand.PutAgent(
-                                call.tenant(), agent, Json.tree(agent), replyTo)))
+                                call.tenant(),
+                                agent,
+                                Json.tree(agent),
+                                call.caller().rights(),
+                                replyTo)))
         .thenApply(agents::storedResponse);
   }
 

@@ -1,10 +1,15 @@
 package io.signalbox.http.rest.agent;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.net.URI;
@@ -19,6 +24,7 @@ import java.util.List;
 public record KnowledgeRoutes(KnowledgeService knowledge) {
   private static final String KNOWLEDGE_PATH = "/v1/knowledge/{name}";
   private static final String WRITE_PERMISSION = "memory:knowledge:{name}:write";
+  private static final String KIND = "knowledge";
   private static final int MAX_SOURCES = 100;
 
   public List<HttpEndpoint> endpoints() {
@@ -26,7 +32,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
         HttpEndpoint.get(
                 KNOWLEDGE_PATH,
                 HttpEndpoint.blocking(
-                    call -> ApiResponse.ok(knowledge.get(call.tenant(), knowledgeName(call)))))
+                    call -> masked(knowledge.get(call.tenant(), knowledgeName(call)))))
             .requiresPermission("memory:knowledge:{name}:read"),
         HttpEndpoint.put(KNOWLEDGE_PATH, HttpEndpoint.blocking(this::put))
             .requiresPermission(WRITE_PERMISSION),
@@ -71,8 +77,23 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
     return name;
   }
 
+  private static ApiResponse masked(KnowledgeService.KnowledgeCollection collection) {
+    return ApiResponse.ok(DefinitionCredentials.mask(KIND, (ObjectNode) Json.tree(collection)));
+  }
+
+  private JsonNode readSources(ApiCall call) {
+    if (!(call.jsonOrEmpty() instanceof ObjectNode sent)) {
+      return call.jsonOrEmpty();
+    }
+    ObjectNode stored =
+        sent.toString().contains(PlainCredentials.MASK)
+            ? (ObjectNode) Json.tree(knowledge.get(call.tenant(), knowledgeName(call)).sources())
+            : Json.object();
+    return DefinitionCredentials.accept(KIND, sent, stored);
+  }
+
   private ApiResponse put(ApiCall call) {
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    JsonFieldReader fields = JsonFieldReader.of(readSources(call));
     fields.ignore("name");
     var sources =
         new KnowledgeService.Sources(
@@ -94,7 +115,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
       fields.addError("every", "must be from a second to a year");
     }
     fields.validate();
-    return ApiResponse.ok(knowledge.put(call.tenant(), knowledgeName(call), sources));
+    return masked(knowledge.put(call.tenant(), knowledgeName(call), sources));
   }
 
   private static boolean isHttpUrl(String text) {

@@ -7,6 +7,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletionStage;
  * they offer.
  */
 public final class McpServerRoutes {
+  private static final String KIND = "mcp-server";
   private static final List<String> TRANSPORTS = List.of("http", "stdio");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "fail");
@@ -76,7 +78,16 @@ public final class McpServerRoutes {
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid("server", call.path("name"));
-    McpServerDefinition server = parseServer(name, JsonFieldReader.of(call.json()));
+    return DefinitionCredentials.accept(
+            KIND,
+            call.json(),
+            () ->
+                loadStatuses(call, Optional.of(name))
+                    .thenApply(it -> toUnmaskedJson(it.getFirst())))
+        .thenCompose(body -> store(call, parseServer(name, JsonFieldReader.of(body))));
+  }
+
+  private CompletionStage<ApiResponse> store(ApiCall call, McpServerDefinition server) {
     return modules
         .catalog()
         .ask(
@@ -197,6 +208,10 @@ public final class McpServerRoutes {
    * the names of secrets but never their values.
    */
   private static ObjectNode toJson(McpServerStatus it) {
+    return DefinitionCredentials.mask(KIND, toUnmaskedJson(it));
+  }
+
+  private static ObjectNode toUnmaskedJson(McpServerStatus it) {
     ObjectNode json = Json.object();
     if (Json.tree(it.server()) instanceof ObjectNode definition) {
       JsonNode connection = definition.remove("reach");

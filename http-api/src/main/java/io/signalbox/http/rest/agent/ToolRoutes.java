@@ -35,6 +35,13 @@ public final class ToolRoutes {
   private static final List<String> KINDS = List.of("http", "sql", "a2a");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "probe", "fail");
+
+  /** The fields in which workflows and MCP servers take credentials, and tools do not. */
+  private static final List<String> IGNORED_CONFIG = List.of("authentication", "secrets");
+
+  private static final String CREDENTIAL_REMEDY =
+      "configure the credential under signalbox.agents.tools.credentials and name it in"
+          + " config.credential";
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
@@ -69,6 +76,10 @@ public final class ToolRoutes {
         .thenApply(
             resource -> {
               ObjectNode json = NamedResourceHandler.toJson(resource);
+              if (json.path("config").has("authentication")) {
+                json.put(
+                    "notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
+              }
               toolHealth.of(call.tenant(), name).ifPresent(it -> json.set("health", Json.tree(it)));
               return ApiResponse.ok(json);
             });
@@ -76,18 +87,25 @@ public final class ToolRoutes {
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid("tool", call.path("name"));
-    ToolDefinition tool = parseTool(name, JsonFieldReader.of(call.json()));
+    return tools
+        .readDefinition(call, name)
+        .thenCompose(fields -> store(call, parseTool(name, fields)));
+  }
+
+  private CompletionStage<ApiResponse> store(ApiCall call, ToolDefinition tool) {
     return modules
         .catalog()
         .ask(
             CatalogReply.Saved.class,
-            replyTo -> new CatalogCommand.PutTool(call.tenant(), tool, Json.tree(tool), replyTo))
+            replyTo ->
+                new CatalogCommand.PutTool(
+                    call.tenant(), tool, Json.tree(tool), call.caller().rights(), replyTo))
         .thenApply(tools::storedResponse);
   }
 
   private static ToolDefinition parseTool(String name, JsonFieldReader fields) {
     NamedResourceHandler.validateCommonFields(fields, name);
-    fields.ignore("health");
+    fields.ignore("health", "notice");
     fields.requiredText("kind");
     String kind = fields.choice("kind", KINDS);
     String description = fields.requiredText("description");
@@ -104,6 +122,11 @@ public final class ToolRoutes {
     Optional<ApprovalPolicy> approval = ApprovalPolicyParser.parse(fields, approvers);
     Optional<JsonNode> config = fields.object("config");
     JsonFieldReader configFields = fields.openObject("config");
+    for (String field : IGNORED_CONFIG) {
+      if (configFields.any(field).isPresent()) {
+        configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
+      }
+    }
     if (kind.equals("sql")) {
       configFields.requiredText("datasource");
       configFields.requiredText("query");

@@ -66,7 +66,10 @@ public final class ResourceRoutes<T> {
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid(kind.displayName(), call.path("name"));
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    return resources.readDefinition(call, name).thenCompose(fields -> store(call, name, fields));
+  }
+
+  private CompletionStage<ApiResponse> store(ApiCall call, String name, JsonFieldReader fields) {
     NamedResourceHandler.validateCommonFields(fields, name);
     T resource = kind.parse(name, fields);
     kind.validate(resource, fields);

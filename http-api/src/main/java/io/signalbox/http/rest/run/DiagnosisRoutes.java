@@ -37,6 +37,11 @@ public final class DiagnosisRoutes {
             ViewQuery.Reply.Diagnosed.class,
             TIMEOUT,
             replyTo -> new ViewQuery.Diagnose(run, clock.instant(), replyTo))
-        .thenApply(it -> ApiResponse.ok(it.diagnosis()));
+        .thenApply(
+            it ->
+                ApiResponse.ok(
+                    call.caller().rights().allowsInAnyNamespace("tool:read")
+                        ? it.diagnosis()
+                        : it.diagnosis().withoutToolValues()));
   }
 }

@@ -16,6 +16,7 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.ViewQuery;
@@ -81,6 +82,9 @@ public final class RunRoutes {
     }
     labels.forEach(
         (key, value) -> {
+          if (ReservedLabels.contains(key)) {
+            fields.addError("labels", "must not have '" + key + "', which only the gateway sets");
+          }
           if (key.isBlank()
               || key.length() > MAX_LABEL_LENGTH
               || value.length() > MAX_LABEL_LENGTH) {

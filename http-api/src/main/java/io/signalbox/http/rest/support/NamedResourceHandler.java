@@ -51,6 +51,13 @@ public final class NamedResourceHandler {
         .thenApply(CatalogReply.Found::resource);
   }
 
+  /** Reads the definition in a request, which must not contain a credential in plain text. */
+  public CompletionStage<JsonFieldReader> readDefinition(ApiCall call, String name) {
+    return DefinitionCredentials.accept(
+            kind, call.json(), () -> find(call, name).thenApply(it -> (ObjectNode) it.body()))
+        .thenApply(JsonFieldReader::of);
+  }
+
   public CompletionStage<ApiResponse> get(ApiCall call) {
     return find(call, ResourceNames.validOrNotFound(kind, call.path("name")))
         .thenApply(resource -> ApiResponse.ok(toJson(resource)));
@@ -108,11 +115,11 @@ public final class NamedResourceHandler {
         : ApiResponse.ok(body);
   }
 
-  /** Returns the definition together with its version, digest and creation time. */
+  /** Returns the definition, with credentials masked, and its version, digest and creation time. */
   public static ObjectNode toJson(CatalogResource it) {
     ObjectNode json = Json.object().put("name", it.name());
     if (it.body() instanceof ObjectNode definition) {
-      json.setAll(definition);
+      json.setAll(DefinitionCredentials.mask(it.kind(), definition));
     }
     json.put("version", it.version()).put("digest", it.digest());
     return json.put("createdAt", it.createdAt().toString());

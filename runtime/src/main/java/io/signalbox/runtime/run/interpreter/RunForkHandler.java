@@ -10,6 +10,7 @@ import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.match.EventFilterResolver;
@@ -62,6 +63,15 @@ final class RunForkHandler {
             input.command().context(),
             Optional.of(input.since()),
             input.command().caller()));
+    // A fork is not a task of the caller that started its source.
+    List<String> reserved =
+        context.state().startInfo().labels().keySet().stream()
+            .filter(ReservedLabels::contains)
+            .sorted()
+            .toList();
+    if (!reserved.isEmpty()) {
+      context.record(new RunEvent.RunLabelled("", Map.of(), reserved));
+    }
     if (value.isPresent()) {
       context.cancelBelow(RunState.ROOT, "the run was forked with another input");
     } else {

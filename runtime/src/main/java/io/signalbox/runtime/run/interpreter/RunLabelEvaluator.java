@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.expression.Expressions;
 import java.util.ArrayList;
@@ -38,6 +39,10 @@ final class RunLabelEvaluator {
         .labels()
         .forEach(
             (key, value) -> {
+              if (ReservedLabels.contains(key)) {
+                throw new IllegalArgumentException(
+                    "Only the gateway sets the label '" + key + "'. Choose another name.");
+              }
               JsonNode label = Expressions.evaluateTemplate(value, output, variables);
               if (!label.isNull()) {
                 added.put(key, text(context, key, label));

@@ -1,0 +1,163 @@
+package io.signalbox.protocol.credential;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Masks credentials that are written in plain text. It recognizes them by the name of their header,
+ * field or parameter, by their place in a URL, or by a well-known format. Placeholders such as
+ * {@code Bearer {token}} and the names of secrets are not credentials.
+ */
+public final class PlainCredentials {
+  /** The text that replaces a credential. */
+  public static final String MASK = "__masked__";
+
+  private static final Pattern NAME =
+      Pattern.compile(
+          ".*(authorization|cookie|secret|password|passwd|passphrase|signature|(api|access|secret|private|auth)key)|pwd|pass|sig");
+  private static final Pattern TOKEN_NAME =
+      Pattern.compile(".*(?<!page|next|continuation|sync|idempotency)token");
+
+  /** Names that often hold other values, so that only a long random value counts. */
+  private static final Pattern AMBIGUOUS_NAME =
+      Pattern.compile(".*((?<!idempotency)key|auth|pat|jwt|credentials?|session|sessionid)");
+
+  private static final Pattern RANDOM =
+      Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[\\w+/=%.~-]{16,}+");
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile(
+          "(?i:^(bearer|basic|token)\\b)|([\\w-]{1,64}=)?\\{[\\w.-]{1,128}}|<[\\w .-]{1,64}>|^\\$[A-Z_]{1,64}$|YOUR_[A-Z_]{1,64}|"
+              + MASK);
+  private static final Pattern ALPHANUMERIC = Pattern.compile("[\\p{L}\\p{N}]");
+  private static final Pattern USER_INFO =
+      Pattern.compile("(?i)(?:https?://|://(?=[^\\s/@:]{0,256}:))([^\\s/?#\"]{1,1024})@");
+  private static final Pattern PARAMETER =
+      Pattern.compile("[?&;]([\\w.-]{1,64}+)=([^\\s&;#\"']++)");
+
+  /** Matches a command-line option, variable or header with its value. */
+  private static final Pattern ASSIGNMENT = Pattern.compile("^([\\w.-]{1,64}+)(?:=|: )(.++)$");
+
+  private static final Pattern FORMAT =
+      Pattern.compile(
+          "(?<![\\w-])((?:sk|rk)[-_](?=[\\w-]{0,200}\\d)[\\w-]{20,}+|(?:sbk|sbs|whsec|gh[opsur]|github_pat)_[\\w-]{20,}+"
+              + "|(?:xox[a-z]|xapp|glpat)-[\\w-]{16,}+|AKIA[A-Z0-9]{16}|AIza[\\w-]{35}"
+              + "|eyJ[\\w-]{8,}+\\.eyJ[\\w-]{8,}+\\.[\\w-]++"
+              + "|(?<=Bearer )(?=[\\w.~+/-]{0,200}\\d)[\\w.~+/=-]{16,}+"
+              + "|(?<=hooks\\.slack\\.com/services/)[\\w/]{16,}+"
+              + "|-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----[\\w\\s+/=]++)");
+
+  /** The fields whose values are the names of secrets. */
+  private static final Set<String> REFERENCES = Set.of("secrets", "credential", "use");
+
+  private final Consumer<String> onFound;
+
+  private PlainCredentials(Consumer<String> onFound) {
+    this.onFound = onFound;
+  }
+
+  /** Masks the credentials in free text, including those in URLs. */
+  public static String maskText(String text) {
+    return new PlainCredentials(_ -> {}).text(text);
+  }
+
+  /** Returns a copy of connection settings, such as a tool's config, with credentials masked. */
+  public static JsonNode maskSettings(JsonNode settings) {
+    return new PlainCredentials(_ -> {}).settings("", settings);
+  }
+
+  /** Returns the credentials in connection settings. */
+  public static List<String> findIn(JsonNode settings) {
+    List<String> found = new ArrayList<>();
+    var _ = new PlainCredentials(found::add).settings("", settings);
+    return found;
+  }
+
+  private JsonNode settings(String name, JsonNode value) {
+    if (value.isObject()) {
+      ObjectNode copy = JsonNodeFactory.instance.objectNode();
+      value
+          .properties()
+          .forEach(
+              it ->
+                  copy.set(
+                      it.getKey(),
+                      REFERENCES.contains(it.getKey())
+                          ? it.getValue()
+                          : settings(it.getKey(), it.getValue())));
+      return copy;
+    }
+    if (value.isArray()) {
+      ArrayNode copy = JsonNodeFactory.instance.arrayNode();
+      String option = name;
+      for (JsonNode element : value) {
+        boolean isOption = element.asText().startsWith("-");
+        copy.add(settings(isOption ? name : option, element));
+        option = isOption && !element.asText().contains("=") ? element.asText() : name;
+      }
+      return copy;
+    }
+    if ((value.isTextual() || value.isNumber()) && isCredential(name, value.asText())) {
+      return TextNode.valueOf(mask(value.asText()));
+    }
+    return value.isTextual()
+        ? TextNode.valueOf(
+            text(replace(ASSIGNMENT, value.asText(), it -> isCredential(it.group(1), it.group(2)))))
+        : value;
+  }
+
+  private String text(String text) {
+    String masked = replace(USER_INFO, text, it -> isLiteral(it.group(1)));
+    masked = replace(PARAMETER, masked, it -> isCredential(it.group(1), it.group(2)));
+    return replace(FORMAT, masked, _ -> true);
+  }
+
+  /** Masks the last group of each match that holds a credential. */
+  private String replace(Pattern pattern, String text, Predicate<MatchResult> holdsCredential) {
+    return pattern
+        .matcher(text)
+        .replaceAll(
+            it -> {
+              int last = it.groupCount();
+              return Matcher.quoteReplacement(
+                  holdsCredential.test(it)
+                      ? text.substring(it.start(), it.start(last))
+                          + mask(it.group(last))
+                          + text.substring(it.end(last), it.end())
+                      : it.group());
+            });
+  }
+
+  private String mask(String credential) {
+    onFound.accept(credential);
+    return MASK;
+  }
+
+  private static boolean isCredential(String name, String value) {
+    String word = name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
+    boolean isNamed =
+        NAME.matcher(word).matches()
+            // A shorter token is a symbol, such as that of a currency.
+            || (TOKEN_NAME.matcher(word).matches() && value.length() > 5)
+            || (AMBIGUOUS_NAME.matcher(word).matches()
+                && !value.startsWith("/")
+                && RANDOM.matcher(value).matches())
+            || (word.equals("code") && value.length() >= 40);
+    return isNamed && isLiteral(value);
+  }
+
+  private static boolean isLiteral(String value) {
+    return ALPHANUMERIC.matcher(PLACEHOLDER.matcher(value).replaceAll("")).find();
+  }
+}

@@ -1,0 +1,23 @@
+package io.signalbox.protocol.run;
+
+import java.util.Set;
+
+/** The labels that only the gateway sets, because it relies on them to find a caller's tasks. */
+public final class ReservedLabels {
+  public static final String A2A_OWNER = "a2a.owner";
+  public static final String A2A_CONTEXT = "a2a.context";
+  public static final String A2A_SKILL = "a2a.skill";
+  public static final String MCP_OWNER = "mcp.owner";
+  public static final String MCP_TOOL = "mcp.tool";
+  public static final String MCP_RESULT = "mcp.result";
+
+  private static final Set<String> ALL =
+      Set.of(A2A_OWNER, A2A_CONTEXT, A2A_SKILL, MCP_OWNER, MCP_TOOL, MCP_RESULT);
+
+  private ReservedLabels() {}
+
+  /** Returns whether callers and workflows must not set or remove the label. */
+  public static boolean contains(String label) {
+    return ALL.contains(label);
+  }
+}

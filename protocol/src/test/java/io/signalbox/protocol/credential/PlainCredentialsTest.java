@@ -1,0 +1,60 @@
+package io.signalbox.protocol.credential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PlainCredentialsTest {
+  private static final String SECRET = "s3cr3tV4lue0123456789abc";
+
+  private static JsonNode json(String text) throws IOException {
+    return Json.MAPPER.readTree(text.replace('\'', '"').replace("SECRET", SECRET));
+  }
+
+  @Test
+  void aCredentialIsMaskedWhereverItStands() throws IOException {
+    for (String settings :
+        List.of(
+            "{'headers': {'authorization': 'Bearer SECRET'}}",
+            "{'headers': {'X-Service-Key': 'SECRET'}}",
+            "{'headers': {'Cookie': ['session=SECRET']}}",
+            "{'headers': {'X-Other': 'Bearer SECRET'}}",
+            "{'url': 'https://ada:SECRET@example.com/a'}",
+            "{'url': 'https://SECRET@example.com'}",
+            "{'probe': {'url': 'https://example.com/{id}?a=1&access_token=SECRET'}}",
+            "{'url': 'https://hooks.slack.com/services/T0/B0/SECRET'}",
+            "{'query': {'api_key': 'SECRET'}}",
+            "{'body': {'login': {'password': 'SECRET'}}}",
+            "{'body': {'note': 'use ghp_SECRET'}}",
+            "{'authentication': {'bearer': {'token': 'SECRET'}}}",
+            "{'env': {'DATABASE_URL': 'postgres://app:SECRET@db/app'}}",
+            "{'args': ['-y', '--token', 'SECRET']}",
+            "{'args': ['--api-key=SECRET']}",
+            "{'args': ['--header', 'X-Api-Key: SECRET']}")) {
+      assertThat(PlainCredentials.maskSettings(json(settings)).toString())
+          .as(settings)
+          .contains(PlainCredentials.MASK)
+          .doesNotContain(SECRET);
+    }
+  }
+
+  @Test
+  void placeholdersReferencesAndOrdinaryValuesAreKept() throws IOException {
+    for (String settings :
+        List.of(
+            "{'headers': {'Authorization': 'Bearer {token}', 'Cookie': 'id={id}'}}",
+            "{'url': 'https://example.com/a@b?key=PROJ-1&page_token=abcdefgh&token={token}'}",
+            "{'url': 'https://{user}:{password}@example.com?mail=ada@example.com'}",
+            "{'credential': 'crm', 'secrets': {'Authorization': 'crm-token'}}",
+            "{'authentication': {'bearer': {'use': 'crm-token'}}}",
+            "{'body': {'token': 'USDC', 'max_tokens': 1000000, 'secret': true}}",
+            "{'query': 'select 1 from users where password = :password'}",
+            "{'args': ['--no-token', '--port', '8080', 'ssh://git@example.com/a']}")) {
+      assertThat(PlainCredentials.maskSettings(json(settings))).isEqualTo(json(settings));
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolSafeguards;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Refuses a change that weakens the safeguards of a tool, unless an administrator makes it. It
+ * compares with the last stored version even if that was deleted, and holds the resource's lock
+ * until the change is stored.
+ */
+final class SafeguardCheck {
+  private SafeguardCheck() {}
+
+  static CatalogReply putTool(Connection connection, CatalogCommand.PutTool it)
+      throws SQLException {
+    String name = it.tool().name();
+    if (!it.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
+      List<String> weakened =
+          lockAndFindLast(connection, it.tenant(), "tool", name)
+              .map(last -> findWeakened(last, it.tool()))
+              .orElse(List.of());
+      if (!weakened.isEmpty()) {
+        return refuse(
+            "weakens "
+                + String.join(", ", weakened)
+                + " of the tool '"
+                + name
+                + "', compared with its last version");
+      }
+    }
+    return ResourceRepository.put(connection, it.tenant(), "tool", name, it.body());
+  }
+
+  /** An agent's owner cannot approve calls of a tool with {@code excludeOwner}. */
+  static CatalogReply putAgent(
+      Connection connection, CatalogCommand.PutAgent it, Collection<ToolDefinition> tools)
+      throws SQLException {
+    AgentDefinition agent = it.agent();
+    Optional<ToolDefinition> excluding =
+        tools.stream()
+            .filter(tool -> tool.approval().filter(ApprovalPolicy::excludeOwner).isPresent())
+            .findFirst();
+    if (excluding.isPresent() && !it.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
+      Optional<String> owner =
+          lockAndFindLast(connection, it.tenant(), "agent", agent.name())
+              .map(last -> last.body().path("owner").textValue());
+      if (owner.isPresent() && !owner.equals(agent.owner())) {
+        return refuse(
+            "replaces the owner "
+                + owner.get()
+                + ", whom the tool '"
+                + excluding.get().name()
+                + "' excludes from approving");
+      }
+    }
+    return ResourceRepository.put(connection, it.tenant(), "agent", agent.name(), it.body());
+  }
+
+  private static List<String> findWeakened(CatalogResource last, ToolDefinition next) {
+    try {
+      return ToolSafeguards.findWeakened(
+          Json.MAPPER.treeToValue(last.body(), ToolDefinition.class), next);
+    } catch (JsonProcessingException | IllegalArgumentException _) {
+      return List.of("the unreadable safeguards");
+    }
+  }
+
+  private static Optional<CatalogResource> lockAndFindLast(
+      Connection connection, String tenant, String kind, String name) throws SQLException {
+    ResourceRepository.lock(connection, tenant, kind, "", name);
+    return ResourceRows.queryFirst(
+        connection,
+        "select"
+            + ResourceRows.COLUMNS
+            + "from resource r where tenant = ? and kind = ?"
+            + " and namespace = '' and name = ? order by ordinal desc limit 1",
+        tenant,
+        kind,
+        name);
+  }
+
+  private static CatalogReply refuse(String change) {
+    return new CatalogReply.Refused(
+        new Refusal.NotAllowed(
+                "This change "
+                    + change
+                    + ". It needs the permission "
+                    + ToolSafeguards.PERMISSION
+                    + ".",
+                "permission:" + ToolSafeguards.PERMISSION)
+            .withCode(ErrorCode.PERMISSION_DENIED));
+  }
+}
