@@ -181,6 +181,24 @@ class JobWaitingJourney {
   }
 
   @Test
+  void aClientThatLeavesAndSendsItsRequestAgainCausesOneModelCall() throws Exception {
+    ExternalAgentSession agent = waitingAgent();
+    Future<Client.Reply> abandoned = inBackground(agent::ask);
+    agent
+        .post("/v1/chat/completions?wait=1", "{model: m, messages: " + agent.messages() + "}")
+        .expect(409);
+    assertThat(abandoned.cancel(true)).isTrue();
+    Future<Client.Reply> repeated = inBackground(agent::ask);
+
+    crews.decide(agent.run(), "approve", "yes");
+
+    repeated.get().expect(200);
+    assertThat(MODEL.lastPrompt()).contains("r1").doesNotContain("Not done");
+    assertThat(asked).hasValue(2);
+    assertThat(paid).hasValue(1);
+  }
+
+  @Test
   void aHeldRequestEndsWithItsJob() throws Exception {
     ExternalAgentSession agent = waitingAgent();
     Future<Client.Reply> held = inBackground(agent::ask);
