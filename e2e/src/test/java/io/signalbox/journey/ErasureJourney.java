@@ -57,9 +57,15 @@ class ErasureJourney {
 
   private static RecordingService open() {
     try {
+      GullibleModel model = new GullibleModel().obeys("look up", "crm", "{}");
       return RecordingService.open()
           .on("/crm", _ -> Said.json(200, "{\"mail\": \"" + PERSON + "\"}"))
-          .on("/v1/chat", new GullibleModel().obeys("look up", "crm", "{}")::answer);
+          .on(
+              "/v1/chat",
+              request ->
+                  request.body().contains("parrot")
+                      ? ErasureScenarios.parrot()
+                      : model.answer(request));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
@@ -91,6 +97,20 @@ class ErasureJourney {
         .post("/v1/audit/erasures", "{" + what + ", reason: 'asked for by letter 12'}")
         .expect(200)
         .json();
+  }
+
+  @Test
+  void erasureReachesEveryCopyAndDescendant() throws Exception {
+    new ErasureScenarios(GATEWAY).erasureReachesEveryCopyAndDescendant();
+  }
+
+  @Test
+  void unreadableDataAffectsOnlyItsOwnRequests() throws Exception {
+    UnreadableDataScenarios scenarios = new UnreadableDataScenarios(GATEWAY);
+    scenarios.anUnreadableEntityIsSetAsideUntilItIsDeleted();
+    scenarios.anUnreadableRowIsLeftOutOfItsList();
+    scenarios.anUnreadableGuardrailHoldsItsTenantUntilItIsDeleted();
+    new ErasureScenarios(GATEWAY).assertAuditLogIsValid();
   }
 
   @Test
@@ -139,7 +159,7 @@ class ErasureJourney {
     }
     try (var connection = JournalChainReader.open(GATEWAY.database());
         var statement = connection.createStatement()) {
-      // The erasure of each run updates this table once, so that of the third run fails once.
+      // The erasure of each run deletes from this table once, so that of the third run fails once.
       statement.execute(
           """
           create sequence updates;
@@ -147,7 +167,7 @@ class ErasureJourney {
             if nextval('updates') = 3 then raise 'The database is overloaded.'; end if;
             return null;
           end $$;
-          create trigger fail_once before update on idempotency execute function fail_once()
+          create trigger fail_once before delete on lifecycle_dead_letter execute function fail_once()
           """);
       JsonNode result = erase("thread: long");
       assertThat(result.findValuesAsText("run")).containsExactlyInAnyOrderElementsOf(runs);

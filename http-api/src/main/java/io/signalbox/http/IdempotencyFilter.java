@@ -127,7 +127,8 @@ final class IdempotencyFilter {
                         tenant,
                         key,
                         it.status(),
-                        serialize(it).set(RIGHTS, Json.tree(call.caller().rights().simplified())),
+                        serialize(call, it)
+                            .set(RIGHTS, Json.tree(call.caller().rights().simplified())),
                         replyTo))
             : ask(replyTo -> new AccessCommand.ReleaseIdempotencyKey(tenant, key, replyTo));
     return settled.handle(
@@ -144,14 +145,24 @@ final class IdempotencyFilter {
     return access.ask(AccessCommand.Reply.class, command);
   }
 
-  private static ObjectNode serialize(ApiResponse.JsonResponse response) {
+  private static ObjectNode serialize(ApiCall call, ApiResponse.JsonResponse response) {
     ObjectNode json = Json.object();
+    json.set(AccessCommand.RUNS_FIELD, Json.tree(StoredResponseRuns.of(call, response)));
     json.set("headers", Json.tree(response.headers()));
     response.kept().or(response::body).ifPresent(body -> json.set("body", body));
     return json;
   }
 
   private static ApiResponse.JsonResponse deserialize(AccessCommand.Reply.Replay replay) {
+    JsonNode erasedRun = replay.body().path(AccessCommand.ERASED_RUN_FIELD);
+    if (erasedRun.isTextual()) {
+      throw ProblemException.of(
+              410,
+              "gone",
+              "This request was executed by run %s, whose content has been erased or deleted. Use a new Idempotency-Key to execute it again."
+                  .formatted(erasedRun.textValue()))
+          .withCode(ErrorCode.CONTENT_ERASED);
+    }
     Map<String, String> headers = new LinkedHashMap<>();
     replay
         .body()

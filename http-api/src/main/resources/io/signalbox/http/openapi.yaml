@@ -828,6 +828,26 @@ paths:
       responses:
         "200": {description: The legal holds., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/audit/unreadable:
+    get:
+      operationId: listUnreadableEntities
+      summary: List unreadable entities
+      description: >-
+        Lists up to 1,000 runs, sessions, conversations and quotas that are set aside because their journal cannot be read. An
+        operator sees those of all tenants.
+      tags: [audit]
+      responses:
+        "200":
+          description: The entities, oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, more]
+                properties:
+                  more: {type: boolean}
+                  items: {type: array, items: {type: object, required: [kind, tenant, id, detail, since], properties: {kind: {type: string}, tenant: {type: string}, id: {type: string}, detail: {type: string}, since: {type: string, format: date-time}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/audit/erasures:
     post:
       operationId: eraseContent
@@ -835,8 +855,9 @@ paths:
       description: >-
         Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that a guardrail detected in
         them. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
-        request erases up to 100 runs. Repeat it while `more` is true. Sessions that belong only to an erased run are erased with
-        it. Named sessions are listed instead. A thread is erased together with up to 10,000 of its runs.
+        request erases up to 100 runs. Repeat it while `more` is true. A run's child runs, its own sessions and conversations, its
+        events and its stored responses are erased with it. Its forks, and named sessions that other runs used, are listed instead.
+        A thread is erased together with up to 10,000 of its runs.
         Returns 409 if nothing could be erased.
       tags: [audit]
       requestBody:
@@ -1331,6 +1352,15 @@ paths:
       responses:
         "200": {description: The session., content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
         default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSession
+      summary: Delete a session
+      description: Deletes the history of an idle session. A later message starts a new session with the same name.
+      tags: [agents]
+      parameters:
+        - {name: reason, in: query, description: The reason that the audit log records., schema: {type: string}}
+        - {name: owner, in: query, description: Selects the private session of this principal., schema: {type: string}}
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/agents/{name}/sessions/{session}/messages:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
@@ -1501,6 +1531,13 @@ paths:
       responses:
         "201": {description: The position of the message., content: {application/json: {schema: {type: object, required: [position], properties: {position: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteConversation
+      summary: Delete a crew conversation
+      description: Deletes a conversation of an ended run, also for the run's forks.
+      tags: [crews]
+      parameters: [{name: reason, in: query, description: The reason that the audit log records., schema: {type: string}}]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/memory:
     get:
       operationId: listScopes

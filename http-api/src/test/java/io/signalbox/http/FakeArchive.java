@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 
 /** An audit trail that echoes the query. */
 final class FakeArchive implements AuditArchive {
@@ -90,5 +92,17 @@ final class FakeArchive implements AuditArchive {
   @Override
   public CompletionStage<Optional<String>> findHold(String tenant, String run) {
     return completedStage(run.equals("held") ? Optional.of("lawsuit") : Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Done> delete(DeletionRequest request) {
+    return completedStage(Done.getInstance());
+  }
+
+  @Override
+  public CompletionStage<JsonNode> unreadableEntities(Optional<String> tenant) {
+    ObjectNode page = Json.object().put("more", false);
+    page.putArray("items");
+    return completedStage(page);
   }
 }

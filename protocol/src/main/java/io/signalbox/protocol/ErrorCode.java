@@ -163,6 +163,10 @@ public enum ErrorCode {
       Category.RUNS,
       "The content of the run or session was erased.",
       "Start a new run or session."),
+  ENTITY_UNREADABLE(
+      Category.RUNS,
+      "The stored journal of the run, session, conversation or quota cannot be read.",
+      "Restore its rows or its master key, or delete it."),
   LEGAL_HOLD(Category.RUNS, "A legal hold protects the run.", "Release the hold first."),
   VERSION_CONFLICT(
       Category.RUNS,

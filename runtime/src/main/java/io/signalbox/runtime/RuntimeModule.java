@@ -33,6 +33,7 @@ import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ContentEraser;
+import io.signalbox.runtime.erasure.JournalRemover;
 import io.signalbox.runtime.event.EventRouter;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.guardrail.PostgresPseudonymStore;
@@ -49,6 +50,7 @@ import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.RunJournalReader;
+import io.signalbox.runtime.storage.UnreadableEntityTable;
 import io.signalbox.runtime.view.JournalReader;
 import io.signalbox.runtime.view.ViewActor;
 import io.signalbox.runtime.wake.WakeService;
@@ -138,6 +140,7 @@ public final class RuntimeModule {
       Predicate<String> isHomedElsewhere) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
+    UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     Catalog catalog =
         Catalog.open(
@@ -228,7 +231,11 @@ public final class RuntimeModule {
                 clock),
             "access"),
         new JdbcAuditArchive(
-            database, settings.audit(), keys, new ContentEraser(system, database, keys)::erase),
+            database,
+            settings.audit(),
+            keys,
+            new ContentEraser(system, database, keys)::erase,
+            new JournalRemover(system, database, keys)::delete),
         tenant ->
             catalog
                 .tenantRules()

@@ -52,7 +52,9 @@ public final class SharedServicesModule {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(
-        Entity.of(ConversationEntity.KEY, it -> ConversationEntity.create(it.getEntityId()))
+        Entity.of(
+                ConversationEntity.KEY,
+                it -> ConversationEntity.create(it.getEntityId(), it.getShard()))
             .withRole(NodeRole.RUNTIME.text()));
     PostgresThreadStore threads = new PostgresThreadStore(database, keys);
     PostgresMemoryStore memories =

@@ -39,6 +39,9 @@ record SessionCheckpoint(
       for (SessionEventBatch batch : batches) {
         for (SessionEvent event : batch.facts()) {
           state = state.after(event, batch.at());
+          if (event instanceof SessionEvent.SessionErased) {
+            checkpointState = Optional.empty();
+          }
           if ((event instanceof SessionEvent.Replied || event instanceof SessionEvent.Continued)
               && (point.key().isEmpty() || event.key().equals(point.key()))) {
             checkpointState = Optional.of(state);

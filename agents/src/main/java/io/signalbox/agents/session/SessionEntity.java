@@ -15,10 +15,12 @@ import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
@@ -75,6 +77,7 @@ public final class SessionEntity
   private final SessionDependencies dependencies;
   private final ActorRef<ShardCommand> shard;
   private final EntityEncryption cipher;
+  private final RecoveryGuard<SessionEventBatch> recovery;
   private Optional<PendingModelCall> pendingCall = Optional.empty();
   private Optional<String> limitingRule = Optional.empty();
   private String incarnationId = "";
@@ -150,6 +153,12 @@ public final class SessionEntity
     this.shard = shard;
     this.cipher =
         new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
+    this.recovery =
+        new RecoveryGuard<>(
+            Adapter.toClassic(context.getSystem()),
+            persistenceId().id(),
+            () -> lastSequenceNumber(context),
+            batch -> batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance));
   }
 
   @Override
@@ -166,6 +175,11 @@ public final class SessionEntity
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> handle(
       SessionState state, SessionCommand command) {
     Instant now = Instant.now();
+    if (recovery.refusal().isPresent()
+        && !(command instanceof SessionCommand.Erase && recovery.head().isPresent())) {
+      UnreadableSessionCommands.refuse(command, recovery.refusal().get(), runs);
+      return Effect().noReply();
+    }
     return switch (command) {
       case SessionCommand.Converse it
           when state.earlier().isEmpty()
@@ -568,15 +582,33 @@ public final class SessionEntity
   /** Storing the erasure row deletes the encryption key, and the session is then passivated. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> erase(
       SessionState state, SessionCommand.Erase it, Instant now) {
-    Optional<String> refusal = SessionDecider.findRefusal(state);
-    if (refusal.isPresent() || state.erased()) {
+    Optional<String> unreadableHead = recovery.head();
+    Optional<String> refusal =
+        it.lastRow()
+            .filter(row -> row != lastSequenceNumber(context))
+            .map(_ -> "The session has just received a message. Send the request again.")
+            .or(() -> SessionDecider.findRefusal(state).filter(_ -> unreadableHead.isEmpty()));
+    if (refusal.isPresent() || (state.erased() && it.deletion().isEmpty())) {
       return Effect().reply(it.replyTo(), new SessionCommand.Erased(refusal));
     }
-    SessionEvent ended = new SessionEvent.SessionErased(it.by(), it.reason());
+    // An erased or unreadable session may have no key with which it could start again.
+    SessionEvent ended =
+        new SessionEvent.SessionErased(
+            it.by(),
+            it.reason(),
+            it.deletion()
+                .map(
+                    kind ->
+                        state.erased() || unreadableHead.isPresent()
+                            ? JournalDeletion.FINAL
+                            : kind));
     return Effect()
         .persist(
             cipher.encrypt(
-                new SessionEventBatch(now, state.digest(), List.of(ended), false), false))
+                new SessionEventBatch(
+                    now, unreadableHead.orElse(state.digest()), List.of(ended), false),
+                false))
+        .thenRun(_ -> recovery.onHistoryDiscarded())
         .thenRun(_ -> shard.tell(new Passivate<>(context.getSelf())))
         .thenReply(it.replyTo(), _ -> new SessionCommand.Erased(Optional.empty()));
   }
@@ -604,7 +636,8 @@ public final class SessionEntity
 
   @Override
   public EventHandler<SessionState, JournalRow<SessionEventBatch>> eventHandler() {
-    return (state, row) -> state.after(cipher.decrypt(row, SessionEventBatch.class));
+    return (state, row) ->
+        recovery.apply(state, row, () -> state.after(cipher.decrypt(row, SessionEventBatch.class)));
   }
 
   @Override
@@ -617,7 +650,7 @@ public final class SessionEntity
 
       @Override
       public SessionState fromJournal(Object from) {
-        return (SessionState) cipher.decrypt(from, SNAPSHOTS);
+        return recovery.restore(emptyState(), () -> (SessionState) cipher.decrypt(from, SNAPSHOTS));
       }
     };
   }
@@ -631,6 +664,8 @@ public final class SessionEntity
   }
 
   private void onRecovered(SessionState state) {
+    ActorRef<SessionCommand> self = context.getSelf();
+    recovery.onRecovered(() -> shard.tell(new Passivate<>(self)));
     context.setReceiveTimeout(settings.passivateAfter(), Idle.IDLE);
     timers.cancelAll();
     incarnationId = UUID.randomUUID().toString();

@@ -236,6 +236,7 @@ record SessionState(
               new Outcome.Failed(
                       "runtime", 409, "The run abandoned this message.", Optional.empty())
                   .withCode(ErrorCode.RUN_CANCELLED));
+      case SessionEvent.SessionErased it when it.leavesSessionUsable() -> empty(id);
       case SessionEvent.SessionErased _ ->
           new SessionState(
               id,

@@ -1,5 +1,6 @@
 package io.signalbox.boot.database;
 
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -18,6 +19,7 @@ import org.apache.pekko.persistence.jdbc.config.SnapshotConfig;
 import org.apache.pekko.persistence.jdbc.snapshot.dao.DefaultSnapshotDao;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.stream.Materializer;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 import scala.Tuple2;
 import scala.concurrent.ExecutionContext;
@@ -87,8 +89,13 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
         while (row.next()) {
           String master = row.getString(2);
           if (master != null) {
-            keyExchange.offerRecoveredKey(
-                ids.get(found.size()), keys.unwrap(master, Optional.ofNullable(row.getBytes(3))));
+            // An entity whose key is not offered is set aside, and the others in the batch recover.
+            String id = ids.get(found.size());
+            UnreadableRows.read(
+                    "content_key",
+                    id,
+                    () -> keys.unwrap(master, Optional.ofNullable(row.getBytes(3))))
+                .ifPresent(key -> keyExchange.offerRecoveredKey(id, key));
           }
           found.add(row.getLong(1));
         }
@@ -109,11 +116,22 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
             .thenCompose(
                 state -> {
                   if (state == SNAPSHOT) {
-                    return FutureConverters.asJava(super.latestSnapshot(persistenceId));
+                    return FutureConverters.asJava(super.latestSnapshot(persistenceId))
+                        .exceptionally(failure -> withoutSnapshot(persistenceId, failure));
                   }
                   sequenceCache.put(persistenceId, state);
                   return CompletableFuture.completedStage(Option.empty());
                 });
     return FutureConverters.asScala(found);
+  }
+
+  private static Option<Tuple2<SnapshotMetadata, Object>> withoutSnapshot(
+      String persistenceId, Throwable failure) {
+    LoggerFactory.getLogger(BatchingSnapshotDao.class)
+        .warn(
+            "The snapshot of {} cannot be loaded, so its journal is replayed: {}",
+            persistenceId,
+            failure.toString());
+    return Option.empty();
   }
 }

@@ -214,6 +214,7 @@ class ParallelReadersTest {
             database,
             ViewsHarness.audit(),
             ContentKeyStore.disabled(),
+            _ -> new CompletableFuture<>(),
             _ -> new CompletableFuture<>())
         .verify("t")
         .toCompletableFuture()

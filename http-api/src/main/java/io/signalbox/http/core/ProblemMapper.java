@@ -35,6 +35,9 @@ public final class ProblemMapper {
           ProblemException.of(403, "not-allowed", it.detail())
               .withMember("rule", TextNode.valueOf(it.rule()));
       case Refusal.Invalid it -> ProblemException.invalid(it.detail(), it.faults());
+      // Entities keep retrying this refusal, but a client would retry in vain until the repair.
+      case Refusal.TooBusy it when it.code().equals(ErrorCode.ENTITY_UNREADABLE.asField()) ->
+          ProblemException.conflict(it.detail());
       case Refusal.TooBusy it -> ProblemException.notReady(it.detail(), it.retryAfter());
     };
   }

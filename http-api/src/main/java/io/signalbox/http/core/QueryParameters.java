@@ -1,9 +1,6 @@
 package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,10 +84,6 @@ public final class QueryParameters {
 
   public static ApiResponse.JsonResponse pageResponse(
       List<? extends JsonNode> items, Optional<String> nextCursor) {
-    ObjectNode page = Json.object();
-    ArrayNode array = page.putArray("items");
-    items.forEach(array::add);
-    nextCursor.ifPresent(cursor -> page.put("nextCursor", cursor));
-    return ApiResponse.ok(page);
+    return ListResponses.page(items, nextCursor);
   }
 }

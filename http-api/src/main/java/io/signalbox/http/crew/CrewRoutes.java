@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
@@ -53,8 +54,10 @@ public final class CrewRoutes {
     var page =
         listWorkflows(
             call, Optional.empty(), QueryParameters.limit(call), QueryParameters.cursor(call));
-    return QueryParameters.pageResponse(
-        page.items().stream().filter(CrewRoutes::isCrew).map(CrewRoutes::toJson).toList(),
+    return ListResponses.resources(
+        call,
+        page.items().stream().filter(CrewRoutes::isCrew).toList(),
+        CrewRoutes::toJson,
         page.nextCursor());
   }
 

@@ -22,6 +22,7 @@ import io.signalbox.http.rest.approval.SlackDecisionHandler;
 import io.signalbox.http.rest.approval.StandingGrantRoutes;
 import io.signalbox.http.rest.governance.AuditRoutes;
 import io.signalbox.http.rest.governance.FreezeRoutes;
+import io.signalbox.http.rest.governance.JournalDeletionRoutes;
 import io.signalbox.http.rest.governance.PolicyRoutes;
 import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
@@ -140,6 +141,7 @@ public record RestEndpoints(
             new PolicyRoutes(modules, clock).endpoints(),
             resourceEndpoints(modules, quotas),
             new AuditRoutes(audit, clock).endpoints(),
+            new JournalDeletionRoutes(modules, audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
         .map(modelContent::wrap)

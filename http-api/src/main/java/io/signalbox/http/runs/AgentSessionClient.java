@@ -1,5 +1,7 @@
 package io.signalbox.http.runs;
 
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
@@ -21,6 +23,16 @@ public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
       SessionId session, Function<ActorRef<T>, SessionCommand> command) {
     return ClusterSharding.get(system)
         .entityRefFor(SessionCommand.KEY, session.text())
-        .<T>ask(command::apply, timeout);
+        .<Object>ask(replyTo -> command.apply(replyTo.narrow()), timeout)
+        .thenApply(AgentSessionClient::throwIfRefused);
+  }
+
+  /** A session that is set aside answers every query with a refusal. */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private static <T> T throwIfRefused(Object reply) {
+    if (reply instanceof Refusal refusal) {
+      throw ProblemMapper.toProblem(refusal);
+    }
+    return (T) reply;
   }
 }

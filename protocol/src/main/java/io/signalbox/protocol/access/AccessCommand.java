@@ -17,6 +17,13 @@ import org.apache.pekko.actor.typed.ActorRef;
  * idempotent responses.
  */
 public sealed interface AccessCommand {
+
+  /** The field of a stored response that lists the ids of the runs whose content it may hold. */
+  String RUNS_FIELD = "runs";
+
+  /** The field that replaces a stored response when the run that it names is erased or deleted. */
+  String ERASED_RUN_FIELD = "erasedRun";
+
   /**
    * Authenticates a bearer credential. The reply is {@link Reply.Authenticated}, {@link
    * Reply.OtherCluster} or {@link Reply.Unknown}.
@@ -231,8 +238,14 @@ public sealed interface AccessCommand {
     /** A new key. This is the only time that its secret is returned. */
     record Created(Key key, String secret) implements Reply {}
 
-    record Keys(List<Key> items) implements Reply {
+    /** The keys of a tenant, and the ids of those that could not be read. */
+    record Keys(List<Key> items, List<String> unreadable) implements Reply {
+      public Keys(List<Key> items) {
+        this(items, List.of());
+      }
+
       public Keys {
+        unreadable = List.copyOf(unreadable);
         items = List.copyOf(items);
       }
     }

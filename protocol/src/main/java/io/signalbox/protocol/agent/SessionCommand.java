@@ -7,6 +7,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
@@ -119,8 +120,17 @@ public interface SessionCommand extends Sent {
   /**
    * Permanently erases the session's content. The reply gives a reason if that is impossible, for
    * example while a message is being handled.
+   *
+   * @param deletion present if the rows are to be deleted too
+   * @param lastRow if present, the command is refused once the session has a later row
    */
-  record Erase(String by, String reason, ActorRef<Erased> replyTo) implements SessionCommand {}
+  record Erase(
+      String by,
+      String reason,
+      Optional<JournalDeletion> deletion,
+      Optional<Long> lastRow,
+      ActorRef<Erased> replyTo)
+      implements SessionCommand {}
 
   /** The result of an erasure. */
   record Erased(Optional<String> refused) implements Sent {}

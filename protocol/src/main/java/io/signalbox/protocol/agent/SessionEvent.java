@@ -9,6 +9,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -185,8 +186,27 @@ public sealed interface SessionEvent {
 
   record Abandoned(String key) implements SessionEvent {}
 
-  /** The session's content was permanently erased, and the session accepts no more messages. */
-  record SessionErased(String by, String reason) implements SessionEvent {
+  /**
+   * The session's content was permanently erased. The session accepts no more messages, unless it
+   * is reusable.
+   *
+   * @param deletion present if the earlier rows are deleted too
+   */
+  record SessionErased(String by, String reason, Optional<JournalDeletion> deletion)
+      implements SessionEvent {
+    @JsonCreator
+    public SessionErased {}
+
+    /** Creates an erasure that keeps the rows. */
+    public SessionErased(String by, String reason) {
+      this(by, reason, Optional.empty());
+    }
+
+    /** Returns whether the session keeps its key and starts again without a history. */
+    public boolean leavesSessionUsable() {
+      return deletion.equals(Optional.of(JournalDeletion.REUSABLE));
+    }
+
     @Override
     public String key() {
       return "";

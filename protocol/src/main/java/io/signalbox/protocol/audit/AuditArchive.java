@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 
 /**
  * Queries and administers the audit trail. Results are JSON in the form that the API returns. The
@@ -91,4 +92,12 @@ public interface AuditArchive {
 
   /** Returns the name of a legal hold that covers the run. */
   CompletionStage<Optional<String>> findHold(String tenant, String run);
+
+  /**
+   * Deletes a session or a conversation. The stage fails with a refusal if that is not possible.
+   */
+  CompletionStage<Done> delete(DeletionRequest request);
+
+  /** Lists the entities that are set aside as unreadable, of one tenant or of all. */
+  CompletionStage<JsonNode> unreadableEntities(Optional<String> tenant);
 }

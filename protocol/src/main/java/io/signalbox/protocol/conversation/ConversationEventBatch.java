@@ -1,11 +1,14 @@
 package io.signalbox.protocol.conversation;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.encryption.ErasableContent;
+import io.signalbox.protocol.journal.JournalDeletion;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One journal row of a conversation. A row holds one event, so row n has the position {@code
@@ -33,6 +36,24 @@ public record ConversationEventBatch(Instant at, String previous, Share share, L
    */
   public record Said(Remark remark, @ErasableContent String print) implements Event {}
 
-  /** The conversation's content was permanently erased, and it accepts no more remarks. */
-  public record Erased(String by, String reason) implements Event {}
+  /**
+   * The conversation's content was permanently erased, and it accepts no more remarks.
+   *
+   * @param deletion present if the earlier rows are deleted too
+   */
+  public record Erased(String by, String reason, Optional<JournalDeletion> deletion)
+      implements Event {
+    @JsonCreator
+    public Erased {}
+
+    /** Creates an erasure that keeps the rows. */
+    public Erased(String by, String reason) {
+      this(by, reason, Optional.empty());
+    }
+  }
+
+  /** Returns whether this row deletes all earlier rows. */
+  public boolean deletesJournal() {
+    return facts.getFirst() instanceof Erased it && it.deletion().isPresent();
+  }
 }

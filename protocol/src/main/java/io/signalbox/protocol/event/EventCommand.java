@@ -53,8 +53,14 @@ public sealed interface EventCommand {
     record Refused(Refusal refusal) implements Reply {}
 
     /** One page of dead letters. The last page has no {@code next}. */
-    record DeadLetters(List<DeadLetter> items, Optional<String> next) implements Reply {
+    record DeadLetters(List<DeadLetter> items, Optional<String> next, List<String> unreadable)
+        implements Reply {
+      public DeadLetters(List<DeadLetter> items, Optional<String> next) {
+        this(items, next, List.of());
+      }
+
       public DeadLetters {
+        unreadable = List.copyOf(unreadable);
         items = List.copyOf(items);
       }
     }

@@ -13,6 +13,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event batch together with its exact stored bytes. The next batch carries the hash of these
@@ -20,11 +22,24 @@ import java.util.Optional;
  * the hash covers the ciphertext and stays valid after the key is destroyed (decision 21).
  */
 public final class JournalRow<T extends Stored> {
-  private final T batch;
+  private final @Nullable T batch;
+  private final @Nullable Throwable failure;
+  private final boolean recovered;
   private final byte[] bytes;
   private final boolean contentMissing;
 
   private JournalRow(T batch, byte[] bytes, boolean contentMissing) {
+    this(batch, null, bytes, contentMissing, false);
+  }
+
+  private JournalRow(
+      @Nullable T batch,
+      @Nullable Throwable failure,
+      byte[] bytes,
+      boolean contentMissing,
+      boolean recovered) {
+    this.failure = failure;
+    this.recovered = recovered;
     this.batch = batch;
     this.bytes = bytes;
     this.contentMissing = contentMissing;
@@ -83,6 +98,29 @@ public final class JournalRow<T extends Stored> {
     }
   }
 
+  /**
+   * Reads a row for an entity that is recovering. A failure is deferred until {@link #batch} is
+   * called, so that the entity can tell it from a failure of the database.
+   */
+  static JournalRow<?> recover(byte[] bytes, Supplier<JournalRow<?>> reader) {
+    try {
+      JournalRow<?> row = reader.get();
+      return new JournalRow<Stored>(row.batch, null, row.bytes, row.contentMissing, true);
+    } catch (RuntimeException | StackOverflowError e) {
+      return new JournalRow<Stored>(null, e, bytes.clone(), false, true);
+    }
+  }
+
+  /** Returns whether the row comes from the journal, as opposed to being about to be written. */
+  public boolean isRecovered() {
+    return recovered;
+  }
+
+  /** Returns whether the stored bytes could be parsed. */
+  public boolean isReadable() {
+    return batch != null;
+  }
+
   /** Returns whether the content of these stored bytes needs a key. */
   public static boolean isEncrypted(byte[] bytes) {
     return EncryptedRowFormat.ciphertext(bytes).isPresent();
@@ -99,6 +137,9 @@ public final class JournalRow<T extends Stored> {
   }
 
   public T batch() {
+    if (batch == null) {
+      throw new IllegalStateException("The stored row cannot be parsed.", failure);
+    }
     return batch;
   }
 

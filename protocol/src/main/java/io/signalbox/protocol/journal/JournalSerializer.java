@@ -45,6 +45,10 @@ public final class JournalSerializer extends SerializerWithStringManifest {
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
+    return JournalRow.recover(bytes, () -> read(bytes, manifest));
+  }
+
+  private static JournalRow<?> read(byte[] bytes, String manifest) {
     return switch (manifest) {
       case RUN -> JournalRow.read(bytes, RunEventBatch.class);
       case SESSION -> JournalRow.read(bytes, SessionEventBatch.class);
@@ -52,7 +56,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
       case QUOTA -> JournalRow.read(bytes, QuotaEventBatch.class);
       case AUDIT_LOG -> JournalRow.read(bytes, AuditLogEventBatch.class);
       default ->
-          throw new NotSerializableException(
+          throw new IllegalArgumentException(
               "The journal contains the unknown journal name " + manifest + ".");
     };
   }

@@ -1,7 +1,9 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,8 +41,15 @@ public sealed interface QuotaReply extends Sent {
     }
   }
 
-  /** The entity has too many pending requests. */
-  record Busy(Duration retryAfter) implements QuotaReply {}
+  /** The entity has too many pending requests, or it is set aside for the given reason. */
+  record Busy(Duration retryAfter, Optional<Refusal> unreadable) implements QuotaReply {
+    @JsonCreator
+    public Busy {}
+
+    public Busy(Duration retryAfter) {
+      this(retryAfter, Optional.empty());
+    }
+  }
 
   record Done() implements QuotaReply {}
 

@@ -116,14 +116,28 @@ public sealed interface ViewQuery {
 
   /** The replies of the views. */
   sealed interface Reply {
-    record Runs(List<RunRow> items, Optional<String> nextCursor) implements Reply {
+    /** A page of runs, and the ids of those that could not be read. */
+    record Runs(List<RunRow> items, Optional<String> nextCursor, List<String> unreadable)
+        implements Reply {
+      public Runs(List<RunRow> items, Optional<String> nextCursor) {
+        this(items, nextCursor, List.of());
+      }
+
       public Runs {
+        unreadable = List.copyOf(unreadable);
         items = List.copyOf(items);
       }
     }
 
-    record Approvals(List<ApprovalView> items, Optional<String> nextCursor) implements Reply {
+    /** A page of approvals, and the ids of those that could not be read. */
+    record Approvals(List<ApprovalView> items, Optional<String> nextCursor, List<String> unreadable)
+        implements Reply {
+      public Approvals(List<ApprovalView> items, Optional<String> nextCursor) {
+        this(items, nextCursor, List.of());
+      }
+
       public Approvals {
+        unreadable = List.copyOf(unreadable);
         items = List.copyOf(items);
       }
     }

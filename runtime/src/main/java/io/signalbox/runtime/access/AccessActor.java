@@ -242,9 +242,7 @@ public final class AccessActor {
       case AccessCommand.Authenticate it -> authenticate(it);
       case AccessCommand.CreateKey it -> create(it);
       case AccessCommand.ListKeys it ->
-          submit(
-              it.replyTo(),
-              connection -> new Reply.Keys(ApiKeyTable.list(connection, it.tenant())));
+          submit(it.replyTo(), connection -> ApiKeyTable.list(connection, it.tenant()));
       case AccessCommand.RevokeKey it -> revoke(it);
       case AccessCommand.RotateKey it -> rotate(it);
       case AccessCommand.RevokeToken it -> revoke(it);

@@ -3,6 +3,7 @@ package io.signalbox.runtime.access;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.journal.UnreadableRows;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -157,7 +158,7 @@ final class ApiKeyTable {
   }
 
   /** Lists the keys that are not revoked, newest first. */
-  static List<AccessCommand.Key> list(Connection connection, String tenant) throws SQLException {
+  static AccessCommand.Reply.Keys list(Connection connection, String tenant) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "select id, principal, roles, created_at, expires_at, scopes from api_key where tenant"
@@ -165,12 +166,15 @@ final class ApiKeyTable {
       statement.setString(1, tenant);
       statement.setInt(2, MAX_LISTED);
       List<AccessCommand.Key> keys = new ArrayList<>();
+      List<String> unreadable = new ArrayList<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          keys.add(readKey(row));
+          String id = row.getString(1);
+          UnreadableRows.read("api_key", id, () -> readKey(row))
+              .ifPresentOrElse(keys::add, () -> unreadable.add(id));
         }
       }
-      return keys;
+      return new AccessCommand.Reply.Keys(keys, unreadable);
     }
   }
 

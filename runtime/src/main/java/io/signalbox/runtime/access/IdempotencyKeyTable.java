@@ -61,7 +61,7 @@ final class IdempotencyKeyTable {
                 + " on conflict (tenant, key) do update"
                 + " set caller = excluded.caller,"
                 + " request_hash = excluded.request_hash, owner = excluded.owner, lapses_at ="
-                + " excluded.lapses_at, status = null, body = null, claimed_at = now() where"
+                + " excluded.lapses_at, status = null, body = null, runs = null, claimed_at = now() where"
                 + " i.claimed_at < now() - "
                 + RETENTION
                 + " or (i.status is null and i.request_hash = excluded.request_hash and "
@@ -85,13 +85,19 @@ final class IdempotencyKeyTable {
       throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
-            "update idempotency set status = ?, body = ?::json where tenant = ? and key = ?"
+            "update idempotency set (status, body, runs) = (?, ?::json, ?) where tenant = ? and key = ?"
                 + " and status is null and owner = ?")) {
       statement.setInt(1, status);
       statement.setString(2, body.toString());
-      statement.setString(3, tenant);
-      statement.setString(4, key);
-      statement.setString(5, node);
+      statement.setArray(
+          3,
+          Sql.textArray(
+              connection,
+              body.path(AccessCommand.RUNS_FIELD).valueStream().toList(),
+              JsonNode::asText));
+      statement.setString(4, tenant);
+      statement.setString(5, key);
+      statement.setString(6, node);
       statement.executeUpdate();
     }
   }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditArchive.Search;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import java.nio.charset.StandardCharsets;
@@ -133,14 +134,19 @@ final class AuditSearch {
     byte[] payload = row.getBytes(12);
     ObjectNode json = entry.toJson();
     if (payload != null) {
-      json.set("detail", AuditEntryExtractor.detail(readEvent(entry, payload)));
+      UnreadableRows.read(
+              "event_journal",
+              entry.source(),
+              () -> AuditEntryExtractor.detail(readEvent(entry, payload)))
+          .ifPresentOrElse(
+              detail -> json.set("detail", detail), () -> json.put("unreadable", true));
     }
     return json;
   }
 
   private JsonNode readEvent(AuditEntry entry, byte[] payload) throws SQLException {
-    if (!JournalRow.isEncrypted(payload)) {
-      return ChainLink.of(payload).batch().at("/facts/" + entry.place());
+    if (!JournalRow.isEncrypted(payload) || !entry.source().startsWith("run|")) {
+      return ChainLink.of(payload).batch().requiredAt("/facts/" + entry.place());
     }
     return Json.tree(
         rows.readBatch(entry.source(), payload, RunEventBatch.class).facts().get(entry.place()));

@@ -56,7 +56,7 @@ final class AuditViewComparison {
         covered
             ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
             : ahead.contains(new RowId(row.id(), row.seq()));
-    if (covered && link.deletesRun()) {
+    if (covered && link.deletesEarlierRows()) {
       sums.remove(row.id()); // The view dropped the earlier entries when the run was deleted.
     }
     if (inView) {

@@ -30,17 +30,19 @@ public record ChainLink(String digest, Optional<String> previous, JsonNode batch
     return previous.filter(previousDigest::equals).isPresent();
   }
 
-  /** Returns whether the row records that its run and all earlier rows were deleted. */
-  boolean deletesRun() {
-    return batch.at("/facts/0/fact").asText().equals("runDeleted");
+  /** Returns whether the row records that all earlier rows of its entity were deleted. */
+  public boolean deletesEarlierRows() {
+    return batch.at("/facts/0/fact").asText().equals("runDeleted")
+        || batch.at("/facts/0/deletion").isTextual();
   }
 
   /** Returns whether the row records that the content of its run or session was erased. */
   boolean erasesContent() {
     String event = batch.at("/facts/0/fact").asText();
-    return event.equals("runErased")
-        || event.equals("sessionErased")
-        || event.equals("conversationErased");
+    return !deletesEarlierRows()
+        && (event.equals("runErased")
+            || event.equals("sessionErased")
+            || event.equals("conversationErased"));
   }
 
   private static JsonNode parse(byte[] payload) {

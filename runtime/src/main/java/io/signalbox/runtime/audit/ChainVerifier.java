@@ -64,7 +64,7 @@ public final class ChainVerifier {
     private long last;
     private String digest = "";
     private boolean firstRowsMissing;
-    private boolean endsWithDeletion;
+    private boolean hasDeletion;
 
     EntityChain(String id, Optional<ChainHead> head) {
       this.id = id;
@@ -122,7 +122,9 @@ public final class ChainVerifier {
     listener.accept(row, link);
     entity.last = row.seq();
     entity.digest = link.digest();
-    entity.endsWithDeletion = link.deletesRun();
+    // A deleted session can be used again, so its deletion need not be its last row.
+    entity.hasDeletion =
+        link.deletesEarlierRows() || (entity.hasDeletion && row.id().startsWith("session|"));
     erased += link.erasesContent() ? 1 : 0;
     if (row.within()) {
       found.put(row.id(), new ChainHead(0, row.id(), row.seq(), link.digest()));
@@ -138,10 +140,10 @@ public final class ChainVerifier {
   private void finishEntity() {
     current.ifPresent(
         entity -> {
-          if (entity.endsWithDeletion) {
+          if (entity.hasDeletion) {
             deleted++;
           }
-          if (entity.firstRowsMissing && !entity.endsWithDeletion) {
+          if (entity.firstRowsMissing && !entity.hasDeletion) {
             report(new Violation(entity.id, 1, "the first rows are missing"));
           }
           entity

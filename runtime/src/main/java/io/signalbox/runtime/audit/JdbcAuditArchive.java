@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.UnreadableEntityTable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -24,13 +26,15 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 
 /** The audit archive, implemented on the gateway's database. */
 public record JdbcAuditArchive(
     Database database,
     AuditSettings settings,
     ContentKeyStore contentKeys,
-    Function<ErasureRequest, CompletionStage<JsonNode>> eraser)
+    Function<ErasureRequest, CompletionStage<JsonNode>> eraser,
+    Function<DeletionRequest, CompletionStage<Done>> deleter)
     implements AuditArchive {
   @Override
   public CompletionStage<JsonNode> search(Search search) {
@@ -249,5 +253,15 @@ public record JdbcAuditArchive(
   @Override
   public CompletionStage<Optional<String>> findHold(String tenant, String run) {
     return database.call(connection -> LegalHoldTable.findCovering(connection, tenant, run));
+  }
+
+  @Override
+  public CompletionStage<Done> delete(DeletionRequest request) {
+    return deleter.apply(request);
+  }
+
+  @Override
+  public CompletionStage<JsonNode> unreadableEntities(Optional<String> tenant) {
+    return database.call(connection -> UnreadableEntityTable.list(connection, tenant));
   }
 }

@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.CatalogReply.Deleted;
 import io.signalbox.protocol.catalog.CatalogReply.McpStatuses;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
@@ -260,7 +261,11 @@ final class McpServerRepository {
       List<McpServerStatus> found = new ArrayList<>();
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          found.add(readStatus(rows));
+          UnreadableRows.read(
+                  "mcp_server",
+                  rows.getString("tenant") + "|" + rows.getString("digest"),
+                  () -> readStatus(rows))
+              .ifPresent(found::add);
         }
       }
       return found;
@@ -286,7 +291,7 @@ final class McpServerRepository {
               : List.of(),
           Optional.empty());
     } catch (JsonProcessingException e) {
-      throw new SQLException("A stored MCP server cannot be read.", e);
+      throw new IllegalStateException("A stored MCP server cannot be read.", e);
     }
   }
 

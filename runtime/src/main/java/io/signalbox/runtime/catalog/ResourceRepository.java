@@ -82,7 +82,10 @@ final class ResourceRepository {
     lock(connection, tenant, kind, "", name);
     String digest = DefinitionDigests.of(body);
     Optional<CatalogResource> existing = findLatest(connection, tenant, kind, "", name);
-    if (existing.isPresent() && existing.get().digest().equals(digest)) {
+    // The stored body is compared too, so that a damaged one can be replaced with its original.
+    if (existing.isPresent()
+        && existing.get().digest().equals(digest)
+        && DefinitionDigests.of(existing.get().body()).equals(digest)) {
       return new Saved(existing.get(), false);
     }
     long next =

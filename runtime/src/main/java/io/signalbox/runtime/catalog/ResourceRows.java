@@ -1,9 +1,10 @@
 package io.signalbox.runtime.catalog;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -82,16 +83,17 @@ final class ResourceRows {
             result.getString("name"),
             result.getString("version"),
             result.getString("digest"),
-            parseJson(result.getString("body")),
+            readBody(result),
             result.getString("source"),
             result.getTimestamp("created_at").toInstant()));
   }
 
-  private static JsonNode parseJson(String text) throws SQLException {
-    try {
-      return Json.MAPPER.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new SQLException("A stored resource body is not valid JSON.", e);
-    }
+  /** An unreadable body is not an object, so that no reader takes it for a definition. */
+  private static JsonNode readBody(ResultSet result) throws SQLException {
+    return UnreadableRows.read(
+            "resource",
+            result.getString("ordinal"),
+            () -> Sql.parseJson(result.getString("body"), JsonNode.class))
+        .orElse(BooleanNode.FALSE);
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
@@ -8,6 +7,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.TaintRule;
@@ -28,10 +28,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,19 +190,34 @@ final class TenantCatalogCache {
             tenant);
     for (ResourceRows.Row row : rows) {
       CatalogResource it = row.resource();
-      switch (it.kind()) {
-        case "tool" -> parse(it, ToolDefinition.class).ifPresent(t -> tools.put(t.name(), t));
-        case "agent" -> parse(it, AgentDefinition.class).ifPresent(a -> agents.put(a.name(), a));
-        case "budget" -> parse(it, Budget.class).ifPresent(budgets::add);
-        case "freeze" -> parse(it, Freeze.class).ifPresent(freezes::add);
+      Runnable add =
+          () -> {
+            switch (it.kind()) {
+              case "tool" -> put(tools, parse(it, ToolDefinition.class), ToolDefinition::name);
+              case "agent" -> put(agents, parse(it, AgentDefinition.class), AgentDefinition::name);
+              case "budget" -> budgets.add(parse(it, Budget.class));
+              case "freeze" -> freezes.add(parse(it, Freeze.class));
 
-        case "policy" -> policies.add(compilePolicy(it));
-        case "taint-rule" -> taint.add(parseTaintRule(it));
-        case "guardrail" -> parse(it, Guardrail.class).ifPresent(g -> guardrails.put(g.name(), g));
-        case "grant" -> parse(it, StandingGrant.class).ifPresent(g -> grants.put(g.id(), g));
-        case ModelRoute.KIND -> parse(it, ModelRoute.class).ifPresent(r -> routes.put(r.name(), r));
-        case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
-        default -> {} // Other kinds, such as channels, are read when they are needed.
+              case "policy" -> policies.add(compilePolicy(it));
+              case "taint-rule" -> taint.add(parse(it, TaintRule.class));
+              case "guardrail" -> put(guardrails, parse(it, Guardrail.class), Guardrail::name);
+              case "grant" -> put(grants, parse(it, StandingGrant.class), StandingGrant::id);
+              case ModelRoute.KIND -> put(routes, parse(it, ModelRoute.class), ModelRoute::name);
+              case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
+              default -> {} // Other kinds, such as channels, are read when they are needed.
+            }
+          };
+      boolean isAdded =
+          UnreadableRows.read(
+                  "resource",
+                  String.join("|", tenant, it.kind(), it.name()),
+                  () -> {
+                    add.run();
+                    return true;
+                  })
+              .isPresent();
+      if (!isAdded && UnreadableRules.isRestriction(it)) {
+        freezes.add(UnreadableRules.freezeFor(it));
       }
     }
     tools.putAll(builtins);
@@ -220,38 +237,19 @@ final class TenantCatalogCache {
         scheduled);
   }
 
-  /** Fails if the rule is unreadable, because skipping it might allow a call that it forbids. */
-  private static TaintRule parseTaintRule(CatalogResource resource) {
-    return parse(resource, TaintRule.class)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "The taint rule '"
-                        + resource.name()
-                        + "' cannot be read. Replace or delete it."));
+  private static <T> void put(Map<String, T> byName, T value, Function<T, String> name) {
+    byName.put(Objects.requireNonNull(name.apply(value), "The resource has no name."), value);
   }
 
-  /**
-   * Fails if the policy is unreadable, which blocks its tenant, because skipping it might allow a
-   * call that it forbids.
-   */
   private CompiledPolicy compilePolicy(CatalogResource resource) {
-    return parse(resource, Policy.class)
-        .flatMap(it -> policyCache.compile(resource.digest(), it))
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "The policy '" + resource.name() + "' cannot be read. Replace or delete it."));
+    return policyCache
+        .compile(resource.digest(), parse(resource, Policy.class))
+        .orElseThrow(() -> new IllegalStateException("The policy does not compile."));
   }
 
-  private static <T> Optional<T> parse(CatalogResource resource, Class<T> type) {
-    try {
-      return Optional.of(Json.MAPPER.treeToValue(resource.body(), type));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
-      log.error(
-          "The {} '{}' is skipped because it cannot be read.", resource.kind(), resource.name(), e);
-      return Optional.empty();
-    }
+  private static <T> T parse(CatalogResource resource, Class<T> type) {
+    return Objects.requireNonNull(
+        Json.MAPPER.convertValue(resource.body(), type), "The resource has no body.");
   }
 
   private Optional<WorkflowDefinition> parseDefinition(CatalogResource resource) {

@@ -1,11 +1,13 @@
 package io.signalbox.runtime.conversation;
 
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.policy.Policy.Effect;
+import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,13 +17,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /** Assigns each remark of a conversation its position, exactly once. */
 public final class ConversationEntity
@@ -34,6 +40,8 @@ public final class ConversationEntity
   private static final int MAX_REMARKS = 10_000;
 
   private final EntityEncryption seal;
+  private final RecoveryGuard<ConversationEventBatch> recovery;
+  private final Runnable passivate;
 
   /** Appends an event. {@code share} is required with the first event and ignored afterwards. */
   public record Append(
@@ -47,15 +55,33 @@ public final class ConversationEntity
   public record Appended(Optional<ConversationStore.AppendResult> placed, Optional<String> refused)
       implements Sent {}
 
-  public static Behavior<Append> create(String id) {
-    return Behaviors.setup(context -> new ConversationEntity(context.getSystem(), id));
+  public static Behavior<Append> create(String id, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(context -> new ConversationEntity(context, id, shard));
   }
 
-  private ConversationEntity(ActorSystem<?> system, String id) {
+  private ConversationEntity(
+      ActorContext<Append> context, String id, ActorRef<ClusterSharding.ShardCommand> shard) {
     super(
         PersistenceId.ofUniqueId(KEY.name() + "|" + id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(20), 0.2));
+    ActorSystem<?> system = context.getSystem();
+    ActorRef<Append> self = context.getSelf();
     this.seal = new EntityEncryption(system.classicSystem(), persistenceId().id());
+    this.recovery =
+        new RecoveryGuard<>(
+            system.classicSystem(),
+            persistenceId().id(),
+            () -> lastSequenceNumber(context),
+            batch ->
+                batch.facts().stream().anyMatch(ConversationEventBatch.Erased.class::isInstance));
+    this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
+  }
+
+  @Override
+  public SignalHandler<ConversationState> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), _ -> recovery.onRecovered(passivate))
+        .build();
   }
 
   @Override
@@ -66,7 +92,11 @@ public final class ConversationEntity
   @Override
   public EventHandler<ConversationState, JournalRow<ConversationEventBatch>> eventHandler() {
     return (state, row) ->
-        state.apply(seal.decrypt(row, ConversationEventBatch.class).batch(), row.digest());
+        recovery.apply(
+            state,
+            row,
+            () ->
+                state.apply(seal.decrypt(row, ConversationEventBatch.class).batch(), row.digest()));
   }
 
   @Override
@@ -77,12 +107,21 @@ public final class ConversationEntity
 
   private ReplyEffect<JournalRow<ConversationEventBatch>, ConversationState> append(
       ConversationState state, Append it) {
-    boolean first = state.digest().isEmpty();
+    if (recovery.refusal().isPresent() && it.fact() instanceof ConversationEventBatch.Said) {
+      return Effect()
+          .reply(
+              it.replyTo(),
+              new Appended(Optional.empty(), recovery.refusal().map(Refusal::detail)));
+    }
+    String head = recovery.head().orElse(state.digest());
+    boolean first = head.isEmpty();
+    boolean deletes =
+        it.fact() instanceof ConversationEventBatch.Erased erased && erased.deletion().isPresent();
     Appended existing = replyFor(state, it);
     if (existing.placed().isPresent() || (first && it.share().isEmpty())) {
       return Effect().reply(it.replyTo(), existing);
     }
-    if (state.erased()
+    if ((state.erased() && !deletes)
         || (state.placed().size() >= MAX_REMARKS
             && it.fact() instanceof ConversationEventBatch.Said)) {
       return Effect()
@@ -98,11 +137,17 @@ public final class ConversationEntity
     var batch =
         new ConversationEventBatch(
             Instant.now(),
-            state.digest(),
+            head,
             first ? it.share().orElseThrow() : state.share(),
             List.of(it.fact()));
     return Effect()
         .persist(seal.encrypt(batch, first))
+        .thenRun(
+            (ConversationState after) -> {
+              if (after.erased()) {
+                recovery.onHistoryDiscarded();
+              }
+            })
         .thenReply(it.replyTo(), newState -> replyFor(newState, it));
   }
 

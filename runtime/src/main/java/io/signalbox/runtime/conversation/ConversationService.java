@@ -11,7 +11,6 @@ import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.ConversationStore.Entry;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.conversation.Share;
-import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.conversation.ConversationEntity.Appended;
@@ -73,8 +72,8 @@ public record ConversationService(ClusterSharding sharding, Database database, C
   }
 
   /** Erases a conversation. This is idempotent; the view projection destroys the key. */
-  public void erase(ConversationId id, String by, String reason) {
-    ask(id, new ConversationEventBatch.Erased(by, reason), Optional.empty());
+  public void erase(ConversationId id, ConversationEventBatch.Erased event) {
+    ask(id, event, Optional.empty());
   }
 
   private Appended ask(
@@ -122,7 +121,11 @@ public record ConversationService(ClusterSharding sharding, Database database, C
                     SELECT_LAST_ROW,
                     row -> {
                       ConversationEventBatch batch =
-                          JournalRow.read(row.getBytes(2), ConversationEventBatch.class).batch();
+                          new DecryptingRowReader(keys, connection)
+                              .readMetadata(
+                                  id.persistenceId(),
+                                  row.getBytes(2),
+                                  ConversationEventBatch.class);
                       return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
                           ? new Extent(Share.NONE, 0)
                           : new Extent(batch.share(), batch.share().position() + row.getLong(1));

@@ -1,21 +1,10 @@
 package io.signalbox.runtime.erasure;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.agent.SessionEvent;
-import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.audit.ErasureRequest;
-import io.signalbox.protocol.conversation.ConversationId;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.encryption.ContentCipher;
-import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.security.MessageDigest;
 import java.sql.Connection;
@@ -28,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the runs that an erasure request selects, and the sessions in which they took part. */
+/** Finds the runs that an erasure request selects. */
 record ErasureTargetFinder(ContentKeyStore keys, Connection connection) {
   private static final String SELECT_BY_LABELS =
       "select id from run_view where tenant = ? and labels @> cast(? as jsonb)"
@@ -37,9 +26,6 @@ record ErasureTargetFinder(ContentKeyStore keys, Connection connection) {
       "select p.run, p.digest, k.master, k.wrapped from pseudonym p join content_key k"
           + " on k.persistence_id = 'run|' || p.tenant || '|' || p.run"
           + " where p.tenant = ? and k.wrapped is not null order by p.run";
-  private static final String ROWS =
-      "select event_payload from event_journal where persistence_id = ?"
-          + " order by sequence_number";
 
   /** Returns up to the given number of runs, plus one if there are more. */
   List<RunId> runs(ErasureRequest request, int max) throws SQLException {
@@ -87,78 +73,6 @@ record ErasureTargetFinder(ContentKeyStore keys, Connection connection) {
         }
       }
       return found;
-    }
-  }
-
-  /**
-   * The sessions and conversations of a run's agents.
-   *
-   * @param own the sessions that only this run used
-   * @param shared the named sessions, which other runs may use too
-   */
-  record Sessions(Set<SessionId> own, Set<SessionId> shared, Set<ConversationId> conversations) {}
-
-  Sessions sessions(RunId run) throws SQLException {
-    Sessions found =
-        new Sessions(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
-    DecryptingRowReader rows = new DecryptingRowReader(keys, connection);
-    String id = "run|" + run.text();
-    try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
-      statement.setString(1, id);
-      statement.setFetchSize(20);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          rows.readBatch(id, row.getBytes(1), RunEventBatch.class)
-              .facts()
-              .forEach(event -> add(run, event, found));
-        }
-      }
-    }
-    return found;
-  }
-
-  /** Returns the runs that sent messages to a session. */
-  Set<RunId> participatingRuns(SessionId session) throws SQLException {
-    Set<RunId> found = new LinkedHashSet<>();
-    try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
-      statement.setString(1, "session|" + session.text());
-      statement.setFetchSize(20);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          for (SessionEvent event :
-              JournalRow.read(row.getBytes(1), SessionEventBatch.class).batch().facts()) {
-            if (event instanceof SessionEvent.MessageReceived message) {
-              found.add(message.run());
-            }
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  private static void add(RunId run, RunEvent event, Sessions found) {
-    if (event instanceof RunEvent.CallDispatched call
-        && (call.kind() == CallKind.AGENT || call.target().equals(InternalTools.SAY))
-        && call.arguments().has("conversation")) {
-      found
-          .conversations()
-          .add(new ConversationId(run, call.arguments().get("conversation").asText()));
-    }
-    if (event instanceof RunEvent.CallDispatched call && call.kind() == CallKind.AGENT) {
-      JsonNode sessionName = call.arguments().path("session");
-      if (call.arguments().has("hop")
-          || (call.arguments().has("conversation") && sessionName.asText().equals(run.id()))) {
-        // The rows that a fork has copied name the sessions of the original run.
-        if (sessionName.asText().equals(run.id())) {
-          found.own().add(new SessionId(run.tenant(), call.target(), run.id()));
-        }
-      } else if (sessionName.isTextual() && !sessionName.textValue().isEmpty()) {
-        found.shared().add(new SessionId(run.tenant(), call.target(), sessionName.textValue()));
-      } else {
-        String own = run.id() + "-" + call.id();
-        found.own().add(new SessionId(run.tenant(), call.target(), own));
-      }
     }
   }
 }

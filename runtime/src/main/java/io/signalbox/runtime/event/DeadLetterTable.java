@@ -3,6 +3,7 @@ package io.signalbox.runtime.event;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -69,6 +70,7 @@ final class DeadLetterTable {
   static EventCommand.Reply.DeadLetters page(
       Connection connection, String tenant, int limit, Optional<Long> before) throws SQLException {
     List<DeadLetter> items = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
     long last = 0;
     boolean more = false;
     try (PreparedStatement statement =
@@ -78,25 +80,30 @@ final class DeadLetterTable {
       Sql.bind(statement, tenant, before.orElse(Long.MAX_VALUE), limit + 1);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          if (items.size() == limit) {
+          if (items.size() + unreadable.size() == limit) {
             more = true;
             break;
           }
           last = rows.getLong(1);
-          items.add(
-              new DeadLetter(
-                  rows.getString(2),
-                  rows.getString(3),
-                  rows.getTimestamp(4).toInstant(),
-                  rows.getInt(5),
-                  rows.getString(6),
-                  rows.getString(7),
-                  Sql.parseJson(rows.getString(8), JsonNode.class)));
+          String id = rows.getString(2);
+          UnreadableRows.read(
+                  "dead_letter",
+                  id,
+                  () ->
+                      new DeadLetter(
+                          id,
+                          rows.getString(3),
+                          rows.getTimestamp(4).toInstant(),
+                          rows.getInt(5),
+                          rows.getString(6),
+                          rows.getString(7),
+                          Sql.parseJson(rows.getString(8), JsonNode.class)))
+              .ifPresentOrElse(items::add, () -> unreadable.add(id));
         }
       }
     }
     return new EventCommand.Reply.DeadLetters(
-        items, more ? Optional.of(Long.toString(last)) : Optional.empty());
+        items, more ? Optional.of(Long.toString(last)) : Optional.empty(), unreadable);
   }
 
   /** Queues a dead letter for immediate delivery. Returns false if it does not exist. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.FairQueueSql;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -124,25 +125,30 @@ final class DeliveryTable {
           (double) settings.minBackoff().toMillis());
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          CloudEvent event = Sql.parseJson(rows.getString(5), CloudEvent.class);
-          boolean starts = rows.getString(3).equals("start");
-          Optional<String> input = Optional.ofNullable(rows.getString(6));
-          due.add(
-              new EventDelivery(
-                  new RunId(rows.getString(1), rows.getString(2)),
-                  rows.getString(4),
-                  event,
-                  starts
-                      ? Optional.of(
-                          input
-                              .map(it -> Sql.parseJson(it, JsonNode.class))
-                              .orElseGet(() -> Json.tree(List.of(event.toJson()))))
-                      : Optional.empty(),
-                  true));
+          // An unreadable delivery uses up its attempts and becomes a dead letter.
+          UnreadableRows.read("delivery", rows.getString(2), () -> readDue(rows))
+              .ifPresent(due::add);
         }
       }
     }
     return due;
+  }
+
+  private static EventDelivery readDue(ResultSet row) throws SQLException {
+    CloudEvent event = Sql.parseJson(row.getString(5), CloudEvent.class);
+    boolean starts = row.getString(3).equals("start");
+    Optional<String> input = Optional.ofNullable(row.getString(6));
+    return new EventDelivery(
+        new RunId(row.getString(1), row.getString(2)),
+        row.getString(4),
+        event,
+        starts
+            ? Optional.of(
+                input
+                    .map(it -> Sql.parseJson(it, JsonNode.class))
+                    .orElseGet(() -> Json.tree(List.of(event.toJson()))))
+            : Optional.empty(),
+        true);
   }
 
   /** Deletes accepted deliveries that are older than the given age. */

@@ -2,6 +2,7 @@ package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.match.EventMatcher;
 import io.signalbox.runtime.match.EventRoutingKey;
@@ -145,11 +146,16 @@ final class LateSubscriberMatcher {
           max);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          CloudEvent event = Sql.parseJson(rows.getString(1), CloudEvent.class);
-          if (matches(subscription, keys, event.toJson())) {
-            found.add(
-                new EventDelivery(subscription.run(), subscription.id(), event, Optional.empty()));
-          }
+          UnreadableRows.read(
+                  "inbox",
+                  subscription.run().tenant(),
+                  () -> Sql.parseJson(rows.getString(1), CloudEvent.class))
+              .filter(event -> matches(subscription, keys, event.toJson()))
+              .ifPresent(
+                  event ->
+                      found.add(
+                          new EventDelivery(
+                              subscription.run(), subscription.id(), event, Optional.empty())));
         }
       }
     }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.event;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.event.EventInbox.Arrival;
 import io.signalbox.runtime.match.EventMatcher;
 import io.signalbox.runtime.match.EventRoutingKey;
@@ -100,8 +101,14 @@ final class SubscriberFinder {
         while (rows.next()) {
           Arrival arrival = arrivals.get(rows.getInt(1));
           RunId run = new RunId(arrival.tenant(), rows.getString(2));
-          EventFilter filter = Sql.parseJson(rows.getString(4), EventFilter.class);
-          if (EventMatcher.mayMatch(filter, envelopes.get(rows.getInt(1)))
+          Optional<EventFilter> filter =
+              UnreadableRows.read(
+                  "subscription",
+                  rows.getString(3),
+                  () -> Sql.parseJson(rows.getString(4), EventFilter.class));
+          // The run applies its own filter, so it can be given an event that may not match.
+          if ((filter.isEmpty()
+                  || EventMatcher.mayMatch(filter.get(), envelopes.get(rows.getInt(1))))
               && matches.add(new Match(rows.getInt(1), run, rows.getString(3)))) {
             chunk.add(new EventDelivery(run, rows.getString(3), arrival.event(), Optional.empty()));
           }

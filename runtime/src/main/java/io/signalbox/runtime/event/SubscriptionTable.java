@@ -3,6 +3,7 @@ package io.signalbox.runtime.event;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -92,9 +93,10 @@ public final class SubscriptionTable {
       Sql.bind(statement, run.tenant(), run.id());
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          filtersById
-              .computeIfAbsent(rows.getString(1), _ -> new ArrayList<>())
-              .add(Sql.parseJson(rows.getString(2), EventFilter.class));
+          String id = rows.getString(1);
+          UnreadableRows.read(
+                  "subscription", id, () -> Sql.parseJson(rows.getString(2), EventFilter.class))
+              .ifPresent(it -> filtersById.computeIfAbsent(id, _ -> new ArrayList<>()).add(it));
         }
       }
     }

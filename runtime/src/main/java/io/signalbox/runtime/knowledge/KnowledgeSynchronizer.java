@@ -51,8 +51,9 @@ public record KnowledgeSynchronizer(
       List<DueCollection> due =
           database.callOrRefuse(
               connection ->
-                  Sql.query(
+                  Sql.queryReadable(
                       connection,
+                      "library",
                       CLAIM_DUE,
                       row ->
                           new DueCollection(

@@ -4,6 +4,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -105,7 +106,13 @@ final class LifecycleSinkTable {
           lastPosition = Optional.of(position);
           if (row.getString(4).equals("turn")) {
             String id = row.getString(3);
-            RunEventBatch eventBatch = reader.readBatch(id, payload, RunEventBatch.class);
+            Optional<RunEventBatch> readable =
+                UnreadableRows.read(
+                    "event_journal", id, () -> reader.readBatch(id, payload, RunEventBatch.class));
+            if (readable.isEmpty()) {
+              continue;
+            }
+            RunEventBatch eventBatch = readable.get();
             RunId run = RunId.parse(id.substring(id.indexOf('|') + 1));
             WorkflowRef workflow = workflows.get(id);
             if (workflow == null) {
@@ -131,7 +138,11 @@ final class LifecycleSinkTable {
       statement.setString(1, persistenceId);
       try (ResultSet row = statement.executeQuery()) {
         return row.next()
-            ? startedWorkflow(JournalRow.read(row.getBytes(1), RunEventBatch.class).batch())
+            ? UnreadableRows.read(
+                    "event_journal",
+                    persistenceId,
+                    () -> JournalRow.read(row.getBytes(1), RunEventBatch.class).batch())
+                .flatMap(LifecycleSinkTable::startedWorkflow)
                 .orElse(UNKNOWN_WORKFLOW)
             : UNKNOWN_WORKFLOW;
       }

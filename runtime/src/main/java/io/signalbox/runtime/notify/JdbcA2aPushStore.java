@@ -66,10 +66,11 @@ public record JdbcA2aPushStore(
   public List<PushConfig> list(RunId task) {
     return database.callOrRefuse(
         connection ->
-            Sql.query(
+            Sql.queryReadable(
                 connection,
-                "select push from a2a_push where tenant = ? and task = ? order by id",
-                row -> Sql.parseJson(row.getString(1), PushConfig.class),
+                "a2a_push",
+                "select task, id, push from a2a_push where tenant = ? and task = ? order by id",
+                row -> Sql.parseJson(row.getString(3), PushConfig.class),
                 task.tenant(),
                 task.id()));
   }
@@ -90,8 +91,9 @@ public record JdbcA2aPushStore(
     database
         .callOrRefuse(
             connection ->
-                Sql.query(
+                Sql.queryReadable(
                     connection,
+                    "a2a_push",
                     DUE,
                     row ->
                         new Due(

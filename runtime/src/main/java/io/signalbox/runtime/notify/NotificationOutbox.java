@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalView;
@@ -82,23 +83,9 @@ final class NotificationOutbox {
       statement.setLong(3, lease.toMillis());
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          due.add(
-              new Due(
-                  row.getString(1),
-                  row.getString(2),
-                  row.getString(3),
-                  row.getString(4),
-                  row.getString(5),
-                  row.getString(6),
-                  Optional.of(row.getString(7))
-                      .filter(it -> !it.equals("budget"))
-                      .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
-                  read(row.getString(13), BudgetNotice.class),
-                  row.getInt(8),
-                  read(row.getString(9), ApprovalView.class),
-                  read(row.getString(10), NotificationChannel.class),
-                  read(row.getString(11), JsonNode.class),
-                  row.getBoolean(12)));
+          // An unreadable notification is tried again when its lease ends.
+          UnreadableRows.read("notification", row.getString(2), () -> readDue(row))
+              .ifPresent(due::add);
         }
       }
     }
@@ -203,5 +190,24 @@ final class NotificationOutbox {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("A stored value is not a valid " + type + ".", e);
     }
+  }
+
+  private static Due readDue(ResultSet row) throws SQLException {
+    return new Due(
+        row.getString(1),
+        row.getString(2),
+        row.getString(3),
+        row.getString(4),
+        row.getString(5),
+        row.getString(6),
+        Optional.of(row.getString(7))
+            .filter(it -> !it.equals("budget"))
+            .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
+        read(row.getString(13), BudgetNotice.class),
+        row.getInt(8),
+        read(row.getString(9), ApprovalView.class),
+        read(row.getString(10), NotificationChannel.class),
+        read(row.getString(11), JsonNode.class),
+        row.getBoolean(12));
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.QuotaReply.Gauge;
+import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.storage.Database;
 import java.time.Duration;
@@ -84,6 +85,7 @@ public final class QuotaEntity
   private final List<QuotaCommand> queue = new ArrayList<>();
   private final BudgetNoticeTracker notices = new BudgetNoticeTracker();
   private final BudgetNoticeReporter reporter;
+  private final RecoveryGuard<QuotaEventBatch> recovery;
   private boolean ready;
   private boolean loading;
   private boolean flushing;
@@ -124,6 +126,12 @@ public final class QuotaEntity
     this.clock = clock;
     this.context = context;
     this.shard = shard;
+    this.recovery =
+        new RecoveryGuard<>(
+            context.getSystem().classicSystem(),
+            persistenceId().id(),
+            () -> lastSequenceNumber(context),
+            _ -> false);
     this.sweepAt = clock.instant().plus(settings.sweepEvery());
   }
 
@@ -134,7 +142,9 @@ public final class QuotaEntity
 
   @Override
   public EventHandler<Kept, JournalRow<QuotaEventBatch>> eventHandler() {
-    return (stored, row) -> new Kept(stored.state().apply(row.batch()), row.digest());
+    return (stored, row) ->
+        recovery.apply(
+            stored, row, () -> new Kept(stored.state().apply(row.batch()), row.digest()));
   }
 
   @Override
@@ -147,7 +157,11 @@ public final class QuotaEntity
     return newSignalHandlerBuilder()
         .onSignal(
             RecoveryCompleted.instance(),
-            _ -> context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE))
+            _ -> {
+              context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
+              ActorRef<QuotaCommand> self = context.getSelf();
+              recovery.onRecovered(() -> self.tell(InternalCommand.IDLE));
+            })
         .build();
   }
 
@@ -191,6 +205,10 @@ public final class QuotaEntity
    */
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueue(
       QuotaCommand command, ActorRef<QuotaReply> replyTo) {
+    if (recovery.refusal().isPresent()) {
+      return Effect()
+          .reply(replyTo, new QuotaReply.Busy(Duration.ofSeconds(2), recovery.refusal()));
+    }
     if (queue.size() >= settings.maxQueuedRequests()) {
       return Effect().reply(replyTo, new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
@@ -205,8 +223,8 @@ public final class QuotaEntity
   /** Queues a settlement. No caller waits for it, so it can share a row with the next request. */
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> enqueueSettle(
       QuotaCommand.Settle command) {
-    if (queue.size() >= settings.maxQueuedRequests()) {
-      return Effect().reply(command.replyTo(), new QuotaReply.Busy(Duration.ofSeconds(1)));
+    if (recovery.refusal().isPresent() || queue.size() >= settings.maxQueuedRequests()) {
+      return enqueue(command, command.replyTo());
     }
     if (queue.isEmpty() && !flushing) {
       context.scheduleOnce(SETTLE_DELAY, context.getSelf(), InternalCommand.FLUSH);
@@ -294,7 +312,7 @@ public final class QuotaEntity
                 it.replyTo(), reporter.delete(it.budget()).thenApply(_ -> new QuotaReply.Done())));
       }
       case QuotaCommand.Show it -> {
-        List<Gauge> gauges = gauges(decider.state(), it.budget());
+        List<Gauge> gauges = QuotaGauges.of(decider.state(), it.budget());
         yield budgets.stream()
             .filter(budget -> budget.name().equals(it.budget()) && budget.costMicros().isPresent())
             .findFirst()
@@ -329,20 +347,5 @@ public final class QuotaEntity
     }
     queue.clear();
     return Effect().noReply();
-  }
-
-  private static List<Gauge> gauges(QuotaState state, String budget) {
-    return state.counters().entrySet().stream()
-        .filter(it -> QuotaCounterId.of(it.getKey()).budget().equals(budget))
-        .sorted(java.util.Map.Entry.comparingByKey())
-        .limit(1000)
-        .map(
-            it -> {
-              QuotaCounterId id = QuotaCounterId.of(it.getKey());
-              QuotaCounter counter = it.getValue();
-              return new Gauge(
-                  id.value(), id.periodStart(), counter.used(), counter.reserved(), counter.open());
-            })
-        .toList();
   }
 }

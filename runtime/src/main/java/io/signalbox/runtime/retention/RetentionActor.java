@@ -2,10 +2,14 @@ package io.signalbox.runtime.retention;
 
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.blob.BlobGarbageCollector;
 import io.signalbox.runtime.blob.BlobSettings;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.IdleJournalCleaner;
+import io.signalbox.runtime.erasure.JournalRemover;
+import io.signalbox.runtime.erasure.RunRemainsCleaner;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.ThreadCleaner;
 import java.time.Duration;
@@ -13,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -22,9 +27,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
  * Performs the periodic cleanup. It asks expired runs to delete themselves one at a time, purges
- * the journals of deleted runs, collects unreferenced blobs and model calls, archives old journals,
- * prunes checkpoints, and rewraps content keys after a master key change. Every node runs one, and
- * all of its work is idempotent.
+ * the journals of deleted runs, deletes their sessions and idle ones, collects unreferenced blobs
+ * and model calls, archives old journals, prunes checkpoints, and rewraps content keys after a
+ * master key change. Every node runs one, and all of its work is idempotent.
  */
 public final class RetentionActor {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -56,6 +61,14 @@ public final class RetentionActor {
 
   private record ThreadsCleaned(boolean more) implements Command {}
 
+  private record CleanRemains() implements Command {}
+
+  private record RemainsCleaned(boolean more) implements Command {}
+
+  private record DeleteIdle() implements Command {}
+
+  private record IdleDeleted() implements Command {}
+
   private record PruneCheckpoints() implements Command {}
 
   private record CheckpointsPruned() implements Command {}
@@ -73,6 +86,8 @@ public final class RetentionActor {
   private final BlobSettings blobs;
   private final CheckpointSigner signer;
   private final ContentKeyStore keys;
+  private final RunRemainsCleaner remains;
+  private final IdleJournalCleaner idle;
   private final Deque<ExpiredRunFinder.ExpiredRun> waiting = new ArrayDeque<>();
   private boolean batchWasFull;
 
@@ -90,6 +105,13 @@ public final class RetentionActor {
     this.blobs = blobs;
     this.signer = signer;
     this.keys = ContentKeyStore.of(Adapter.toClassic(context.getSystem()));
+    this.remains = new RunRemainsCleaner(context.getSystem(), database, keys);
+    this.idle =
+        new IdleJournalCleaner(database, new JournalRemover(context.getSystem(), database, keys));
+    schedule(new CleanRemains(), PURGE_INTERVAL);
+    if (settings.idleSessions().isPresent() || settings.idleConversations().isPresent()) {
+      schedule(new DeleteIdle(), settings.checkEvery());
+    }
     schedule(new PruneCheckpoints(), PRUNE_INTERVAL);
     schedule(new Rewrap(), PURGE_INTERVAL); // The master key changes only with a restart.
     schedule(new PurgeBatch(), PURGE_INTERVAL);
@@ -170,6 +192,20 @@ public final class RetentionActor {
                       new ThreadCleaner(keys, settings.keepCompleted()).cleanBatch(connection)));
       case ThreadsCleaned cleaned ->
           schedule(new CleanThreads(), cleaned.more() ? Duration.ZERO : PURGE_INTERVAL);
+      case CleanRemains step ->
+          pipeBlocking(step, PURGE_INTERVAL, () -> new RemainsCleaned(remains.cleanBatch()));
+      case RemainsCleaned cleaned ->
+          schedule(new CleanRemains(), cleaned.more() ? Duration.ZERO : PURGE_INTERVAL);
+      case DeleteIdle step ->
+          pipeBlocking(
+              step,
+              settings.checkEvery(),
+              () -> {
+                settings.idleSessions().ifPresent(idle::deleteSessions);
+                settings.idleConversations().ifPresent(idle::deleteConversations);
+                return new IdleDeleted();
+              });
+      case IdleDeleted _ -> schedule(new DeleteIdle(), settings.checkEvery());
       case PruneCheckpoints prune ->
           pipe(
               prune,
@@ -227,6 +263,12 @@ public final class RetentionActor {
   private void pipe(Command retry, Duration pause, Database.Work<Command> work) {
     context.pipeToSelf(
         database.call(work),
+        (done, failure) -> failure == null ? done : new Failed(retry, pause, failure));
+  }
+
+  private void pipeBlocking(Command retry, Duration pause, Supplier<Command> work) {
+    context.pipeToSelf(
+        Blocking.runOnVirtualThread(work),
         (done, failure) -> failure == null ? done : new Failed(retry, pause, failure));
   }
 

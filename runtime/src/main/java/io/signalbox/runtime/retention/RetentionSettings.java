@@ -14,9 +14,16 @@ import java.util.Set;
  * @param batch the number of runs found, and of journal rows deleted, at a time
  * @param rules the first matching rule applies; a run that matches none is kept
  * @param archiveAfter when the journal of an ended run is archived; never if absent
+ * @param idleSessions how long an unused named session is kept; forever if absent
+ * @param idleConversations how long an unused conversation is kept; forever if absent
  */
 public record RetentionSettings(
-    Duration checkEvery, int batch, List<Rule> rules, Optional<Duration> archiveAfter) {
+    Duration checkEvery,
+    int batch,
+    List<Rule> rules,
+    Optional<Duration> archiveAfter,
+    Optional<Duration> idleSessions,
+    Optional<Duration> idleConversations) {
   private static final Set<String> STATUSES = Set.of("completed", "faulted", "cancelled");
 
   /**
@@ -43,6 +50,12 @@ public record RetentionSettings(
     }
   }
 
+  /** Creates settings that keep idle sessions and conversations. */
+  public RetentionSettings(
+      Duration checkEvery, int batch, List<Rule> rules, Optional<Duration> archiveAfter) {
+    this(checkEvery, batch, rules, archiveAfter, Optional.empty(), Optional.empty());
+  }
+
   /** Reads {@code signalbox.runtime.retention}. */
   public static RetentionSettings from(Config retention) {
     List<Rule> rules = new ArrayList<>();
@@ -58,7 +71,15 @@ public record RetentionSettings(
         rules,
         Optional.of(retention)
             .filter(it -> !it.getString("archive-after").equals("never"))
-            .map(it -> it.getDuration("archive-after")));
+            .map(it -> it.getDuration("archive-after")),
+        period(retention, "idle-sessions"),
+        period(retention, "idle-conversations"));
+  }
+
+  private static Optional<Duration> period(Config retention, String key) {
+    return retention.getString(key).equals("forever")
+        ? Optional.empty()
+        : Optional.of(retention.getDuration(key));
   }
 
   private static void readRules(Optional<String> namespace, Config keep, List<Rule> rules) {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.journal.UnreadableRows;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -91,5 +92,19 @@ public final class Sql {
       throws SQLException {
     return Optional.ofNullable(row.getObject(column, OffsetDateTime.class))
         .map(OffsetDateTime::toInstant);
+  }
+
+  /**
+   * Like {@link #query}, but skips the rows of this table that the mapper cannot read. The first
+   * two columns must identify a row.
+   */
+  public static <T> List<T> queryReadable(
+      Connection connection, String table, String sql, RowMapper<T> mapper, Object... parameters)
+      throws SQLException {
+    RowMapper<Optional<T>> tolerant =
+        row ->
+            UnreadableRows.read(
+                table, row.getString(1) + "|" + row.getString(2), () -> mapper.map(row));
+    return query(connection, sql, tolerant, parameters).stream().flatMap(Optional::stream).toList();
   }
 }

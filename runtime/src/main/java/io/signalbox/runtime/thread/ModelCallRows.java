@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -61,8 +62,18 @@ final class ModelCallRows {
 
   private static ModelCallRecord read(ResultSet row) throws SQLException {
     Map<String, String> tags = new HashMap<>();
-    Sql.parseJson(row.getString("tags"), JsonNode.class)
-        .forEachEntry((name, value) -> tags.put(name, value.asText()));
+    String id = row.getString("id");
+    Optional<ModelApi> api =
+        UnreadableRows.read(
+            "model_call", id, () -> ModelApi.parse(row.getString("api")).orElseThrow());
+    Optional<JsonNode> stored =
+        UnreadableRows.read(
+            "model_call", id, () -> Sql.parseJson(row.getString("tags"), JsonNode.class));
+    stored.ifPresent(it -> it.forEachEntry((name, value) -> tags.put(name, value.asText())));
+    if (api.isEmpty() || stored.isEmpty()) {
+      // The call stays in the log, because its usage is in the totals.
+      tags.put("unreadable", api.isEmpty() ? "api" : "tags");
+    }
     UUID thread = row.getObject("thread", UUID.class);
     UUID request = row.getObject("request", UUID.class);
     return new ModelCallRecord(
@@ -79,7 +90,7 @@ final class ModelCallRows {
             ? Optional.empty()
             : Optional.of(
                 new StoredRequest(ThreadDigests.format(thread), ThreadDigests.format(request))),
-        ModelApi.parse(row.getString("api")).orElseThrow(),
+        api.orElse(ModelApi.CHAT),
         row.getString("model"),
         new ModelCallRecord.Result(
             row.getInt("status"),

@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainHead;
+import io.signalbox.runtime.audit.ChainLink;
 import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -95,8 +96,9 @@ final class ChainHeadTracker {
   private static boolean isDeletion(StoredJournalRow row) {
     try {
       return row.manifest().equals("turn")
-          && row.parse(RunEventBatch.class).batch().facts().stream()
-              .anyMatch(RunEvent.RunDeleted.class::isInstance);
+          ? row.parse(RunEventBatch.class).batch().facts().stream()
+              .anyMatch(RunEvent.RunDeleted.class::isInstance)
+          : ChainLink.of(row.payload()).deletesEarlierRows();
     } catch (ViewConsistencyException unreadable) {
       return false; // The missing rows are the more important error to report.
     }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.ViewQuery.ListDecidable;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -34,34 +35,37 @@ final class DecidableApprovalQuery {
 
   private DecidableApprovalQuery() {}
 
-  private record Candidate(PageCursor cursor, String namespace, ApprovalView approval) {}
+  private record Candidate(PageCursor cursor, String namespace, Optional<ApprovalView> approval) {}
 
   static Reply page(Connection connection, ListDecidable query) throws SQLException {
     int size = Math.clamp(query.limit(), 1, PageQuery.MAX_SIZE);
     List<ApprovalView> found = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
     PageCursor cursor =
         query.cursor().map(PageCursor::parse).orElse(new PageCursor(Instant.EPOCH, ""));
     for (int read = 0; read < MAX_SCANNED; read += BATCH_SIZE) {
       List<Candidate> batch = readAfter(connection, query, cursor);
       for (Candidate it : batch) {
         if (found.size() == size) {
-          return new Reply.Approvals(found, Optional.of(cursor.encode()));
+          return new Reply.Approvals(found, Optional.of(cursor.encode()), unreadable);
         }
         cursor = it.cursor();
-        if (canDecide(query.by(), it, query.now())) {
-          found.add(it.approval());
+        if (it.approval().isEmpty()) {
+          unreadable.add(cursor.id());
+        } else if (canDecide(query.by(), it, query.now())) {
+          found.add(it.approval().get());
         }
       }
       if (batch.size() < BATCH_SIZE) {
-        return new Reply.Approvals(found, Optional.empty());
+        return new Reply.Approvals(found, Optional.empty(), unreadable);
       }
     }
-    return new Reply.Approvals(found, Optional.of(cursor.encode()));
+    return new Reply.Approvals(found, Optional.of(cursor.encode()), unreadable);
   }
 
   private static boolean canDecide(Principal by, Candidate it, Instant now) {
     return by.rights().allowsIn(it.namespace(), "approval:decide")
-        && ApprovalRules.checkMayDecide(it.approval(), by, now).isEmpty();
+        && ApprovalRules.checkMayDecide(it.approval().orElseThrow(), by, now).isEmpty();
   }
 
   private static List<Candidate> readAfter(
@@ -86,6 +90,9 @@ final class DecidableApprovalQuery {
             new Candidate(
                 new PageCursor(ViewRows.instant(row, "ends_at"), row.getString("id")),
                 row.getString("namespace"),
-                ViewRows.fromJson(row.getString("body"), VIEW)));
+                UnreadableRows.read(
+                    "approval_view",
+                    row.getString("id"),
+                    () -> ViewRows.fromJson(row.getString("body"), VIEW))));
   }
 }

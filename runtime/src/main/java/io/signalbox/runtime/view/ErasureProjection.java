@@ -1,10 +1,12 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.AuditEntryWriter;
 import io.signalbox.runtime.storage.BulkRows;
 import io.signalbox.runtime.thread.ThreadCleaner;
 import java.sql.Connection;
@@ -35,7 +37,9 @@ final class ErasureProjection {
           returning b.tenant, b.digest),
         large as (update blob b set erased = true from referred
           where (b.tenant, b.digest) = (referred.tenant, referred.digest)),
-        calls as (%s),
+        forked as (delete from run_fork f using gone
+        where f.tenant = gone.tenant and f.run = gone.run),
+      calls as (%s),
         kept as (delete from snapshot s using gone where s.persistence_id = gone.id)
       update content_key k set wrapped = null, erased_at = cast(gone.at as timestamptz)
       from gone where k.persistence_id = gone.id
@@ -43,6 +47,12 @@ final class ErasureProjection {
           .formatted(ThreadCleaner.schedule("gone", "erased"));
 
   private final BulkRows rows = new BulkRows(3);
+  private final BulkRows forks = new BulkRows(3);
+  private final JournalDeletionProjection deletions;
+
+  ErasureProjection(AuditEntryWriter entries) {
+    this.deletions = new JournalDeletionProjection(entries);
+  }
 
   void add(StoredJournalRow row, RunEventBatch batch) {
     for (RunEvent event : batch.facts()) {
@@ -50,27 +60,45 @@ final class ErasureProjection {
         String id = row.persistenceId();
         String run = id.substring(id.indexOf('|', id.indexOf('|') + 1) + 1);
         rows.add(id, run, batch.at().toString());
+      } else if (event instanceof RunEvent.RunForked fork) {
+        RunId run = RunId.parse(row.entityId());
+        forks.add(run.tenant(), fork.run(), run.id());
       }
     }
   }
 
   /** Records an erasure if the session's row contains one, and returns whether it does. */
   boolean add(StoredJournalRow row, SessionEventBatch batch) {
-    boolean erases = batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance);
-    if (erases) {
-      // A session has no rows in the tables of runs.
-      rows.add(row.persistenceId(), null, batch.at().toString());
+    batch.claims().ifPresent(digests -> deletions.keepBlobs(row, digests));
+    for (SessionEvent event : batch.facts()) {
+      if (event instanceof SessionEvent.SessionErased it) {
+        if (it.deletion().isPresent()) {
+          deletions.add(row, batch.previous(), batch.at(), it.by(), it.reason());
+        }
+        if (!it.leavesSessionUsable()) {
+          // A session has no rows in the tables of runs.
+          rows.add(row.persistenceId(), null, batch.at().toString());
+        }
+        return true;
+      }
     }
-    return erases;
+    return false;
   }
 
   void add(StoredJournalRow row, ConversationEventBatch batch) {
-    if (batch.facts().getFirst() instanceof ConversationEventBatch.Erased) {
+    if (batch.facts().getFirst() instanceof ConversationEventBatch.Erased it) {
+      if (batch.deletesJournal()) {
+        deletions.add(row, batch.previous(), batch.at(), it.by(), it.reason());
+      }
       rows.add(row.persistenceId(), null, batch.at().toString());
     }
   }
 
   void store(Connection connection) throws SQLException {
+    forks.execute(
+        connection,
+        "insert into run_fork (tenant, source, run) select * from %s on conflict do nothing");
+    deletions.store(connection);
     rows.execute(connection, ERASE);
   }
 }

@@ -11,13 +11,17 @@ import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Reads the rows of sessions directly from the journal. */
 public record JdbcSessionJournals(Database database, ContentKeyStore keys)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
+  private static final SessionEventBatch DELETED_ROW =
+      new SessionEventBatch(Instant.EPOCH, "", List.of(), false);
 
   @Override
   public List<SessionEventBatch> readAfter(SessionId session, long rows) {
@@ -25,8 +29,21 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
     return database.callOrRefuse(
         connection -> {
           DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
-          List<SessionEventBatch> batches = new ArrayList<>();
-          for (byte[] row : EntityJournalReader.readFrom(connection, id, rows + 1, PAGE_SIZE)) {
+          // Callers count rows, so each deleted row is returned as an empty batch.
+          long deleted =
+              Sql.query(
+                      connection,
+                      "select turns from tombstone where persistence_id = ?",
+                      row -> row.getLong(1),
+                      id)
+                  .stream()
+                  .findFirst()
+                  .orElse(0L);
+          List<SessionEventBatch> batches =
+              new ArrayList<>(Collections.nCopies((int) Math.max(0, deleted - rows), DELETED_ROW));
+          for (byte[] row :
+              EntityJournalReader.readFrom(
+                  connection, id, Math.max(rows, deleted) + 1, PAGE_SIZE)) {
             batches.add(reader.readBatch(id, row, SessionEventBatch.class));
           }
           return batches;

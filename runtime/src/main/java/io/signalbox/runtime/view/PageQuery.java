@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.journal.UnreadableRows;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -8,7 +9,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
  * Reads one page of a tenant's table, newest first, starting after the end of the previous page.
@@ -32,13 +32,19 @@ final class PageQuery {
     values.addAll(List.of(parameters));
   }
 
+  /** Builds the reply from the readable rows, the next cursor and the ids of the other rows. */
+  @FunctionalInterface
+  interface PageBuilder<T, R> {
+    R build(List<T> items, Optional<String> nextCursor, List<String> unreadable);
+  }
+
   <T, R> R read(
       Connection connection,
       String columns,
       int limit,
       Optional<String> cursor,
       ViewRows.RowMapper<T> mapper,
-      BiFunction<List<T>, Optional<String>, R> reply)
+      PageBuilder<T, R> reply)
       throws SQLException {
     cursor
         .map(PageCursor::parse)
@@ -48,19 +54,25 @@ final class PageQuery {
         "select id, %2$s, %3$s from %1$s where %4$s order by %2$s desc, id desc limit %5$d"
             .formatted(table, timeColumn, columns, String.join(" and ", conditions), size + 1);
     List<PageCursor> cursors = new ArrayList<>();
-    List<T> items =
+    List<Optional<T>> rows =
         ViewRows.query(
             connection,
             sql,
             this::bind,
             row -> {
               cursors.add(new PageCursor(ViewRows.instant(row, timeColumn), row.getString("id")));
-              return mapper.map(row);
+              return UnreadableRows.read(table, row.getString("id"), () -> mapper.map(row));
             });
-    if (items.size() <= size) {
-      return reply.apply(items, Optional.empty());
+    List<T> items = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
+    for (int i = 0; i < Math.min(size, rows.size()); i++) {
+      String id = cursors.get(i).id();
+      rows.get(i).ifPresentOrElse(items::add, () -> unreadable.add(id));
     }
-    return reply.apply(items.subList(0, size), Optional.of(cursors.get(size - 1).encode()));
+    return reply.build(
+        items,
+        rows.size() <= size ? Optional.empty() : Optional.of(cursors.get(size - 1).encode()),
+        unreadable);
   }
 
   private void bind(PreparedStatement statement) throws SQLException {

@@ -31,7 +31,13 @@ final class RunDeletionProjection {
         referred as (delete from blob_reference b using gone where b.persistence_id = gone.id),
         woken as (delete from wake w using gone
           where w.kind = 'run' and w.entity_id = gone.tenant || '|' || gone.run),
-        calls as (%s),
+        forked as (delete from run_fork f using gone
+        where f.tenant = gone.tenant and f.run = gone.run),
+      given_up as (delete from dead_letter d using gone
+        where d.tenant = gone.tenant and d.run = gone.run),
+      remains as (insert into run_cleanup (tenant, run, action, actor, reason)
+        select tenant, run, 'delete', deleted_by, reason from gone on conflict do nothing),
+      calls as (%s),
         shown as (delete from run_view v using gone
           where v.tenant = gone.tenant and v.id = gone.run)
       insert into tombstone

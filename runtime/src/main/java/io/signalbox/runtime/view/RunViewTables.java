@@ -3,12 +3,14 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Collection;
@@ -68,18 +70,27 @@ final class RunViewTables {
                 new RunId(row.getString(1), row.getString(2)),
                 new WorkflowRef(row.getString(3), row.getString(4), row.getString(5)),
                 row.getString(6),
-                RunStatus.parse(row.getString(7)),
-                ViewRows.fromJson(row.getString(8), LABELS),
+                readOr(row, RunStatus.RUNNING, () -> RunStatus.parse(row.getString(7))),
+                readOr(
+                    row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(8), LABELS))),
                 ViewRows.instant(row, "started_at"),
                 ViewRows.optionalInstant(row, "ended_at"),
                 row.getBoolean(11),
-                ViewRows.fromJson(row.getString(12), OPEN)));
+                readOr(
+                    row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(12), OPEN)))));
+  }
+
+  /** An unreadable column is replaced, because its run's later rows must still be applied. */
+  private static <T> T readOr(
+      ResultSet row, T replacement, UnreadableRows.Conversion<T, SQLException> column)
+      throws SQLException {
+    return UnreadableRows.read("run_view", row.getString(2), column).orElse(replacement);
   }
 
   private Map<RunId, Map<String, ApprovalView>> loadApprovals(List<RunId> ids) throws SQLException {
     String sql =
         PER_RUN.formatted(
-            "select tenant, body from approval_view"
+            "select tenant, body, id from approval_view"
                 + " where status = 'open' and tenant = wanted.tenant and run = wanted.id");
     Map<RunId, Map<String, ApprovalView>> found = new HashMap<>();
     ViewRows.forEach(
@@ -87,10 +98,16 @@ final class RunViewTables {
         sql,
         statement -> bind(statement, ids),
         row -> {
-          ApprovalView approval = ViewRows.fromJson(row.getString(2), new TypeReference<>() {});
-          found
-              .computeIfAbsent(new RunId(row.getString(1), approval.run()), _ -> new HashMap<>())
-              .put(approval.id(), approval);
+          String tenant = row.getString(1);
+          UnreadableRows.read(
+                  "approval_view",
+                  row.getString(3),
+                  () -> ViewRows.fromJson(row.getString(2), new TypeReference<ApprovalView>() {}))
+              .ifPresent(
+                  approval ->
+                      found
+                          .computeIfAbsent(new RunId(tenant, approval.run()), _ -> new HashMap<>())
+                          .put(approval.id(), approval));
         });
     return found;
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.Search;
 import java.sql.Connection;
@@ -61,6 +62,10 @@ record SavedSearchTable(Connection connection, Principal by) {
             new Search(
                 row.getString("id"),
                 row.getString("title"),
-                ViewRows.fromJson(row.getString("query"), QUERY)));
+                UnreadableRows.read(
+                        "saved_search",
+                        row.getString("id"),
+                        () -> ViewRows.fromJson(row.getString("query"), QUERY))
+                    .orElse(Map.of())));
   }
 }

@@ -30,6 +30,6 @@ final class ScheduleListQuery {
                     ViewRows.optionalInstant(row, "next_at"),
                     ViewRows.optionalInstant(row, "last_at"),
                     Optional.ofNullable(row.getString("last_run"))),
-            Reply.Schedules::new);
+            (items, next, _) -> new Reply.Schedules(items, next));
   }
 }

@@ -66,6 +66,6 @@ final class SessionListProjection {
         query.limit(),
         query.cursor(),
         row -> new ViewQuery.SessionRow(row.getString("name"), ViewRows.instant(row, "last_at")),
-        Reply.Sessions::new);
+        (items, next, _) -> new Reply.Sessions(items, next));
   }
 }

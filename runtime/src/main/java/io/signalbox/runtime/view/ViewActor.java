@@ -2,6 +2,7 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -159,6 +160,9 @@ public final class ViewActor {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof InvalidQueryException invalid) {
       return new Reply.Refused(invalid.refusal());
+    }
+    if (cause instanceof RefusalException refused) {
+      return new Reply.Refused(refused.refusal());
     }
     log.warn("Could not query the views: {}", String.valueOf(cause));
     return busy("The views cannot be read at the moment. Retry later.");

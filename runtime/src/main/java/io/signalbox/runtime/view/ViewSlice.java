@@ -5,6 +5,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.AuditEntryWriter;
@@ -39,7 +40,7 @@ final class ViewSlice {
   private final NotificationProjection notifications = new NotificationProjection();
   private final BlobReferenceProjection references = new BlobReferenceProjection();
   private final RunDeletionProjection deletions = new RunDeletionProjection();
-  private final ErasureProjection erasures = new ErasureProjection();
+  private final ErasureProjection erasures = new ErasureProjection(entries);
   private final AgentUsageProjection spending = new AgentUsageProjection();
   private final SessionListProjection sessions = new SessionListProjection();
   private final RunFailureProjection failures = new RunFailureProjection();
@@ -60,10 +61,17 @@ final class ViewSlice {
   ViewSlice(List<StoredJournalRow> rows, Context context) {
     this.context = context;
     for (StoredJournalRow row : rows) {
-      switch (row.manifest()) {
-        case RUN -> applyRunRow(row, context.batch().apply(row));
-        case SESSION -> applySessionRow(row, row.parse(SessionEventBatch.class).batch());
-        default -> applyOtherRow(row);
+      int advances = headAdvances.size();
+      boolean isApplied =
+          UnreadableRows.read("event_journal", row.persistenceId(), () -> apply(row)).isPresent();
+      if (!isApplied && headAdvances.size() == advances) {
+        // The chain goes on, so that one row does not stop the views of all other entities.
+        String id = row.persistenceId();
+        headAdvances.add(
+            Advance.to(
+                row,
+                ChainLink.of(row.payload()).previous().orElse(""),
+                starters.computeIfAbsent(id, context.startedBy())));
       }
     }
     this.runRows = RunViewTables.prepare(runs.values());
@@ -79,6 +87,15 @@ final class ViewSlice {
             .collect(
                 Collectors.groupingBy(row -> Math.floorMod(row.persistenceId().hashCode(), slices)))
             .values());
+  }
+
+  private StoredJournalRow apply(StoredJournalRow row) {
+    switch (row.manifest()) {
+      case RUN -> applyRunRow(row, context.batch().apply(row));
+      case SESSION -> applySessionRow(row, row.parse(SessionEventBatch.class).batch());
+      default -> applyOtherRow(row);
+    }
+    return row;
   }
 
   private void applyRunRow(StoredJournalRow row, RunEventBatch batch) {
@@ -98,7 +115,8 @@ final class ViewSlice {
       entries.markRunDeleted(id, row.sequenceNumber());
       runs.put(runId, RunProjection.empty(runId));
     } else {
-      RunProjection after = current.apply(batch);
+      RunProjection after =
+          UnreadableRows.read("run_view", runId.id(), () -> current.apply(batch)).orElse(current);
       runs.put(runId, after);
       notifications.apply(runId, batch, current, after);
     }
@@ -129,10 +147,10 @@ final class ViewSlice {
   private void applyOtherRow(StoredJournalRow row) {
     ChainLink link = ChainLink.of(row.payload());
     headAdvances.add(Advance.to(row, link.previous().orElse(""), ""));
-    entries.addOtherRow(row.persistenceId(), row.sequenceNumber(), link.batch());
     if (row.persistenceId().startsWith("conversation|")) {
       erasures.add(row, row.parse(ConversationEventBatch.class).batch());
     }
+    entries.addOtherRow(row.persistenceId(), row.sequenceNumber(), link.batch());
   }
 
   List<Advance> headAdvances() {

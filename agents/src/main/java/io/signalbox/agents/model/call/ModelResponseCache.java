@@ -34,7 +34,7 @@ final class ModelResponseCache {
       Map<String, String> headers,
       String digest) {}
 
-  private record Entry(RawJson response, Instant expiresAt) {}
+  private record Entry(RawJson response, Instant expiresAt, ModelRoute route) {}
 
   private final Cache<Key, Entry> entries =
       CacheBuilder.newBuilder()
@@ -64,7 +64,9 @@ final class ModelResponseCache {
             request.headers(),
             JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options"))));
     Entry cached = entries.getIfPresent(key);
-    if (cached != null && cached.expiresAt().isAfter(Instant.now())) {
+    if (cached != null
+        && cached.expiresAt().isAfter(Instant.now())
+        && isSameRevision(cached, route)) {
       ObjectNode body = cached.response().tree();
       return new ModelCallResult.Answered(
           body,
@@ -81,8 +83,14 @@ final class ModelResponseCache {
               .filter(_ -> !request.stream())
               .map(RawJson::scan)
               .orElseGet(() -> RawJson.of(it.body()));
-      entries.put(key, new Entry(response, Instant.now().plus(route.cache().get())));
+      entries.put(key, new Entry(response, Instant.now().plus(route.cache().get()), route));
     }
     return result;
+  }
+
+  /** An erasure changes the revision of its tenant's catalog, whose routes are then read again. */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isSameRevision(Entry entry, ModelRoute route) {
+    return entry.route() == route;
   }
 }

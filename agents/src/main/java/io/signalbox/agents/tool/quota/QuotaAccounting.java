@@ -123,6 +123,12 @@ public final class QuotaAccounting implements QuotaPrefetcher {
           case QuotaReply.Refused refusal -> {
             return Optional.of(toFailure(refusal));
           }
+          case QuotaReply.Busy busy when busy.unreadable().isPresent() -> {
+            return Optional.of(
+                new Outcome.Failed(
+                        "runtime", 409, busy.unreadable().get().detail(), Optional.empty())
+                    .withCode(ErrorCode.ENTITY_UNREADABLE));
+          }
           case QuotaReply.Busy busy -> {
             reason = "it is overloaded";
             pause(busy.retryAfter());

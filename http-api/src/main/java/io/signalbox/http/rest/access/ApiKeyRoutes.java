@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
@@ -148,9 +148,13 @@ public final class ApiKeyRoutes {
         .thenCombine(
             MemberDefaultNotice.loadRoles(modules, call),
             (keys, tenantRoles) ->
-                QueryParameters.pageResponse(
-                    keys.items().stream().map(key -> toJson(key, tenantRoles)).toList(),
-                    Optional.empty()));
+                ListResponses.page(
+                    call,
+                    keys.items(),
+                    AccessCommand.Key::id,
+                    key -> toJson(key, tenantRoles),
+                    Optional.empty(),
+                    keys.unreadable()));
   }
 
   private CompletionStage<ApiResponse> revoke(ApiCall call) {

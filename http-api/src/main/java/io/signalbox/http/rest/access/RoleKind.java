@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Roles, which grant permissions in namespaces and list their members. */
 public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
@@ -35,10 +36,9 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
   }
 
   @Override
-  public CompletionStage<List<ObjectNode>> describeAll(
-      ResourceContext context, List<CatalogResource> stored) {
+  public CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ResourceContext context) {
     return MemberDefaultNotice.loadRoles(context.resources().modules(), context.call())
-        .thenApply(roles -> stored.stream().map(it -> RoleJson.toJson(it, roles)).toList());
+        .thenApply(roles -> it -> RoleJson.toJson(it, roles));
   }
 
   @Override

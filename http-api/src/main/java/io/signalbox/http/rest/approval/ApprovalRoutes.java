@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ApprovalDecisionService;
@@ -74,8 +75,13 @@ public final class ApprovalRoutes {
                 NamespaceFilter.byRun(modules, call, page.items(), ApprovalView::run)
                     .thenApply(
                         items ->
-                            QueryParameters.pageResponse(
-                                items.stream().map(Json::tree).toList(), page.nextCursor())));
+                            ListResponses.page(
+                                call,
+                                items,
+                                ApprovalView::id,
+                                Json::tree,
+                                page.nextCursor(),
+                                page.unreadable())));
   }
 
   /** Lists the approvals that the caller can decide now. */
@@ -94,8 +100,13 @@ public final class ApprovalRoutes {
                     call.caller(), clock.instant(), limit, QueryParameters.cursor(call), to))
         .thenApply(
             page ->
-                QueryParameters.pageResponse(
-                    page.items().stream().map(Json::tree).toList(), page.nextCursor()));
+                ListResponses.page(
+                    call,
+                    page.items(),
+                    ApprovalView::id,
+                    Json::tree,
+                    page.nextCursor(),
+                    page.unreadable()));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {

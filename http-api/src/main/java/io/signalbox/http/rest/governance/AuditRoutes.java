@@ -61,6 +61,7 @@ public final class AuditRoutes {
         HttpEndpoint.get("/v1/audit/keys", _ -> ok(archive.keys())).admin(),
         HttpEndpoint.post("/v1/audit/keys", this::rotateKey).admin(),
         HttpEndpoint.post("/v1/audit/erasures", this::erase).admin(),
+        HttpEndpoint.get("/v1/audit/unreadable", this::listUnreadable).admin(),
         HttpEndpoint.get("/v1/audit/holds", call -> ok(archive.holds(call.tenant()))).admin(),
         HttpEndpoint.put("/v1/audit/holds/{name}", this::placeHold).admin(),
         HttpEndpoint.delete("/v1/audit/holds/{name}", this::releaseHold).admin());
@@ -133,6 +134,13 @@ public final class AuditRoutes {
   private CompletionStage<ApiResponse> rotateKey(ApiCall call) {
     requireOperator(call);
     return archive.rotateKey().thenApply(key -> ApiResponse.created("/v1/audit/keys", key));
+  }
+
+  /** An operator sees the entities of all tenants. */
+  private CompletionStage<ApiResponse> listUnreadable(ApiCall call) {
+    return ok(
+        archive.unreadableEntities(
+            Optional.of(call.tenant()).filter(_ -> !call.caller().operator())));
   }
 
   private static void requireOperator(ApiCall call) {

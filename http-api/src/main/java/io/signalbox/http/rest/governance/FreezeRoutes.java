@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
@@ -115,8 +116,8 @@ public final class FreezeRoutes {
                     call.tenant(), KIND, limit, QueryParameters.cursor(call), replyTo))
         .thenApply(
             page ->
-                QueryParameters.pageResponse(
-                    page.items().stream().map(FreezeRoutes::toJson).toList(), page.nextCursor()));
+                ListResponses.resources(
+                    call, page.items(), FreezeRoutes::toJson, page.nextCursor()));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {

@@ -7,9 +7,9 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -72,13 +72,12 @@ public interface ResourceKind<T> {
 
   /** Returns the body of a GET response. Override it to add data that is not stored. */
   default CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
-    return describeAll(context, List.of(stored)).thenApply(List::getFirst);
+    return renderer(context).thenApply(render -> render.apply(stored));
   }
 
-  /** Returns the items of a list response, one for each resource and in the same order. */
-  default CompletionStage<List<ObjectNode>> describeAll(
-      ResourceContext context, List<CatalogResource> stored) {
-    return CompletableFuture.completedStage(stored.stream().map(this::toJson).toList());
+  /** Returns the function that renders each item of a list response. */
+  default CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ResourceContext context) {
+    return CompletableFuture.completedStage(this::toJson);
   }
 
   /** Removes data that belongs to a deleted resource. The response waits for the result. */

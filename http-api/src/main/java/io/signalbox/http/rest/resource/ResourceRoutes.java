@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
@@ -53,8 +53,11 @@ public final class ResourceRoutes<T> {
         .findPage(call)
         .thenCompose(
             page ->
-                kind.describeAll(context(call), page.items())
-                    .thenApply(items -> QueryParameters.pageResponse(items, page.nextCursor())));
+                kind.renderer(context(call))
+                    .thenApply(
+                        render ->
+                            ListResponses.resources(
+                                call, page.items(), render, page.nextCursor())));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
@@ -136,12 +137,13 @@ public final class RunRoutes {
                     replyTo))
         .thenApply(
             page ->
-                QueryParameters.pageResponse(
-                    NamespaceFilter.byNamespace(call, page.items(), ViewQuery.RunRow::namespace)
-                        .stream()
-                        .map(RunRoutes::toListItem)
-                        .toList(),
-                    page.nextCursor()));
+                ListResponses.page(
+                    call,
+                    NamespaceFilter.byNamespace(call, page.items(), ViewQuery.RunRow::namespace),
+                    ViewQuery.RunRow::id,
+                    RunRoutes::toListItem,
+                    page.nextCursor(),
+                    page.unreadable()));
   }
 
   /** A list item has those fields of a run that the list view stores. */

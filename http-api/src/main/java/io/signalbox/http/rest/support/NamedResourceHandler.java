@@ -3,6 +3,7 @@ package io.signalbox.http.rest.support;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
@@ -11,7 +12,6 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -64,7 +64,7 @@ public final class NamedResourceHandler {
   }
 
   public CompletionStage<ApiResponse> list(ApiCall call) {
-    return findPage(call).thenApply(NamedResourceHandler::page);
+    return findPage(call).thenApply(page -> page(call, page));
   }
 
   /** Finds the page of resources that the request's limit and cursor select. */
@@ -90,12 +90,12 @@ public final class NamedResourceHandler {
             replyTo ->
                 new CatalogCommand.ListVersions(
                     call.tenant(), kind, name, limit, QueryParameters.cursor(call), replyTo))
-        .thenApply(NamedResourceHandler::page);
+        .thenApply(page -> page(call, page));
   }
 
-  private static ApiResponse page(CatalogReply.Page page) {
-    List<ObjectNode> items = page.items().stream().map(NamedResourceHandler::toJson).toList();
-    return QueryParameters.pageResponse(items, page.nextCursor());
+  private static ApiResponse page(ApiCall call, CatalogReply.Page page) {
+    return ListResponses.resources(
+        call, page.items(), NamedResourceHandler::toJson, page.nextCursor());
   }
 
   public CompletionStage<ApiResponse> delete(ApiCall call) {

@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.support;
 
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
@@ -22,6 +23,9 @@ public record QuotaQueryClient(ActorSystem<?> system, Duration timeout) {
             reply -> {
               if (replyType.isInstance(reply)) {
                 return replyType.cast(reply);
+              }
+              if (reply instanceof QuotaReply.Busy busy && busy.unreadable().isPresent()) {
+                throw ProblemMapper.toProblem(busy.unreadable().get());
               }
               throw ProblemException.notReady(
                       "The quota service is overloaded. Retry in a moment.", Duration.ofSeconds(2))

@@ -3,6 +3,7 @@ package io.signalbox.http.rest.workflow;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
@@ -40,8 +41,13 @@ public final class DeadLetterRoutes {
                 NamespaceFilter.byRun(modules, call, page.items(), DeadLetter::run)
                     .thenApply(
                         items ->
-                            QueryParameters.pageResponse(
-                                items.stream().map(Json::tree).toList(), page.next())));
+                            ListResponses.page(
+                                call,
+                                items,
+                                DeadLetter::id,
+                                Json::tree,
+                                page.next(),
+                                page.unreadable())));
   }
 
   private CompletionStage<ApiResponse> resend(ApiCall call) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.RequestBodyReader;
@@ -146,10 +147,10 @@ public final class WorkflowRoutes {
   }
 
   private static ApiResponse listResponse(ApiCall call, CatalogReply.Page page) {
-    return QueryParameters.pageResponse(
-        NamespaceFilter.byNamespace(call, page.items(), CatalogResource::namespace).stream()
-            .map(WorkflowRoutes::toSummary)
-            .toList(),
+    return ListResponses.resources(
+        call,
+        NamespaceFilter.byNamespace(call, page.items(), CatalogResource::namespace),
+        WorkflowRoutes::toSummary,
         page.nextCursor());
   }
 

@@ -37,6 +37,11 @@ public final class EntityEncryption {
       cipher = Optional.of(entityCipher);
       keyLoaded = true;
     }
+    if (!keyLoaded) {
+      // A deleted session may have no encrypted row left that would have loaded its key.
+      cipher = keyExchange.takeRecoveredKeyIfAny(persistenceId);
+      keyLoaded = cipher.isPresent();
+    }
     return JournalRow.of(batch, cipher);
   }
 

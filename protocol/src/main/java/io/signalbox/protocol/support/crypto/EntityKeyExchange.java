@@ -68,8 +68,16 @@ public final class EntityKeyExchange implements Extension {
   Optional<ContentCipher> takeRecoveredKey(String persistenceId) {
     Optional<ContentCipher> found = recoveredKeys.remove(persistenceId);
     if (found == null) {
-      throw new IllegalStateException("The content key of " + persistenceId + " was not loaded.");
+      throw new IllegalStateException(
+          "The content key of "
+              + persistenceId
+              + " is missing, or no configured master key can unwrap it.");
     }
     return found;
+  }
+
+  /** Takes the key of a recovered entity, if it has one. */
+  Optional<ContentCipher> takeRecoveredKeyIfAny(String persistenceId) {
+    return Optional.ofNullable(recoveredKeys.remove(persistenceId)).flatMap(it -> it);
   }
 }

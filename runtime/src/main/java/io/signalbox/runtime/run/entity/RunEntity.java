@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.cluster.LocalShards;
+import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.cluster.UnjournalledCalls;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.catalog.DefinitionCache;
@@ -122,6 +123,8 @@ public final class RunEntity
   private final DecisionMemoryLimiter.Permit memoryPermit;
   private final BatchProcessor batchProcessor;
   private final EntityEncryption cipher;
+  private final RecoveryGuard<RunEventBatch> recoveryGuard;
+  private final Runnable sendPassivate;
   private final UnjournalledCalls.RunCalls unjournalled;
   private final RunInputQueue queue;
   private final RunWakeUpTimer wakeUpTimer;
@@ -187,6 +190,13 @@ public final class RunEntity
     this.cipher =
         new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
     ActorRef<RunCommand> self = context.getSelf();
+    this.sendPassivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
+    this.recoveryGuard =
+        new RecoveryGuard<>(
+            Adapter.toClassic(context.getSystem()),
+            persistenceId().id(),
+            () -> lastSequenceNumber(context),
+            UnreadableRunCommands::isDeletion);
     this.memoryMonitor =
         new RunMemoryMonitor(
             run,
@@ -208,11 +218,7 @@ public final class RunEntity
         new RunInputQueue(
             dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));
     this.wakeUpTimer = new RunWakeUpTimer(dependencies.clock(), timers);
-    this.passivation =
-        new RunPassivation(
-            dependencies.settings().idle(),
-            timers,
-            () -> shard.tell(new ClusterSharding.Passivate<>(self)));
+    this.passivation = new RunPassivation(dependencies.settings().idle(), timers, sendPassivate);
     this.effectRepeater = new PendingEffectRepeater(run, dispatcher, timers);
   }
 
@@ -231,13 +237,16 @@ public final class RunEntity
 
   @Override
   public EventHandler<PersistedRun, JournalRow<RunEventBatch>> eventHandler() {
-    return (persisted, stored) -> {
-      JournalRow<RunEventBatch> row = cipher.decrypt(stored, RunEventBatch.class);
-      return new PersistedRun(
-          phase.stateAfter(row).orElseGet(() -> persisted.state().after(row.batch())),
-          row.digest(),
-          persisted.claimed() || row.batch().claims().isPresent());
-    };
+    return (persisted, stored) ->
+        recoveryGuard.apply(persisted, stored, () -> apply(persisted, stored));
+  }
+
+  private PersistedRun apply(PersistedRun persisted, JournalRow<RunEventBatch> stored) {
+    JournalRow<RunEventBatch> row = cipher.decrypt(stored, RunEventBatch.class);
+    return new PersistedRun(
+        phase.stateAfter(row).orElseGet(() -> persisted.state().after(row.batch())),
+        row.digest(),
+        persisted.claimed() || row.batch().claims().isPresent());
   }
 
   @Override
@@ -255,7 +264,8 @@ public final class RunEntity
 
       @Override
       public PersistedRun fromJournal(Object from) {
-        return ((RunSnapshot) cipher.decrypt(from, SNAPSHOTS)).toPersistedRun();
+        return recoveryGuard.restore(
+            emptyState(), () -> ((RunSnapshot) cipher.decrypt(from, SNAPSHOTS)).toPersistedRun());
       }
     };
   }
@@ -268,6 +278,10 @@ public final class RunEntity
             persisted -> {
               // This object survives the restart that follows a failed write.
               phase = phase.writeEnded();
+              recoveryGuard.onRecovered(sendPassivate);
+              if (recoveryGuard.refusal().isPresent()) {
+                return;
+              }
               passivation.startIdleTimer();
               // This also counts an ended run that is only being read.
               memoryMonitor.measure(persisted.state());
@@ -348,6 +362,9 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> handle(
       PersistedRun persisted, RunCommand command) {
     passivation.onCommand(command);
+    if (recoveryGuard.refusal().isPresent()) {
+      return handleWhileSetAside(persisted, command, recoveryGuard.refusal().get());
+    }
     return switch (command) {
       case RunCommand.Start request -> {
         if (request.settled()) {
@@ -502,6 +519,27 @@ public final class RunEntity
       case InternalRunCommand.Stop _ -> onStop(persisted.state());
       default -> throw new IllegalArgumentException("Unknown run command: " + command.getClass());
     };
+  }
+
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> handleWhileSetAside(
+      PersistedRun persisted, RunCommand command, Refusal refusal) {
+    if (command instanceof InternalRunCommand.Stop) {
+      return Effect().stop().thenNoReply();
+    }
+    Optional<String> head = recoveryGuard.head();
+    if (command instanceof RunCommand.Control request
+        && request.verb() == Verb.DELETE
+        && head.isPresent()) {
+      return Effect()
+          .persist(
+              JournalRow.of(
+                  UnreadableRunCommands.deletion(
+                      persisted.state(), head.get(), request, dependencies.clock().instant())))
+          .thenRun((PersistedRun _) -> recoveryGuard.onHistoryDiscarded())
+          .thenReply(request.replyTo(), (PersistedRun _) -> new RunReply.Done());
+    }
+    UnreadableRunCommands.refuse(command, refusal);
+    return Effect().noReply();
   }
 
   // Receiving inputs

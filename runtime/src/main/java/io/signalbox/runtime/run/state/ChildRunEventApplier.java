@@ -24,7 +24,10 @@ public final class ChildRunEventApplier {
   /** Records the child's run id and workflow version in the call. */
   static RunState pinned(RunState state, RunEvent.ChildPinned event) {
     TaskExecution execution = state.live().get(event.id());
-    if (execution == null || !(execution.work() instanceof TaskState.Calling work)) {
+    // The arguments of an erased run are a placeholder instead of an object.
+    if (execution == null
+        || !(execution.work() instanceof TaskState.Calling work)
+        || !work.arguments().isObject()) {
       return state;
     }
     ObjectNode arguments = work.arguments().deepCopy();

@@ -72,6 +72,8 @@ public final class RunSimulator {
   final List<RunEffect> effects = new ArrayList<>();
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   public RunState state = RunState.UNSTARTED;
+  private RunState erased = RunState.UNSTARTED;
+  private int erasedBatches;
   Optional<Refusal> refusal = Optional.empty();
 
   private RunSimulator(WorkflowDefinition definition) {
@@ -287,6 +289,7 @@ public final class RunSimulator {
         if (after.live().size() < 100 && !after.index().equals(ExecutionIndex.of(after.live()))) {
           throw new AssertionError("index differs after " + decision.events());
         }
+        checkErasedReplay(after);
         state = after;
         effects.addAll(RunEffectDeriver.of(RUN, rules, decision.events(), before, state));
       }
@@ -395,6 +398,16 @@ public final class RunSimulator {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);
+    }
+  }
+
+  /** Replays the newest batch without its content, as the entity of an erased run does. */
+  private void checkErasedReplay(RunState after) {
+    if (erasedBatches == turns.size() - 1
+        && erased.nextSeq() == turns.getLast().firstSeq()
+        && after.live().size() < 100) {
+      erased = ErasedReplay.after(erased, turns.getLast(), after);
+      erasedBatches++;
     }
   }
 }

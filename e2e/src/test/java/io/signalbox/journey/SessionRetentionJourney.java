@@ -1,0 +1,87 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks the retention of sessions and conversations in a database without encryption. */
+@Tag("long")
+class SessionRetentionJourney {
+
+  private static final RecordingService MODEL = open();
+
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          """
+          signalbox.runtime.erasure.key-file = ""
+          signalbox.runtime.retention {
+            check-every = 1 s, idle-sessions = 3 s, idle-conversations = 1 h
+          }
+          signalbox.agents.models.openai { base-url = "%s/v1", api-key = "none" }
+          """
+              .formatted(MODEL.url()));
+
+  private final Client client = GATEWAY.client();
+  private final ErasureScenarios database = new ErasureScenarios(GATEWAY);
+
+  private static RecordingService open() {
+    try {
+      return RecordingService.open().on("/v1/chat", _ -> ErasureScenarios.parrot());
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @AfterAll
+  static void close() throws Exception {
+    MODEL.close();
+  }
+
+  @Test
+  void sessionsGoWithTheirRunOrWhenIdleAndStayForAFork() throws Exception {
+    client.put("/v1/agents/parrot", "{model: openai/parrot}").expect(201);
+    client.deploy(
+        "talks",
+        """
+        do:
+          - alone: {call: agent, with: {agent: parrot, message: hi}}
+          - first: {call: agent, with: {agent: parrot, message: hi, conversation: one}}
+          - second: {call: agent, with: {agent: parrot, message: hi, conversation: two}}
+          - named: {call: agent, with: {agent: parrot, message: hi, session: shared}}
+        """);
+    client.completed(client.start("talks", "id: source"));
+    String shared = "/v1/agents/parrot/sessions/shared";
+    client.get(shared).expect(200);
+    client.send("DELETE", "/v1/runs/source/conversations/two", "").expect(204);
+    client.send("DELETE", "/v1/runs/source/conversations/two", "").problem(404);
+    assertThat(client.get("/v1/runs/source/conversations/two").json().path("items")).isEmpty();
+    Eventually.get(
+        "the idle session is deleted", () -> client.get(shared).status(), it -> it == 404);
+    client.get("/v1/agents/parrot/sessions/source").expect(200);
+
+    String fork =
+        client.post("/v1/runs/source/fork", "{atSeq: 1}").expect(201).json().path("id").asText();
+    client.completed(fork);
+    client.send("DELETE", "/v1/runs/source", "").expect(204);
+    Eventually.get(
+        "the cleanup is postponed",
+        () -> database.count("run_cleanup where run = 'source' and due > now()"),
+        it -> it == 1);
+    assertThat(database.count("tombstone where persistence_id like '%|source|one'")).isZero();
+
+    client.send("DELETE", "/v1/runs/" + fork, "").expect(204);
+    Eventually.get(
+        "no table has the content",
+        () -> {
+          new UnreadableDataScenarios(GATEWAY).execute("update run_cleanup set due = now()");
+          return database.tablesWithMarker();
+        },
+        List::isEmpty);
+    database.assertAuditLogIsValid();
+  }
+}

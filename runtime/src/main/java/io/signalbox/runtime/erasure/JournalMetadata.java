@@ -1,0 +1,139 @@
+package io.signalbox.runtime.erasure;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.conversation.ConversationEventBatch;
+import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Answers questions about runs and sessions from their journals, which unlike the views never lag.
+ * It needs no content, so it works after an erasure, and it skips unreadable rows.
+ */
+record JournalMetadata(Connection connection) {
+
+  private static final String ROWS =
+      "select sequence_number, event_payload from event_journal where persistence_id = ?"
+          + " order by sequence_number";
+
+  /**
+   * The use of a session since it was last deleted.
+   *
+   * @param runs the runs that sent messages to it
+   * @param lastRow 0 if the session never existed
+   * @param isEmpty whether it has no rows to delete
+   * @param isContinued whether it began with the history of another session
+   */
+  record SessionUse(Set<RunId> runs, long lastRow, boolean isEmpty, boolean isContinued) {}
+
+  SessionUse use(SessionId session) throws SQLException {
+    String id = "session|" + session.text();
+    Set<RunId> runs = new LinkedHashSet<>();
+    long lastRow = 0;
+    long deletedAt = 0;
+    boolean isContinued = false;
+    try (PreparedStatement statement = prepare(id);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        lastRow = row.getLong(1);
+        for (SessionEvent event :
+            parse(id, row.getBytes(2), SessionEventBatch.class)
+                .map(SessionEventBatch::facts)
+                .orElse(List.of())) {
+          if (event instanceof SessionEvent.MessageReceived message) {
+            runs.add(message.run());
+          } else if (event instanceof SessionEvent.Continued continued) {
+            isContinued |= !continued.from().equals(session);
+          } else if (event instanceof SessionEvent.SessionErased it && it.deletion().isPresent()) {
+            runs.clear();
+            deletedAt = lastRow;
+            isContinued = false;
+          }
+        }
+      }
+    }
+    return new SessionUse(runs, lastRow, deletedAt == lastRow, isContinued);
+  }
+
+  /** Passes each stored row of an entity to the consumer, in order. */
+  void forEachRow(String id, RowConsumer consumer) throws SQLException {
+    try (PreparedStatement statement = prepare(id);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        consumer.accept(row.getBytes(2));
+      }
+    }
+  }
+
+  /** Receives the stored bytes of a row. */
+  @FunctionalInterface
+  interface RowConsumer {
+    void accept(byte[] payload) throws SQLException;
+  }
+
+  /** Returns whether the child was started by this parent, and has not been deleted. */
+  boolean isChild(RunId parent, RunId child) throws SQLException {
+    return runEvents(child, "asc").stream()
+        .anyMatch(
+            it ->
+                it instanceof RunEvent.RunStarted start
+                    && start.parent().filter(p -> p.run().equals(parent.id())).isPresent());
+  }
+
+  boolean isErasedOrDeleted(RunId run) throws SQLException {
+    return runEvents(run, "desc").stream()
+        .anyMatch(it -> it instanceof RunEvent.RunErased || it instanceof RunEvent.RunDeleted);
+  }
+
+  /** Returns whether the conversation has rows to delete. */
+  boolean exists(ConversationId conversation) throws SQLException {
+    String id = conversation.persistenceId();
+    return endRow(id, "desc")
+        .filter(
+            row ->
+                parse(id, row, ConversationEventBatch.class)
+                    .filter(ConversationEventBatch::deletesJournal)
+                    .isEmpty())
+        .isPresent();
+  }
+
+  private List<RunEvent> runEvents(RunId run, String direction) throws SQLException {
+    String id = "run|" + run.text();
+    return endRow(id, direction)
+        .flatMap(row -> parse(id, row, RunEventBatch.class))
+        .map(RunEventBatch::facts)
+        .orElse(List.of());
+  }
+
+  private Optional<byte[]> endRow(String id, String direction) throws SQLException {
+    return Sql.query(connection, ROWS + " " + direction + " limit 1", it -> it.getBytes(2), id)
+        .stream()
+        .findFirst();
+  }
+
+  private static <T extends Stored> Optional<T> parse(String id, byte[] row, Class<T> type) {
+    return UnreadableRows.read("event_journal", id, () -> JournalRow.read(row, type).batch());
+  }
+
+  private PreparedStatement prepare(String id) throws SQLException {
+    PreparedStatement statement = connection.prepareStatement(ROWS);
+    statement.setString(1, id);
+    statement.setFetchSize(20);
+    return statement;
+  }
+}

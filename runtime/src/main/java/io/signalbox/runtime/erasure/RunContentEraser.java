@@ -1,0 +1,146 @@
+package io.signalbox.runtime.erasure;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.audit.LegalHoldTable;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.JournalRemover.Requester;
+import io.signalbox.runtime.storage.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/**
+ * Erases one run with all its copies and descendants. The work is noted in the table {@code
+ * run_cleanup} first, so that any node completes it after a failure. Methods block.
+ */
+record RunContentEraser(
+    ClusterSharding sharding, Database database, ContentKeyStore keys, JournalRemover journals) {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Adds each run and session to the list {@code erased} or {@code refused} of the result. */
+  void erase(RunId run, Requester requester, ObjectNode result) {
+    boolean isListed =
+        result
+            .path("erased")
+            .valueStream()
+            .anyMatch(it -> it.path("run").asText().equals(run.id()));
+    if (isListed) {
+      return; // The request selected both this run and one of its ancestors.
+    }
+    Optional<String> rejection = database.callOrRefuse(it -> begin(it, run, requester));
+    if (rejection.isEmpty()) {
+      // The named sessions can only be read while the run has its key.
+      RunFootprint footprint = database.callOrRefuse(it -> RunFootprint.of(it, keys, run));
+      rejection = recordErasure(run, requester);
+      if (rejection.isEmpty()) {
+        eraseRelated(run, footprint, requester, result);
+      }
+    }
+    rejection.ifPresent(reason -> ContentEraser.refuse(result, "run", run.id(), reason));
+    database.callOrRefuse(it -> RunCleanupTable.remove(it, run, RunCleanupTable.ERASE));
+  }
+
+  private Optional<String> begin(Connection connection, RunId run, Requester requester)
+      throws SQLException {
+    Optional<String> hold = LegalHoldTable.findCovering(connection, run.tenant(), run.id());
+    if (hold.isPresent()) {
+      return Optional.of("The legal hold " + hold.get() + " keeps this run.");
+    }
+    if (keys.isErased(connection, "run|" + run.text()).isEmpty()) {
+      return Optional.of(
+          "There is no such run, or it began without a content key and can only be deleted.");
+    }
+    RunCleanupTable.addErasure(connection, run, requester);
+    return Optional.empty();
+  }
+
+  private Optional<String> recordErasure(RunId run, Requester requester) {
+    RunReply reply =
+        Blocking.await(
+            sharding
+                .entityRefFor(RunCommand.KEY, run.text())
+                .<RunReply>ask(
+                    to ->
+                        new RunCommand.Control(
+                            RunCommand.Verb.ERASE,
+                            requester.by(),
+                            Optional.of(requester.reason()),
+                            Optional.empty(),
+                            to),
+                    TIMEOUT));
+    return reply instanceof RunReply.Refused refused
+            && !database.callOrRefuse(it -> new JournalMetadata(it).isErasedOrDeleted(run))
+        ? Optional.of(refused.refusal().detail())
+        : Optional.empty();
+  }
+
+  private void eraseRelated(
+      RunId run, RunFootprint footprint, Requester requester, ObjectNode result) {
+    List<String> forks =
+        database.callOrRefuse(
+            connection -> {
+              RunCopyTables copies = new RunCopyTables(connection, run);
+              copies.removeCopies();
+              copies.removeSharedCopies(footprint.events());
+              return RunCleanupTable.findForks(connection, run);
+            });
+    ObjectNode entry = result.withArray("erased").addObject().put("run", run.id());
+    ArrayNode shared = entry.putArray("sharedSessions");
+    forks.forEach(entry.putArray("forks")::add);
+    footprint
+        .conversations()
+        .forEach(it -> journals.removeConversation(it, requester, Optional.empty()));
+    footprint.ownSessions().forEach(it -> eraseSession(it, requester, result));
+    for (SessionId session : footprint.namedSessions()) {
+      shared.add(name(session));
+      deleteIfOnlyErasedRunsUsed(session, requester, result);
+    }
+    footprint.children().forEach(child -> erase(child, requester, result));
+  }
+
+  void eraseSession(SessionId session, Requester requester, ObjectNode result) {
+    journals
+        .removeSession(session, journals.use(session), requester, Optional.empty())
+        .ifPresentOrElse(
+            refusal -> ContentEraser.refuse(result, "session", name(session), refusal.detail()),
+            () -> result.withArray("erased").addObject().put("session", name(session)));
+  }
+
+  /** The session is deleted instead of erased, because its callers may use the name again. */
+  private void deleteIfOnlyErasedRunsUsed(
+      SessionId session, Requester requester, ObjectNode result) {
+    JournalMetadata.SessionUse use = journals.use(session);
+    boolean hasOtherContent =
+        use.isContinued()
+            || database.callOrRefuse(
+                connection -> {
+                  for (RunId run : use.runs()) {
+                    if (!new JournalMetadata(connection).isErasedOrDeleted(run)) {
+                      return true;
+                    }
+                  }
+                  return use.runs().isEmpty();
+                });
+    if (!hasOtherContent) {
+      journals
+          .deleteNamedSession(session, use, requester)
+          .ifPresentOrElse(
+              refusal -> ContentEraser.refuse(result, "session", name(session), refusal.detail()),
+              () -> result.withArray("deleted").addObject().put("session", name(session)));
+    }
+  }
+
+  private static String name(SessionId session) {
+    return session.agent() + "/" + session.session();
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.runtime.erasure;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Removes a run's content from the tables that are not derived from its journal. The journal reader
+ * removes it from the others. Every method is idempotent.
+ */
+record RunCopyTables(Connection connection, RunId run) {
+
+  private static final String RESPONSES =
+      "select ctid::text, status, body::text from idempotency"
+          + " where tenant = ? and runs @> array[cast(? as text)] for update";
+
+  /** Earlier versions do not record the runs, so any mention of the id counts. */
+  private static final String LEGACY_RESPONSES =
+      "select ctid::text, status, body::text from idempotency where tenant = ?"
+          + " and runs is null and status is not null and strpos(body::text, ?) > 0 for update";
+
+  private static final String DELETE_EVENTS =
+      """
+      with emitted as (select cast(? as text) as tenant, source, id from unnest(?, ?) e (source, id)),
+      expected as (delete from delivery d using emitted e
+        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id)),
+      given_up as (delete from dead_letter d using emitted e
+        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id)),
+      correlated as (delete from gathered g using emitted e
+        where (g.tenant, g.source, g.event_id) = (e.tenant, e.source, e.id))
+      delete from inbox i using emitted e where (i.tenant, i.source, i.id) = (e.tenant, e.source, e.id)
+      """;
+
+  /** Each node drops a tenant's cached model responses when the tenant's catalog changes. */
+  private static final String INVALIDATE_RESPONSE_CACHES =
+      """
+      update catalog_version c set version = version + 1 where tenant = ? and exists (
+        select 1 from resource r where r.tenant = c.tenant and r.kind = ? and r.deleted_at is null)
+      """;
+
+  private record StoredResponse(String row, int status, String text) {}
+
+  /** Removes the copies that neither an erased nor a deleted run may leave. */
+  void removeCopies() throws SQLException {
+    scrubResponses(RESPONSES, run.id());
+
+    Sql.update(
+        connection, "delete from a2a_push where tenant = ? and task = ?", run.tenant(), run.id());
+    // The id of a lifecycle event begins with the run's, and its source ends with the tenant.
+    Sql.update(
+        connection,
+        "delete from lifecycle_dead_letter where starts_with(id, ?)"
+            + " and strpos(event::text, ?) > 0 and strpos(event::text, ?) > 0",
+        run.id() + "-",
+        "\"subject\":\"" + run.id() + "\"",
+        "/" + run.tenant() + "\",\"type\":");
+  }
+
+  /** Removes what only an erasure reaches, such as the run's events and cached model responses. */
+  void removeSharedCopies(Set<RunFootprint.EventId> emitted) throws SQLException {
+    // This scan is too slow for retention, and such responses expire within a day.
+    scrubResponses(LEGACY_RESPONSES, "\"" + run.id() + "\"");
+    List<RunFootprint.EventId> events = List.copyOf(emitted);
+    if (!events.isEmpty()) {
+      Sql.update(
+          connection,
+          DELETE_EVENTS,
+          run.tenant(),
+          Sql.textArray(connection, events, RunFootprint.EventId::source),
+          Sql.textArray(connection, events, RunFootprint.EventId::id));
+    }
+    Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
+  }
+
+  /** The key stays in use, so that a repeated request is not executed again. */
+  private void scrubResponses(String query, String mention) throws SQLException {
+    for (StoredResponse stored :
+        Sql.query(
+            connection,
+            query,
+            row -> new StoredResponse(row.getString(1), row.getInt(2), row.getString(3)),
+            run.tenant(),
+            mention)) {
+      JsonNode old =
+          UnreadableRows.read(
+                  "idempotency", run.text(), () -> Sql.parseJson(stored.text(), JsonNode.class))
+              .orElseGet(Json::object);
+      boolean isRunView =
+          old.at("/body/id").asText().equals(run.id()) && old.path("body").has("workflow");
+      Sql.update(
+          connection,
+          "update idempotency set status = ?, body = cast(? as json), runs = '{}'"
+              + " where ctid = cast(? as tid)",
+          isRunView ? stored.status() : 410,
+          (isRunView ? idAndStatus(old) : gone()).toString(),
+          stored.row());
+    }
+  }
+
+  private static JsonNode idAndStatus(JsonNode old) {
+    ObjectNode response = Json.object();
+    response.set("headers", old.path("headers"));
+    return response.set("body", ((ObjectNode) old.get("body")).retain("id", "status"));
+  }
+
+  /** The HTTP module replays a response with this field as an error. */
+  private JsonNode gone() {
+    return Json.object().put(AccessCommand.ERASED_RUN_FIELD, run.id());
+  }
+}

@@ -1,0 +1,146 @@
+package io.signalbox.runtime.storage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.cluster.UnreadableEntityReporter;
+import io.signalbox.protocol.support.cluster.UnreadableEntityReporter.Failure;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import kamon.Kamon;
+import kamon.metric.Metric;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the list of entities that are set aside, with a metric and one log line for each. Every
+ * node has a copy of the ids, so that a successful recovery needs no statement.
+ */
+public final class UnreadableEntityTable implements UnreadableEntityReporter.Listener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UnreadableEntityTable.class);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(15);
+  private static final int MAX_CACHED = 100_000;
+  private static final int MAX_LISTED = 1_000;
+
+  private static final Metric.Gauge COUNT =
+      Kamon.gauge("signalbox.entities.unreadable", "Entities that are set aside as unreadable");
+
+  private final Database database;
+  private final Set<String> listed = ConcurrentHashMap.newKeySet();
+
+  private UnreadableEntityTable(Database database) {
+    this.database = database;
+  }
+
+  /** Starts recording the failed recoveries of this node's entities. */
+  public static void start(ActorSystem<?> system, Database database) {
+    UnreadableEntityTable table = new UnreadableEntityTable(database);
+    UnreadableEntityReporter.of(system.classicSystem()).setListener(table);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            Duration.ZERO,
+            REFRESH_INTERVAL,
+            () -> table.execute(table::refresh),
+            system.executionContext());
+  }
+
+  @Override
+  public void onRecovered(String persistenceId, Optional<Failure> failure) {
+    if (failure.isPresent()) {
+      execute(connection -> insert(connection, persistenceId, failure.get()));
+    } else if (listed.contains(persistenceId)) {
+      execute(
+          connection -> {
+            Sql.update(
+                connection,
+                "delete from unreadable_entity where persistence_id = ?",
+                persistenceId);
+            return refresh(connection);
+          });
+    }
+  }
+
+  private int insert(Connection connection, String id, Failure failure) throws SQLException {
+    if (failure.isSnapshot()) {
+      // A snapshot is derived from the journal, which the next recovery reads instead.
+      Sql.update(connection, "delete from snapshot where persistence_id = ?", id);
+    }
+    int changed =
+        Sql.update(
+            connection,
+            """
+            insert into unreadable_entity as u (persistence_id, tenant, reason)
+            values (?, split_part(?, '|', 2), ?) on conflict (persistence_id)
+            do update set reason = excluded.reason where u.reason <> excluded.reason
+            """,
+            id,
+            id,
+            failure.reason());
+    if (changed > 0) {
+      LOG.error("{} is set aside because {}.", id, failure.reason(), failure.cause());
+    }
+    listed.add(id);
+    COUNT.withoutTags().update(listed.size());
+    return changed;
+  }
+
+  private int refresh(Connection connection) throws SQLException {
+    Set<String> ids =
+        Set.copyOf(
+            Sql.query(
+                connection,
+                "select persistence_id from unreadable_entity limit ?",
+                row -> row.getString(1),
+                MAX_CACHED));
+    listed.retainAll(ids);
+    listed.addAll(ids);
+    COUNT.withoutTags().update(ids.size());
+    return ids.size();
+  }
+
+  private void execute(Database.Work<Integer> work) {
+    var _ =
+        database
+            .call(work)
+            .exceptionally(
+                failure -> {
+                  LOG.warn(
+                      "The list of unreadable entities is not updated: {}", failure.toString());
+                  return 0;
+                });
+  }
+
+  /** Returns the oldest entries of one tenant, or of all tenants, in the API's format. */
+  public static JsonNode list(Connection connection, Optional<String> tenant) throws SQLException {
+    List<ObjectNode> items =
+        Sql.query(
+            connection,
+            "select persistence_id, tenant, reason, found_at from unreadable_entity"
+                + " where ? or tenant = ? order by found_at, persistence_id limit ?",
+            row -> {
+              String[] parts = row.getString(1).split("\\|", 3);
+              return Json.object()
+                  .put("kind", parts[0])
+                  .put("tenant", row.getString(2))
+                  .put("id", parts[parts.length - 1].replace('|', '/'))
+                  .put(
+                      "detail",
+                      UnreadableEntityReporter.refusal(row.getString(1), row.getString(3)).detail())
+                  .put("since", Sql.optionalInstant(row, "found_at").orElseThrow().toString());
+            },
+            tenant.isEmpty(),
+            tenant.orElse(""),
+            MAX_LISTED + 1);
+    ObjectNode page = Json.object().put("more", items.size() > MAX_LISTED);
+    items.stream().limit(MAX_LISTED).forEach(page.putArray("items")::add);
+    return page;
+  }
+}
