@@ -42,6 +42,14 @@ final class DeployCommand extends ServerCommand {
       results.add(deployed);
       if (!isJsonOutput()) {
         out.println(AnsiStyle.GREEN.apply("deployed"), " ", summary(deployed));
+        for (JsonNode warning : deployed.path("warnings")) {
+          out.println(
+              AnsiStyle.YELLOW.apply("warning"),
+              " ",
+              warning.path("pointer").asText(),
+              ": ",
+              warning.path("message").asText());
+        }
       }
     }
     if (isJsonOutput()) {

@@ -232,7 +232,8 @@ paths:
       summary: Deploy a workflow
       description: >-
         Deploying an identical definition again returns 200. Deploying different content under an existing version returns 409. An
-        invalid definition returns 422, with a JSON pointer for each error.
+        invalid definition returns 422, with a JSON pointer for each error. A definition that uses more than the caller may use returns
+        403, with the task and the missing permission.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -2842,6 +2843,11 @@ components:
       properties:
         digest: {type: string}
         createdAt: {type: string, format: date-time}
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings"}
+    WorkflowWarnings:
+      type: array
+      description: The parts of the definition that need a permission that its author lacks now. The workflow keeps running. The field is absent if there are none.
+      items: {type: object, required: [pointer, message], properties: {pointer: {type: string}, message: {type: string}}}
     DeployedWorkflow:
       allOf: [{$ref: "#/components/schemas/WorkflowVersion"}]
       properties:
@@ -3451,7 +3457,9 @@ components:
         until: {$ref: "#/components/schemas/CrewEnd"}
         maxTurns: {type: integer}
         stopLoops: {type: boolean}
-    Crew: {allOf: [{$ref: "#/components/schemas/CrewDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
+    Crew:
+      allOf: [{$ref: "#/components/schemas/CrewDefinition"}, {$ref: "#/components/schemas/Stamp"}]
+      properties: {warnings: {$ref: "#/components/schemas/WorkflowWarnings"}}
     CrewMember:
       type: object
       properties:

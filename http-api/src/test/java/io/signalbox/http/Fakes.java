@@ -69,6 +69,7 @@ final class Fakes {
         String key = it.tenant() + "|workflow|acme|sent|1.0.0";
         yield new CatalogReply.Saved(made, world.catalog.put(key, made) == null);
       }
+      case CatalogCommand.GetWorkflowWarnings _ -> new CatalogReply.Warnings(Map.of());
       case CatalogCommand.ValidateWorkflow it ->
           new CatalogReply.Validated(
               it.text().contains("bad")

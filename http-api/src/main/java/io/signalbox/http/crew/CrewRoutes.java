@@ -9,6 +9,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -42,7 +43,7 @@ public final class CrewRoutes {
             .requiresPermission("workflow:read"),
         HttpEndpoint.get(
                 "/v1/crews/{name}",
-                HttpEndpoint.blocking(call -> ApiResponse.ok(toJson(find(call)))))
+                HttpEndpoint.blocking(call -> ApiResponse.ok(toJson(call, find(call)))))
             .requiresPermission("workflow:read"),
         HttpEndpoint.put("/v1/crews/{name}", HttpEndpoint.blocking(this::put))
             .requiresPermission("workflow:write"),
@@ -54,10 +55,11 @@ public final class CrewRoutes {
     var page =
         listWorkflows(
             call, Optional.empty(), QueryParameters.limit(call), QueryParameters.cursor(call));
+    WorkflowWarnings warnings = Blocking.await(WorkflowWarnings.load(modules, call, page.items()));
     return ListResponses.resources(
         call,
         page.items().stream().filter(CrewRoutes::isCrew).toList(),
-        CrewRoutes::toJson,
+        it -> warnings.addTo(toJson(it)),
         page.nextCursor());
   }
 
@@ -103,7 +105,7 @@ public final class CrewRoutes {
       throw ProblemException.invalid(
           "The body must be a JSON object. If it has a name, the name must match the path.");
     }
-    definition.remove(List.of("name", "version", "digest", "createdAt"));
+    definition.remove(List.of("name", "version", "digest", "createdAt", WorkflowWarnings.FIELD));
     CatalogReply.Saved saved =
         Blocking.await(
             modules
@@ -113,8 +115,8 @@ public final class CrewRoutes {
                     DEPLOY_TIMEOUT,
                     replyTo ->
                         new CatalogCommand.PutCrew(
-                            call.tenant(), name, definition, call.caller().rights(), replyTo)));
-    ObjectNode body = toJson(saved.resource());
+                            call.tenant(), name, definition, call.caller(), replyTo)));
+    ObjectNode body = toJson(call, saved.resource());
     return saved.created() ? ApiResponse.created("/v1/crews/" + name, body) : ApiResponse.ok(body);
   }
 
@@ -136,6 +138,10 @@ public final class CrewRoutes {
                           call.tenant(), InternalTools.CREWS, name, it.version(), replyTo)));
     }
     return ApiResponse.noContent();
+  }
+
+  private ObjectNode toJson(ApiCall call, CatalogResource crew) {
+    return Blocking.await(WorkflowWarnings.load(modules, call, List.of(crew))).addTo(toJson(crew));
   }
 
   private static ObjectNode toJson(CatalogResource it) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.mcp.McpServerDefinition;
@@ -22,13 +23,36 @@ public sealed interface CatalogCommand {
    * Validates and stores a workflow definition.
    *
    * @param text YAML or JSON
+   * @param rights the permissions that must cover everything that the definition uses
+   * @param author the principal that is recorded with the new version
    */
   record DeployWorkflow(
-      String tenant, String text, Permissions rights, ActorRef<CatalogReply> replyTo)
+      String tenant,
+      String text,
+      Permissions rights,
+      Optional<WorkflowAuthor> author,
+      ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
     /** Deploys with permission for all namespaces. */
     public DeployWorkflow(String tenant, String text, ActorRef<CatalogReply> replyTo) {
-      this(tenant, text, Permissions.ALL, replyTo);
+      this(tenant, text, Permissions.ALL, Optional.empty(), replyTo);
+    }
+
+    /** Deploys as this principal. */
+    public DeployWorkflow(Principal by, String text, ActorRef<CatalogReply> replyTo) {
+      this(by.tenant(), text, by.rights(), Optional.of(WorkflowAuthor.of(by)), replyTo);
+    }
+  }
+
+  /**
+   * Compares deployed definitions with their authors' current permissions. The reply is {@link
+   * CatalogReply.Warnings}.
+   */
+  record GetWorkflowWarnings(
+      String tenant, java.util.List<String> digests, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    public GetWorkflowWarnings {
+      digests = java.util.List.copyOf(digests);
     }
   }
 
@@ -130,7 +154,7 @@ public sealed interface CatalogCommand {
       String tenant,
       String name,
       ObjectNode definition,
-      Permissions rights,
+      Principal by,
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
     /** The place in the compiled workflow that holds the crew's definition. */

@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The replies of the catalog. */
@@ -43,6 +44,13 @@ public sealed interface CatalogReply {
   record Validated(List<ValidationError> faults) implements CatalogReply {
     public Validated {
       faults = List.copyOf(faults);
+    }
+  }
+
+  /** The warnings of the workflows that have some, by the digest of the definition. */
+  record Warnings(Map<String, List<ValidationError>> byDigest) implements CatalogReply {
+    public Warnings {
+      byDigest = Map.copyOf(byDigest);
     }
   }
 

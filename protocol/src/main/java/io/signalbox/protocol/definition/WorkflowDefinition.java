@@ -2,6 +2,7 @@ package io.signalbox.protocol.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Permissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,8 @@ import java.util.Set;
  *     secret without fields is a string
  * @param steps every step by its JSON pointer, such as {@code /do/0/tryGetPet/try/0/getPet}
  * @param extensions the extensions in declaration order
+ * @param delegated the permissions that its author had at deployment, which limit its runs; absent
+ *     if there is no limit
  */
 public record WorkflowDefinition(
     WorkflowRef ref,
@@ -27,10 +30,17 @@ public record WorkflowDefinition(
     Map<String, Set<String>> secrets,
     StepList root,
     Map<String, WorkflowStep> steps,
-    List<WorkflowExtension> extensions) {
+    List<WorkflowExtension> extensions,
+    Optional<Permissions> delegated) {
   public WorkflowDefinition {
     secrets = Map.copyOf(secrets);
     steps = Map.copyOf(steps);
     extensions = List.copyOf(extensions);
+  }
+
+  /** Returns a copy whose runs are limited to its author's permissions. */
+  public WorkflowDefinition withDelegated(Optional<Permissions> limit) {
+    return new WorkflowDefinition(
+        ref, digest, source, inputFrom, outputAs, timeout, secrets, root, steps, extensions, limit);
   }
 }

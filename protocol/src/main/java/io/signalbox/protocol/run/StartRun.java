@@ -3,6 +3,7 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,25 @@ public record StartRun(
         parent,
         caller,
         Optional.of(catalogVersion),
+        trace);
+  }
+
+  /** Returns a copy whose caller may do only what the limit also allows. */
+  public StartRun limitedTo(Optional<Permissions> limit) {
+    if (limit.isEmpty()) {
+      return this;
+    }
+    Caller limited = caller.orElseGet(() -> Caller.named(startedBy)).limitedTo(limit);
+    return new StartRun(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        hidden,
+        parent,
+        Optional.of(limited),
+        catalog,
         trace);
   }
 

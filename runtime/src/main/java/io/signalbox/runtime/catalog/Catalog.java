@@ -35,6 +35,7 @@ public record Catalog(
             new WorkflowLookup(database),
             new CatalogPager(builtins),
             new DryRunQueue(stage),
+            new AuthorRightsMonitor(database, catalogs, reader),
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
     return new Catalog(
         CatalogActor.create(service),

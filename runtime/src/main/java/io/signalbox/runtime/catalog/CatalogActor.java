@@ -58,6 +58,7 @@ final class CatalogActor {
             Internal.LOOKED,
             () -> {
               refreshing = false;
+              service.authors().reviewChangedTenants();
               return Behaviors.same();
             })
         .build();

@@ -25,7 +25,7 @@ import java.util.Optional;
  */
 final class CatalogPager {
   private static final int MAX_PAGE_SIZE = 500;
-  private static final String ONLY_LATEST =
+  static final String ONLY_LATEST =
       " and not exists (select 1 from resource n where n.tenant = r.tenant and n.kind = r.kind"
           + " and n.namespace = r.namespace and n.name = r.name and n.deleted_at is null"
           + " and n.ordinal > r.ordinal)";

@@ -35,16 +35,8 @@ record CatalogService(
     WorkflowLookup lookup,
     CatalogPager pages,
     DryRunQueue dryRuns,
+    AuthorRightsMonitor authors,
     Set<String> builtinTools) {
-  private static final String WRITE_PERMISSION = "workflow:write";
-  private static final String NAMESPACE_POINTER = "/document/namespace";
-  private static final ValidationError RESERVED =
-      new ValidationError(
-          NAMESPACE_POINTER,
-          "'"
-              + BuiltInWorkflows.NAMESPACE
-              + "' is reserved for built-in workflows; choose another namespace");
-
   CatalogService {
     builtinTools = Set.copyOf(builtinTools);
   }
@@ -53,7 +45,11 @@ record CatalogService(
     return switch (command) {
       case CatalogCommand.DeployWorkflow it -> deploy(it);
       case CatalogCommand.ValidateWorkflow it ->
-          CompletableFuture.supplyAsync(() -> validate(it), database.threads());
+          catalogs
+              .load(it.tenant())
+              .thenApplyAsync(
+                  known -> WorkflowDeployer.validate(reader, it, known), database.threads());
+      case CatalogCommand.GetWorkflowWarnings it -> authors.warnings(it.tenant(), it.digests());
       case CatalogCommand.EvaluateExpression it -> dryRuns.submit(it);
       case CatalogCommand.DryRunWorkflow it ->
           ifDeployable(
@@ -163,32 +159,18 @@ record CatalogService(
     };
   }
 
-  /** Returns the errors for which a deployment would be refused. */
-  private CatalogReply validate(CatalogCommand.ValidateWorkflow it) {
-    return new CatalogReply.Validated(
-        switch (reader.read(it.text())) {
-          case DefinitionReadResult.Invalid(List<ValidationError> errors) -> errors;
-          case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
-            String namespace = definition.ref().namespace();
-            if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
-              yield List.of(RESERVED);
-            }
-            yield it.rights().allowsIn(namespace, WRITE_PERMISSION)
-                ? List.of()
-                : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
-          }
-        });
-  }
-
   private CompletionStage<CatalogReply> deploy(CatalogCommand.DeployWorkflow it) {
     return ifDeployable(
         it.text(),
         it.rights(),
         definition ->
-            change(
-                it.tenant(),
-                connection ->
-                    ResourceRepository.deploy(connection, it.tenant(), definition, it.text())));
+            WorkflowDeployer.check(catalogs, it, definition)
+                .thenCompose(
+                    findings ->
+                        change(
+                            it.tenant(),
+                            connection ->
+                                WorkflowDeployer.deploy(connection, it, definition, findings))));
   }
 
   /** Continues with a valid definition that the caller may deploy, and refuses all others. */
@@ -205,8 +187,9 @@ record CatalogService(
                   case DefinitionReadResult.Valid(WorkflowDefinition definition) ->
                       definition.ref().namespace().equals(BuiltInWorkflows.NAMESPACE)
                           ? completed(reserved())
-                          : !rights.allowsIn(definition.ref().namespace(), WRITE_PERMISSION)
-                              ? completed(notAllowed(definition.ref().namespace()))
+                          : !rights.allowsIn(
+                                  definition.ref().namespace(), WorkflowDeployer.WRITE_PERMISSION)
+                              ? completed(WorkflowDeployer.notAllowed(definition.ref().namespace()))
                               : then.apply(definition);
                 });
   }
@@ -305,17 +288,8 @@ record CatalogService(
     return new Refused(new Refusal.Invalid(detail, errors));
   }
 
-  private static CatalogReply notAllowed(String namespace) {
-    return new Refused(
-        new Refusal.NotAllowed(missingPermission(namespace), "permission:" + WRITE_PERMISSION));
-  }
-
-  private static String missingPermission(String namespace) {
-    return "This needs the permission " + WRITE_PERMISSION + " in the namespace " + namespace + ".";
-  }
-
   private static CatalogReply reserved() {
-    return invalid("The namespace is reserved.", List.of(RESERVED));
+    return invalid("The namespace is reserved.", List.of(WorkflowDeployer.RESERVED));
   }
 
   private static String errorCount(List<ValidationError> errors) {

@@ -109,7 +109,7 @@ record CrewDeployer(
     }
     String text = toYaml(crew.compile(nextMajorVersion(previous)));
     return deploy
-        .apply(new DeployWorkflow(command.tenant(), text, command.rights(), command.replyTo()))
+        .apply(new DeployWorkflow(command.by(), text, command.replyTo()))
         .thenApply(
             reply ->
                 reply instanceof Saved saved

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.runtime.definition.DefinitionReadResult;
@@ -25,6 +26,8 @@ public final class DefinitionCache {
   private final Map<Key, WorkflowDefinition> compiled = new ConcurrentHashMap<>();
 
   private record Key(String tenant, String digest) {}
+
+  private record Stored(Optional<CatalogResource> resource, Optional<WorkflowAuthor> author) {}
 
   DefinitionCache(
       Database database,
@@ -51,7 +54,12 @@ public final class DefinitionCache {
         .orElseGet(
             () ->
                 database
-                    .call(connection -> find(connection, tenant, digest))
+                    .call(
+                        connection ->
+                            new Stored(
+                                find(connection, tenant, digest),
+                                WorkflowAuthorTable.findLast(connection, tenant, digest)
+                                    .flatMap(WorkflowAuthorTable.Entry::author)))
                     .thenApplyAsync(it -> compile(tenant, digest, it), database.threads()));
   }
 
@@ -93,7 +101,7 @@ public final class DefinitionCache {
     return catalogs.load(tenant).thenApply(TenantCatalogCache.Snapshot::scheduled);
   }
 
-  private static Optional<CatalogResource> find(
+  static Optional<CatalogResource> find(
       java.sql.Connection connection, String tenant, String digest) throws java.sql.SQLException {
     return ResourceRows.queryFirst(
         connection,
@@ -105,15 +113,20 @@ public final class DefinitionCache {
         digest);
   }
 
-  private WorkflowDefinition compile(
-      String tenant, String digest, Optional<CatalogResource> found) {
+  private WorkflowDefinition compile(String tenant, String digest, Stored found) {
     CatalogResource resource =
-        found.orElseThrow(
-            () -> new NoSuchElementException("There is no definition with digest " + digest + "."));
+        found
+            .resource()
+            .orElseThrow(
+                () ->
+                    new NoSuchElementException(
+                        "There is no definition with digest " + digest + "."));
     return switch (reader.readStored(resource.body())) {
       case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
-        cache(new Key(tenant, digest), definition);
-        yield definition;
+        WorkflowDefinition limited =
+            definition.withDelegated(found.author().flatMap(WorkflowAuthor::delegated));
+        cache(new Key(tenant, digest), limited);
+        yield limited;
       }
       case DefinitionReadResult.Invalid faulty ->
           throw new IllegalStateException(

@@ -78,6 +78,13 @@ final class TenantCatalogCache {
         tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of()));
   }
 
+  /** Returns the catalogs that this node has loaded, by tenant. */
+  Map<String, Snapshot> loaded() {
+    Map<String, Snapshot> loaded = new HashMap<>(snapshots);
+    loaded.values().removeIf(it -> it.version() < 0);
+    return loaded;
+  }
+
   CompletionStage<Snapshot> load(String tenant) {
     return load(tenant, 0);
   }

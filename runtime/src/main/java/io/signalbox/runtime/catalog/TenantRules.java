@@ -1,6 +1,8 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -9,6 +11,7 @@ import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.delegation.CallDelegationCheck;
 import io.signalbox.runtime.taint.TaintPolicy;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,11 @@ public record TenantRules(
   public TenantRules with(AccessRules other) {
     return new TenantRules(
         version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes);
+  }
+
+  /** Returns the check of a workflow's calls against the permissions of its author. */
+  public CallDelegationCheck delegationCheck(Permissions rights, WorkflowRef workflow) {
+    return new CallDelegationCheck(rights, workflow, tools, agents.keySet(), modelRoutes.keySet());
   }
 
   /** Returns the rules that apply to model calls. */

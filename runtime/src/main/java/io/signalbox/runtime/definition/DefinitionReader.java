@@ -122,7 +122,8 @@ public final class DefinitionReader {
             compilation.validator.secrets.secretFields(),
             steps,
             compilation.steps,
-            extensions));
+            extensions,
+            Optional.empty()));
   }
 
   /** Inlines the functions loaded from catalogs, so that no run depends on a catalog. */

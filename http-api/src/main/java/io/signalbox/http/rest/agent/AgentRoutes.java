@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The routes for defining agents, inspecting their sessions and sending them messages. */
 public final class AgentRoutes {
@@ -75,19 +74,13 @@ public final class AgentRoutes {
   }
 
   private CompletionStage<ApiResponse> store(ApiCall call, AgentDefinition agent) {
-    // Without this check, any caller that may write agents could read every memory scope through
-    // one.
-    Stream.concat(
-            agent.abilities().memory().stream()
-                .filter(MemoryScope::isValidName)
-                .flatMap(it -> Stream.of(it + ":read", it + ":write")),
-            agent.abilities().knowledge().stream().map(it -> MemoryScope.KNOWLEDGE + it + ":read"))
-        .map(it -> "memory:" + it)
-        .filter(it -> !call.caller().rights().allowsInAllNamespaces(it))
-        .findFirst()
+    AgentDelegationCheck.findMissing(agent, call.caller().rights())
         .ifPresent(
             it -> {
-              throw ProblemException.notPermitted(it);
+              throw ProblemException.notPermitted(
+                  it.permission(),
+                  "An agent can use only what its author may use: /%s needs the permission %s. Ask an administrator for the permission, or change the definition."
+                      .formatted(it.field(), it.permission()));
             });
     NamedResourceHandler guardrails = new NamedResourceHandler(modules, "guardrail");
     return CompletableFuture.allOf(

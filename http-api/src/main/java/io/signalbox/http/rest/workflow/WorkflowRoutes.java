@@ -13,6 +13,7 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -63,10 +65,11 @@ public final class WorkflowRoutes {
         .ask(
             CatalogReply.Saved.class,
             DEPLOY_TIMEOUT,
-            replyTo ->
-                new CatalogCommand.DeployWorkflow(
-                    call.tenant(), text, call.caller().rights(), replyTo))
-        .thenApply(WorkflowRoutes::deployedResponse);
+            replyTo -> new CatalogCommand.DeployWorkflow(call.caller(), text, replyTo))
+        .thenCompose(
+            saved ->
+                WorkflowWarnings.load(modules, call, List.of(saved.resource()))
+                    .thenApply(warnings -> deployedResponse(saved, warnings)));
   }
 
   private CompletionStage<ApiResponse> check(ApiCall call) {
@@ -104,8 +107,9 @@ public final class WorkflowRoutes {
     return RequestBodyReader.text(call.body().toArrayUnsafe());
   }
 
-  private static ApiResponse deployedResponse(CatalogReply.Saved stored) {
-    ObjectNode body = toSummary(stored.resource());
+  private static ApiResponse deployedResponse(
+      CatalogReply.Saved stored, WorkflowWarnings warnings) {
+    ObjectNode body = warnings.addTo(toSummary(stored.resource()));
     body.remove("createdAt");
     stored.latest().ifPresent(version -> body.put("latest", version));
     CatalogResource it = stored.resource();
@@ -115,7 +119,7 @@ public final class WorkflowRoutes {
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
     return page(call, call.query("namespace"), Optional.empty())
-        .thenApply(found -> listResponse(call, found));
+        .thenCompose(found -> listResponse(call, found));
   }
 
   private CompletionStage<ApiResponse> versions(ApiCall call) {
@@ -124,7 +128,7 @@ public final class WorkflowRoutes {
     Optional<String> name =
         Optional.of(ResourceNames.validOrNotFound("workflow", call.path("name")));
     return page(call, namespace, name)
-        .thenApply(
+        .thenCompose(
             page -> {
               if (page.items().isEmpty() && QueryParameters.cursor(call).isEmpty()) {
                 throw ProblemException.notFound("There is no workflow with this name.")
@@ -146,12 +150,14 @@ public final class WorkflowRoutes {
                     call.tenant(), namespace, name, limit, QueryParameters.cursor(call), replyTo));
   }
 
-  private static ApiResponse listResponse(ApiCall call, CatalogReply.Page page) {
-    return ListResponses.resources(
-        call,
-        NamespaceFilter.byNamespace(call, page.items(), CatalogResource::namespace),
-        WorkflowRoutes::toSummary,
-        page.nextCursor());
+  private CompletionStage<ApiResponse> listResponse(ApiCall call, CatalogReply.Page page) {
+    List<CatalogResource> visible =
+        NamespaceFilter.byNamespace(call, page.items(), CatalogResource::namespace);
+    return WorkflowWarnings.load(modules, call, visible)
+        .thenApply(
+            warnings ->
+                ListResponses.resources(
+                    call, visible, it -> warnings.addTo(toSummary(it)), page.nextCursor()));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
@@ -166,11 +172,16 @@ public final class WorkflowRoutes {
                 new CatalogCommand.GetWorkflow(
                     call.tenant(), namespace, name, Optional.of(call.path("version")), replyTo))
         .thenApply(CatalogReply.Found::resource)
-        .thenApply(it -> format.equals(Optional.of("yaml")) ? yaml(it) : json(it));
+        .thenCompose(
+            it ->
+                format.equals(Optional.of("yaml"))
+                    ? CompletableFuture.completedStage(yaml(it))
+                    : WorkflowWarnings.load(modules, call, List.of(it))
+                        .thenApply(warnings -> json(it, warnings)));
   }
 
-  private static ApiResponse json(CatalogResource workflow) {
-    ObjectNode body = toSummary(workflow);
+  private static ApiResponse json(CatalogResource workflow, WorkflowWarnings warnings) {
+    ObjectNode body = warnings.addTo(toSummary(workflow));
     body.set("definition", workflow.body());
     return ApiResponse.ok(body);
   }

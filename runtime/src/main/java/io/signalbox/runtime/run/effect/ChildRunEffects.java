@@ -70,7 +70,8 @@ final class ChildRunEffects {
                 Optional.of(parent),
                 JobCallCaller.of(execution).or(startInfo::caller))
             .withParentSpan(Optional.of(startInfo.span(run))),
-        retry);
+        retry,
+        startInfo.digest());
   }
 
   /** Starts the child run once its version is pinned. */

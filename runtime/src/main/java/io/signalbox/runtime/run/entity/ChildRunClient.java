@@ -63,11 +63,22 @@ final class ChildRunClient {
   void start(RunEffect.StartChild childEffect, long catalog) {
     EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, childEffect.child().text());
     CompletionStage<RunReply> response =
-        child
-            .<RunReply>ask(
-                replyTo ->
-                    childEffect.retry() ? retry(replyTo) : start(childEffect, catalog, replyTo),
-                TIMEOUT)
+        definitions
+            .byDigest(run.tenant(), childEffect.parentDigest())
+            .thenApply(
+                parent ->
+                    childEffect
+                        .order()
+                        .limitedTo(parent.delegated())
+                        .withMinCatalogVersion(catalog))
+            .thenCompose(
+                order ->
+                    child.<RunReply>ask(
+                        replyTo ->
+                            childEffect.retry()
+                                ? retry(replyTo)
+                                : new RunCommand.Start(order, replyTo),
+                        TIMEOUT))
             .thenCompose(
                 reply ->
                     reply instanceof RunReply.Refused(Refusal.Conflict _)
@@ -94,11 +105,6 @@ final class ChildRunClient {
                 .orElse(false)
         ? new RunReply.Refused(new Refusal.NotFound("Run " + view.id() + " cannot continue."))
         : reply;
-  }
-
-  private static RunCommand start(
-      RunEffect.StartChild childEffect, long catalog, ActorRef<RunReply> replyTo) {
-    return new RunCommand.Start(childEffect.order().withMinCatalogVersion(catalog), replyTo);
   }
 
   private RunCommand retry(ActorRef<RunReply> replyTo) {

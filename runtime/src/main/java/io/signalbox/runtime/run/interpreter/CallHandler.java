@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.delegation.FederatedCallResolver;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
@@ -46,38 +47,48 @@ final class CallHandler {
   void begin(TaskExecution execution, WorkflowTask.Call task, Map<String, JsonNode> variables) {
     switch (task.kind()) {
       case MODEL ->
-          ModelCallHandler.begin(
-              context,
-              execution,
-              Expressions.evaluateTemplate(task.with(), execution.input(), variables));
+          evaluateIfDelegated(execution, task, variables)
+              .ifPresent(with -> ModelCallHandler.begin(context, execution, with));
       case JOB ->
           context.jobs.open(
               execution, Expressions.evaluateTemplate(task.with(), execution.input(), variables));
       case HTTP, OPENAPI, A2A -> context.httpCalls.begin(execution, task, variables);
-      case TOOL -> {
-        JsonNode with = Expressions.evaluateTemplate(task.with(), execution.input(), variables);
-        if (FederatedCallResolver.isFederated(with)) {
-          beginFederatedCall(execution, with);
-          return;
-        }
-        JsonNode arguments = with.path("arguments");
-        beginToolCall(
-            execution,
-            with.path("tool").asText(),
-            arguments.isMissingNode() ? Json.object() : arguments,
-            "");
-      }
+      case TOOL ->
+          evaluateIfDelegated(execution, task, variables)
+              .ifPresent(with -> beginToolTask(execution, with));
       case AGENT ->
-          beginAgentCall(
-              execution, Expressions.evaluateTemplate(task.with(), execution.input(), variables));
+          evaluateIfDelegated(execution, task, variables)
+              .ifPresent(with -> beginAgentCall(execution, with));
       case APPROVAL ->
           context.approvals.request(
               execution, Expressions.evaluateTemplate(task.with(), execution.input(), variables));
       case WORKFLOW ->
-          context.children.begin(
-              execution, Expressions.evaluateTemplate(task.with(), execution.input(), variables));
+          evaluateIfDelegated(execution, task, variables)
+              .ifPresent(with -> context.children.begin(execution, with));
       case PROCESS -> beginProcess(execution, task.with(), variables);
     }
+  }
+
+  /** Returns the call's arguments, or refuses the call if it exceeds the rights of the author. */
+  private Optional<JsonNode> evaluateIfDelegated(
+      TaskExecution execution, WorkflowTask.Call task, Map<String, JsonNode> variables) {
+    JsonNode with = Expressions.evaluateTemplate(task.with(), execution.input(), variables);
+    return RunCallers.refuseUndelegated(context, execution, task.kind(), with)
+        ? Optional.empty()
+        : Optional.of(with);
+  }
+
+  private void beginToolTask(TaskExecution execution, JsonNode with) {
+    if (FederatedCallResolver.isFederated(with)) {
+      beginFederatedCall(execution, with);
+      return;
+    }
+    JsonNode arguments = with.path("arguments");
+    beginToolCall(
+        execution,
+        with.path("tool").asText(),
+        arguments.isMissingNode() ? Json.object() : arguments,
+        "");
   }
 
   private void beginFederatedCall(TaskExecution execution, JsonNode with) {

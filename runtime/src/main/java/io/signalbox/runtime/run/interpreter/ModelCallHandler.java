@@ -9,8 +9,9 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
 import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.runtime.run.interpreter.ModelCallPermissionCheck.Result;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
@@ -54,14 +55,14 @@ public final class ModelCallHandler {
   }
 
   /**
-   * Returns the permissions that limit the call. A tenant's workflow has none, because its author
-   * was allowed to deploy it.
+   * Returns the permissions that limit the call. In a tenant's workflow they are those of its
+   * author.
    */
   private static Optional<Permissions> directCallerRights(
       DecisionContext context, TaskExecution execution) {
     return context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
         ? RunCallers.of(context, execution).rights(context.rules.accessRules().roles())
-        : Optional.empty();
+        : context.definition.delegated();
   }
 
   /**

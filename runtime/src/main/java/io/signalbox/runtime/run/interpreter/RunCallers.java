@@ -4,20 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
+import java.util.Optional;
 
 /** Determines whose rights apply to a call of a run. */
 final class RunCallers {
   private RunCallers() {}
 
-  /** Returns the caller that started the run. */
+  /** Returns the caller that started the run, limited to the rights of the workflow's author. */
   static Caller starter(DecisionContext context) {
     RunStartInfo startInfo = context.state().startInfo();
-    return startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+    return startInfo
+        .caller()
+        .orElseGet(() -> Caller.named(startInfo.startedBy()))
+        .limitedTo(context.definition.delegated());
   }
 
   /** Returns the caller of an execution: the sender of a job's request, or else the starter. */
@@ -38,6 +44,36 @@ final class RunCallers {
         .filter(it -> !it.equals(starter(context)))
         .ifPresent(it -> JobCallCaller.write(callDetails, it));
     return callDetails;
+  }
+
+  /**
+   * Refuses a task's call if the workflow's author could not have made it at deployment. This
+   * covers the names that expressions compute.
+   *
+   * @return whether the call was refused
+   */
+  static boolean refuseUndelegated(
+      DecisionContext context, TaskExecution execution, CallKind kind, JsonNode with) {
+    Optional<MissingPermission> missing =
+        context
+            .definition
+            .delegated()
+            .flatMap(
+                it ->
+                    context
+                        .rules
+                        .delegationCheck(it, context.definition.ref())
+                        .findMissing(kind, with)
+                        .findFirst());
+    missing.ifPresent(
+        it ->
+            context.approvals.refuse(
+                execution,
+                new PolicyDecision.Refused(
+                    it.rule(),
+                    "the workflow's author did not have " + it.describe() + " at deployment",
+                    List.of())));
+    return missing.isPresent();
   }
 
   /**

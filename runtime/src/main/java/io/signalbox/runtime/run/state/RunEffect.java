@@ -36,8 +36,10 @@ public sealed interface RunEffect {
    * Starts a child run, or gets its outcome if it has already started.
    *
    * @param retry whether the child has failed and its parent is being retried
+   * @param parentDigest the parent's definition, whose author's rights also limit the child
    */
-  record StartChild(RunId child, String key, StartRun order, boolean retry) implements RunEffect {}
+  record StartChild(RunId child, String key, StartRun order, boolean retry, String parentDigest)
+      implements RunEffect {}
 
   /** Cancels a child run whose task was abandoned. */
   record CancelChild(RunId child, String key) implements RunEffect {}

@@ -59,7 +59,7 @@ public final class RunSimulator {
   static final RunId RUN = new RunId("default", "r1");
   private static final DefinitionReader READER = new DefinitionReader();
 
-  private final WorkflowDefinition definition;
+  WorkflowDefinition definition;
   private AccessRules authority = AccessRules.BUILT_IN;
   private RunInterpreter interpreter =
       new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true);

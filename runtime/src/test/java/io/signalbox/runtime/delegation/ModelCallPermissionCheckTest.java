@@ -1,11 +1,11 @@
-package io.signalbox.runtime.run.interpreter;
+package io.signalbox.runtime.delegation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Permissions;
-import io.signalbox.runtime.run.interpreter.ModelCallPermissionCheck.Result;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

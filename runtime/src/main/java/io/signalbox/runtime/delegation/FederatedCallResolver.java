@@ -1,4 +1,4 @@
-package io.signalbox.runtime.run.interpreter;
+package io.signalbox.runtime.delegation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
@@ -8,14 +8,14 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Resolves a workflow's {@code call: mcp} to one of the tenant's tools. All methods are pure. */
-final class FederatedCallResolver {
+public final class FederatedCallResolver {
   private FederatedCallResolver() {}
 
   /** A tool and its arguments. */
-  record ResolvedCall(String tool, JsonNode arguments) {}
+  public record ResolvedCall(String tool, JsonNode arguments) {}
 
   /** Returns whether a tool call is written in the {@code call: mcp} form. */
-  static boolean isFederated(JsonNode with) {
+  public static boolean isFederated(JsonNode with) {
     return with.has("transport");
   }
 
@@ -23,7 +23,7 @@ final class FederatedCallResolver {
    * Resolves the call. The result is empty if no federated server uses that transport and offers
    * that name.
    */
-  static Optional<ResolvedCall> resolve(Collection<ToolDefinition> tools, JsonNode with) {
+  public static Optional<ResolvedCall> resolve(Collection<ToolDefinition> tools, JsonNode with) {
     JsonNode parameters = with.path("parameters");
     String method = with.path("method").asText();
     String operation =

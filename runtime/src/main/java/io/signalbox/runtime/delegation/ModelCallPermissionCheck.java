@@ -1,4 +1,4 @@
-package io.signalbox.runtime.run.interpreter;
+package io.signalbox.runtime.delegation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * Checks a direct model call against its caller's permissions. The model endpoints make the same
  * check, but a caller can also start the workflow {@code ask-model} itself. All methods are pure.
  */
-final class ModelCallPermissionCheck {
+public final class ModelCallPermissionCheck {
   /** The result of the check. */
-  sealed interface Result {
+  public sealed interface Result {
     /** The call may be made under this name. */
     record Allowed(String model) implements Result {}
 
@@ -32,7 +32,8 @@ final class ModelCallPermissionCheck {
 
   private ModelCallPermissionCheck() {}
 
-  static Result check(Permissions rights, Set<String> routes, String model, JsonNode request) {
+  public static Result check(
+      Permissions rights, Set<String> routes, String model, JsonNode request) {
     Optional<ModelCallReference> reference = ModelCallReference.find(request);
     List<String> meanings =
         routes.contains(model)

@@ -1,0 +1,118 @@
+package io.signalbox.boot.catalog;
+
+import static io.signalbox.boot.catalog.CatalogHarness.refusal;
+import static io.signalbox.boot.catalog.CatalogHarness.workflow;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks that the catalog refuses, records and reviews workflows by their authors' permissions. */
+class WorkflowAuthorsTest {
+  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final String PAYING = workflow("pay", "1.0.0", "call: tool, with: {tool: pay}");
+
+  private final CatalogHarness catalog =
+      CatalogHarness.open(
+          KIT, TestCatalogs.open(DATABASE.database(), List.of(CatalogHarness.BUILTIN)));
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  /** Defines the role of the tenant's author, and returns the author. */
+  private Principal author(String tenant, String... permissions) {
+    Set<Grant> grants =
+        Stream.concat(Stream.of("workflow:write"), Stream.of(permissions))
+            .map(it -> new Grant("test", it))
+            .collect(Collectors.toSet());
+    Role role = new Role("team", "", grants, List.of());
+    catalog.ask(to -> new CatalogCommand.Put(tenant, "role", "team", Json.tree(role), to));
+    return new Principal(
+        tenant,
+        "user:ada",
+        Set.of("team"),
+        false,
+        Optional.of(new Permissions(List.of(grants))),
+        Optional.empty());
+  }
+
+  private CatalogReply deploy(Principal author) {
+    return catalog.ask(to -> new CatalogCommand.DeployWorkflow(author, PAYING, to));
+  }
+
+  private List<ValidationError> warnings(String tenant, String digest) {
+    var reply =
+        (CatalogReply.Warnings)
+            catalog.ask(to -> new CatalogCommand.GetWorkflowWarnings(tenant, List.of(digest), to));
+    return reply.byDigest().getOrDefault(digest, List.of());
+  }
+
+  @Test
+  void aRefusalNamesTheTaskAndThePermission() {
+    Principal author = author("a1");
+    assertThat(refusal(deploy(author)))
+        .isInstanceOfSatisfying(
+            Refusal.NotAllowed.class,
+            it -> {
+              assertThat(it.rule()).isEqualTo("permission:tool:pay:call");
+              assertThat(it.detail()).contains("/do/0/it");
+            });
+    var checked =
+        (CatalogReply.Validated)
+            catalog.ask(
+                to -> new CatalogCommand.ValidateWorkflow("a1", PAYING, author.rights(), to));
+    assertThat(checked.faults()).extracting(ValidationError::pointer).containsExactly("/do/0/it");
+  }
+
+  @Test
+  void aWorkflowKeepsItsRightsAndGetsAWarningWhenItsAuthorLosesThem() throws Exception {
+    Principal before = author("a2", "tool:pay:call");
+    String digest = ((CatalogReply.Saved) deploy(before)).resource().digest();
+    assertThat(warnings("a2", digest)).isEmpty();
+
+    assertThat(deploy(author("a2"))).isInstanceOf(CatalogReply.Saved.class);
+    assertThat(warnings("a2", digest))
+        .singleElement()
+        .satisfies(it -> assertThat(it.message()).contains("tool:pay:call", "user:ada"));
+    assertThat(
+            CatalogHarness.now(catalog.catalog().definitions().byDigest("a2", digest)).delegated())
+        .contains(before.rights());
+  }
+
+  @Test
+  void aWorkflowOfAnUnknownAuthorGetsAWarningOnlyIfAuthorsCanBeRestricted() {
+    String digest = catalog.deploy("a3", PAYING).digest();
+    assertThat(warnings("a3", digest)).isEmpty();
+    author("a3");
+    assertThat(warnings("a3", digest))
+        .singleElement()
+        .satisfies(it -> assertThat(it.message()).contains("author is unknown"));
+  }
+
+  @Test
+  void aRestrictedAuthorCannotTakeOverADeletedVersion() {
+    catalog.deploy("a4", PAYING);
+    catalog.delete("a4", "pay", "1.0.0");
+    assertThat(refusal(deploy(author("a4", "tool:pay:call")))).isInstanceOf(Refusal.Conflict.class);
+  }
+}

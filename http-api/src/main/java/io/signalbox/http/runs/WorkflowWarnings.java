@@ -1,0 +1,36 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The warnings about deployed workflows that use more than their authors may use. */
+public record WorkflowWarnings(CatalogReply.Warnings found) {
+  /** The field of a response that holds a workflow's warnings. */
+  public static final String FIELD = "warnings";
+
+  /** Loads the warnings of these workflow versions. */
+  public static CompletionStage<WorkflowWarnings> load(
+      ModuleClients modules, ApiCall call, List<CatalogResource> workflows) {
+    List<String> digests = workflows.stream().map(CatalogResource::digest).toList();
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Warnings.class,
+            replyTo -> new CatalogCommand.GetWorkflowWarnings(call.tenant(), digests, replyTo))
+        .thenApply(WorkflowWarnings::new);
+  }
+
+  /** Adds the warnings to a response that names a workflow's digest, if the workflow has some. */
+  public ObjectNode addTo(ObjectNode workflow) {
+    Optional.ofNullable(found.byDigest().get(workflow.path("digest").asText()))
+        .ifPresent(it -> workflow.set(FIELD, Json.tree(it)));
+    return workflow;
+  }
+}

@@ -1,0 +1,24 @@
+package io.signalbox.protocol.access;
+
+import java.util.Optional;
+
+/**
+ * The principal that deployed a workflow version.
+ *
+ * @param caller its credential, from which its current permissions follow
+ * @param delegated its permissions at deployment, which limit the workflow's runs; absent if it had
+ *     all ordinary permissions
+ */
+public record WorkflowAuthor(Caller caller, Optional<Permissions> delegated) {
+  /** Returns the principal as the author of a workflow that it deploys now. */
+  public static WorkflowAuthor of(Principal principal) {
+    return new WorkflowAuthor(principal.caller(), limitOf(principal.rights()));
+  }
+
+  /**
+   * Returns the limit that these rights set on a definition. Members and administrators have none.
+   */
+  public static Optional<Permissions> limitOf(Permissions rights) {
+    return Optional.of(rights).filter(it -> !it.allowsInAllNamespaces(Grant.ORDINARY.permission()));
+  }
+}

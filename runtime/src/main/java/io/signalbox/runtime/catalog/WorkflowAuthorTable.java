@@ -1,0 +1,90 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.WorkflowAuthor;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the authors of workflow versions. */
+final class WorkflowAuthorTable {
+  private static final String WORKFLOWS = " from resource r where tenant = ? and kind = 'workflow'";
+
+  private WorkflowAuthorTable() {}
+
+  /** A deployed version. Its author is unknown if an earlier version of the gateway deployed it. */
+  record Entry(String digest, Optional<WorkflowAuthor> author) {}
+
+  static void record(Connection connection, String tenant, WorkflowRef ref, WorkflowAuthor author)
+      throws SQLException {
+    ResourceRows.update(
+        connection,
+        "update resource set author = ?::json where tenant = ? and kind = 'workflow' and namespace = ? and name = ? and version = ? and deleted_at is null",
+        Json.tree(author).toString(),
+        tenant,
+        ref.namespace(),
+        ref.name(),
+        ref.version());
+  }
+
+  /** Returns the most recent deployment of a definition, even if it was deleted. */
+  static Optional<Entry> findLast(Connection connection, String tenant, String digest)
+      throws SQLException {
+    return query(connection, " and digest = ? order by ordinal desc limit 1", tenant, digest)
+        .stream()
+        .findFirst();
+  }
+
+  /** Returns those of the given definitions that are deployed. */
+  static List<Entry> findDeployed(Connection connection, String tenant, List<String> digests)
+      throws SQLException {
+    return query(
+        connection,
+        " and deleted_at is null and digest = any (?)",
+        tenant,
+        connection.createArrayOf("text", digests.toArray()));
+  }
+
+  /** Returns the latest version of each workflow. */
+  static List<Entry> findLatest(Connection connection, String tenant) throws SQLException {
+    return query(connection, " and deleted_at is null" + CatalogPager.ONLY_LATEST, tenant);
+  }
+
+  private static List<Entry> query(Connection connection, String condition, Object... values)
+      throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement("select digest, author" + WORKFLOWS + condition)) {
+      ResourceRows.bind(statement, values);
+      List<Entry> entries = new ArrayList<>();
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          entries.add(new Entry(rows.getString(1), parse(rows.getString(1), rows.getString(2))));
+        }
+      }
+      return entries;
+    }
+  }
+
+  /** An unreadable author has no permissions, because a workflow without an author has no limit. */
+  private static Optional<WorkflowAuthor> parse(String digest, @Nullable String text) {
+    if (text == null) {
+      return Optional.empty();
+    }
+    Optional<Permissions> none = Optional.of(new Permissions(List.of()));
+    return UnreadableRows.read("resource", digest, () -> Sql.parseJson(text, WorkflowAuthor.class))
+        .filter(it -> it.caller() != null)
+        .or(
+            () ->
+                Optional.of(new WorkflowAuthor(Caller.named("unreadable").limitedTo(none), none)));
+  }
+}

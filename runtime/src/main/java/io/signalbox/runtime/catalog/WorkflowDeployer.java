@@ -1,0 +1,164 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.WorkflowAuthor;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.delegation.DefinitionDelegationCheck;
+import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Deploys a valid workflow definition if its author may use everything that it reaches. */
+final class WorkflowDeployer {
+  private static final int MAX_NAMED_FINDINGS = 10;
+
+  static final String WRITE_PERMISSION = "workflow:write";
+  private static final String NAMESPACE_POINTER = "/document/namespace";
+  static final ValidationError RESERVED =
+      new ValidationError(
+          NAMESPACE_POINTER,
+          "'"
+              + BuiltInWorkflows.NAMESPACE
+              + "' is reserved for built-in workflows; choose another namespace");
+
+  private WorkflowDeployer() {}
+
+  /** Returns the errors for which a deployment would be refused. */
+  static CatalogReply validate(
+      DefinitionReader reader,
+      CatalogCommand.ValidateWorkflow it,
+      TenantCatalogCache.Snapshot known) {
+    return new CatalogReply.Validated(
+        switch (reader.read(it.text())) {
+          case DefinitionReadResult.Invalid(List<ValidationError> errors) -> errors;
+          case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
+            String namespace = definition.ref().namespace();
+            if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
+              yield List.of(RESERVED);
+            }
+            yield it.rights().allowsIn(namespace, WRITE_PERMISSION)
+                ? findMissing(definition, WorkflowAuthor.limitOf(it.rights()), known).stream()
+                    .map(WorkflowDeployer::toError)
+                    .toList()
+                : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
+          }
+        });
+  }
+
+  static CatalogReply notAllowed(String namespace) {
+    return new CatalogReply.Refused(
+        new Refusal.NotAllowed(missingPermission(namespace), "permission:" + WRITE_PERMISSION));
+  }
+
+  private static String missingPermission(String namespace) {
+    return "This needs the permission " + WRITE_PERMISSION + " in the namespace " + namespace + ".";
+  }
+
+  /** Returns the parts of the definition that the rights do not cover. */
+  static List<Finding> findMissing(
+      WorkflowDefinition definition,
+      Optional<Permissions> limit,
+      TenantCatalogCache.Snapshot catalog) {
+    return limit
+        .map(
+            it ->
+                DefinitionDelegationCheck.findMissing(
+                    definition,
+                    catalog.rules().delegationCheck(it, definition.ref()),
+                    catalog.scheduled()))
+        .orElse(List.of());
+  }
+
+  /**
+   * Checks a deployment against the stored catalog, because this node's copy may lack a new
+   * trigger.
+   */
+  static CompletionStage<List<Finding>> check(
+      TenantCatalogCache catalogs,
+      CatalogCommand.DeployWorkflow command,
+      WorkflowDefinition definition) {
+    Optional<Permissions> limit = WorkflowAuthor.limitOf(command.rights());
+    return limit.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : catalogs.read(command.tenant()).thenApply(it -> findMissing(definition, limit, it));
+  }
+
+  /** Returns a finding as an error of validation. */
+  private static ValidationError toError(Finding finding) {
+    return new ValidationError(
+        finding.pointer(), "This needs " + finding.missing().describe() + ".");
+  }
+
+  /**
+   * Stores the definition and its author. A version that is already deployed keeps its author, so
+   * sending it again needs no further rights.
+   */
+  static CatalogReply deploy(
+      Connection connection,
+      CatalogCommand.DeployWorkflow command,
+      WorkflowDefinition definition,
+      List<Finding> findings)
+      throws SQLException {
+    String tenant = command.tenant();
+    WorkflowRef ref = definition.ref();
+    ResourceRepository.lock(connection, tenant, "workflow", ref.namespace(), ref.name());
+    if (ResourceRepository.findVersion(
+            connection, tenant, ref.namespace(), ref.name(), ref.version())
+        .isPresent()) {
+      return ResourceRepository.deploy(connection, tenant, definition, command.text());
+    }
+    if (!findings.isEmpty()) {
+      return refuse(findings);
+    }
+    if (changesLimit(connection, command, definition)) {
+      return new CatalogReply.Refused(
+          new Refusal.Conflict(
+                  "Version %s of %s/%s was deployed with other permissions before it was deleted. Give it a new version."
+                      .formatted(ref.version(), ref.namespace(), ref.name()))
+              .withCode(ErrorCode.VERSION_CONFLICT));
+    }
+    CatalogReply saved = ResourceRepository.deploy(connection, tenant, definition, command.text());
+    if (command.author().isPresent()) {
+      WorkflowAuthorTable.record(connection, tenant, ref, command.author().get());
+    }
+    return saved;
+  }
+
+  /** Nodes cache a definition with its limit, so a restricted author must not inherit another's. */
+  private static boolean changesLimit(
+      Connection connection, CatalogCommand.DeployWorkflow command, WorkflowDefinition definition)
+      throws SQLException {
+    Optional<Permissions> limit = WorkflowAuthor.limitOf(command.rights());
+    return limit.isPresent()
+        && WorkflowAuthorTable.findLast(connection, command.tenant(), definition.digest())
+            .filter(it -> !it.author().flatMap(WorkflowAuthor::delegated).equals(limit))
+            .isPresent();
+  }
+
+  private static CatalogReply refuse(List<Finding> findings) {
+    String named =
+        findings.stream()
+            .limit(MAX_NAMED_FINDINGS)
+            .map(it -> it.pointer() + " needs " + it.missing().describe())
+            .collect(Collectors.joining("; "));
+    int more = findings.size() - MAX_NAMED_FINDINGS;
+    return new CatalogReply.Refused(
+        new Refusal.NotAllowed(
+            "A workflow can use only what its author may use: %s%s. Ask an administrator for the permission, or change the definition."
+                .formatted(named, more > 0 ? "; and " + more + " more" : ""),
+            findings.getFirst().missing().rule()));
+  }
+}
