@@ -17,6 +17,7 @@ import { heading, joinWords } from '../workflow/names'
 import { AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
 import { Mailbox } from './Mailbox'
+import { editedArguments, resultOf, stateOf, type Turn } from './transcript'
 
 type Agent = Schemas['Agent']
 
@@ -69,7 +70,7 @@ function Chat({ agent, session, open }: { agent: string; session: string; open: 
     <section className={css.talk} aria-label="Conversation">
       <ol aria-live="polite">
         {turns.length === 0 && !say.isPending && <li className={css.empty}>No messages yet. Send one to start the conversation.</li>}
-        {turns.map((turn, i) => (turn.role === 'tool' ? null : turn.tool ? <ToolCall key={i} turn={turn} result={turns.find((other) => other.role === 'tool' && call(other) === call(turn))} /> : (
+        {turns.map((turn, i) => (turn.role === 'tool' ? null : turn.tool ? <ToolCall key={i} turn={turn} result={resultOf(turns, i)} /> : (
           <li key={i} className={css.said} data-you={turn.role === 'user' || undefined}>
             <p className="quiet">{turn.role === 'user' ? 'User' : heading(agent)}, {moment(turn.at)}</p>
             <div className={css.words}><Value value={data(turn.content)} /></div>
@@ -89,9 +90,6 @@ function Chat({ agent, session, open }: { agent: string; session: string; open: 
   )
 }
 
-type Turn = Schemas['Session']['transcript'][number]
-const call = ({ metadata }: Turn) => (metadata as { callId?: string } | null)?.callId
-
 /** Parses a message that contains JSON, so that it is shown as fields. */
 function data(text: string): unknown {
   try {
@@ -107,12 +105,13 @@ const short = (answer: unknown) => (typeof answer === 'object' && answer !== nul
 /** Shows a tool call in the transcript, with its arguments and result. */
 function ToolCall({ turn, result }: { turn: Turn; result?: Turn }) {
   const said = result?.content ?? ''
+  const edited = editedArguments(result)
   return (
     <li className={css.tool}>
-      <StatusBadge state={result ? 'done' : 'running'} word={false} small />
+      <StatusBadge state={stateOf(result)} word={false} small />
       <details>
         <summary><span><b>{heading((turn.tool ?? 'tool').split('.').at(-1)!)}</b>{short(data(said))}</span><code>{turn.tool}</code></summary>
-        <div className={css.more}><p className="quiet">Arguments</p><Value value={data(turn.content)} />{result && <><p className="quiet">Result</p><Value value={data(said)} /></>}</div>
+        <div className={css.more}><p className="quiet">Arguments</p><Value value={data(turn.content)} />{edited && <><p className="quiet">Changed by an approver to</p><Value value={data(edited)} /></>}{result && <><p className="quiet">Result</p><Value value={data(said)} /></>}</div>
       </details>
     </li>
   )

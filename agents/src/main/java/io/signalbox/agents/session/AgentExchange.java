@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -129,8 +130,25 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
         .findFirst();
   }
 
-  /** A tool call and its outcome. */
-  record Settled(ModelAnswer.Call call, Outcome outcome) {}
+  /** Returns the agent's calls in earlier attempts of the same task. */
+  List<EarlierCall> earlierCalls() {
+    return messageContext().earlierCalls().orElse(List.of());
+  }
+
+  /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */
+  boolean readSensitiveData() {
+    return received.tools().stream()
+        .filter(tool -> tool.trust().sensitive())
+        .anyMatch(
+            tool ->
+                Stream.concat(
+                        calls().stream().map(ModelAnswer.Call::tool),
+                        earlierCalls().stream().map(EarlierCall::tool))
+                    .anyMatch(tool.name()::equals));
+  }
+
+  /** A tool call, its outcome, and the arguments that an approver substituted, if any. */
+  record Settled(ModelAnswer.Call call, Outcome outcome, Optional<JsonNode> edited) {}
 
   List<Settled> settled() {
     List<ModelAnswer.Call> all = calls();
@@ -140,7 +158,7 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
                 step instanceof ToolSettled it
                     ? all.stream()
                         .filter(call -> call.id().equals(it.callId()))
-                        .map(call -> new Settled(call, it.outcome()))
+                        .map(call -> new Settled(call, it.outcome(), it.edited()))
                     : Stream.empty())
         .toList();
   }
@@ -154,19 +172,23 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /** Returns the tool results as text. */
   String toolResultsText() {
-    return settled().stream()
-        .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
-        .map(
-            it ->
-                it.call().tool()
-                    + " "
-                    + it.call().arguments()
-                    + ": "
-                    + (it.call().tool().equals(InternalTools.ASK)
-                            && it.outcome() instanceof Outcome.Succeeded ok
-                        ? ok.result().path("message")
-                        : SessionText.describe(it.outcome())))
-        .collect(Collectors.joining("\n"));
+    String current =
+        settled().stream()
+            .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
+            .map(
+                it ->
+                    it.call().tool()
+                        + " "
+                        + it.edited().orElse(it.call().arguments())
+                        + ": "
+                        + (it.call().tool().equals(InternalTools.ASK)
+                                && it.outcome() instanceof Outcome.Succeeded ok
+                            ? ok.result().path("message")
+                            : SessionText.describe(it.outcome())))
+            .collect(Collectors.joining("\n"));
+    return earlierCalls().isEmpty()
+        ? current
+        : EarlierCallsText.of(earlierCalls()) + "\n" + current;
   }
 
   long repeatedCalls() {

@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -41,13 +42,14 @@ record CompactedHistory(
         turns, SessionText.truncate(text, 8_000), List.of(), leftOut, pinned);
   }
 
-  CompactedHistory withExchange(String message, String reply) {
+  CompactedHistory withExchange(String message, String reply, Optional<String> calls) {
     List<String> excerpts = new ArrayList<>(gists);
     excerpts.add(
         "Asked: "
             + SessionText.truncate(message, gists.isEmpty() ? 2_000 : 120)
             + " Answered: "
-            + SessionText.truncate(reply, 120));
+            + SessionText.truncate(reply, 120)
+            + calls.map(it -> " Calls: " + SessionText.truncate(it, 600)).orElse(""));
     boolean full = excerpts.size() > MAX_EXCERPTS;
     if (full) {
       excerpts.remove(1);

@@ -10,6 +10,7 @@ import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.agents.session.AgentOutputValidator.Verdict;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
@@ -149,28 +150,57 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
     }
   }
 
-  private static List<PromptMessage> historyMessages(List<SessionState.Remembered> memory) {
+  private List<PromptMessage> historyMessages(List<SessionState.Remembered> memory) {
     List<PromptMessage> messages = new ArrayList<>();
     for (SessionState.Remembered earlier : memory) {
       messages.add(
           new PromptMessage.User(SessionText.truncate(earlier.message(), MAX_HISTORY_LENGTH)));
       messages.add(
           new PromptMessage.Agent(
-              SessionText.truncate(earlier.reply(), MAX_HISTORY_LENGTH), List.of()));
+              earlier
+                      .calls()
+                      .map(
+                          it ->
+                              "My tool calls in this turn:\n" + delimitUntrusted(it.text()) + "\n")
+                      .orElse("")
+                  + SessionText.truncate(earlier.reply(), MAX_HISTORY_LENGTH),
+              List.of()));
     }
     return messages;
   }
 
   private List<PromptMessage> messages() {
-    List<PromptMessage> messages = historyMessages(state.memory());
+    List<PromptMessage> messages =
+        historyMessages(state.memory().stream().filter(it -> !isEarlierAttempt(it)).toList());
     var received = exchange.received();
     String data =
         received.data().isMissingNode() || received.data().isNull() || received.data().isEmpty()
             ? ""
             : "\n\n" + delimitUntrusted(received.data().toString());
-    messages.add(new PromptMessage.User(conversationText() + received.message() + data));
+    messages.add(
+        new PromptMessage.User(
+            conversationText() + received.message() + data + earlierAttemptsText()));
     exchange.steps().forEach(step -> addStep(messages, step));
     return messages;
+  }
+
+  /** The calls of an earlier attempt follow the message, so they are not shown a second time. */
+  private boolean isEarlierAttempt(SessionState.Remembered earlier) {
+    return earlier
+        .calls()
+        .filter(
+            calls -> exchange.earlierCalls().stream().anyMatch(it -> it.key().equals(calls.key())))
+        .isPresent();
+  }
+
+  private String earlierAttemptsText() {
+    return exchange.earlierCalls().isEmpty()
+        ? ""
+        : "\n\nThis task is being retried. You made these tool calls in an earlier attempt:\n"
+            + delimitUntrusted(
+                EarlierCallsText.of(
+                    EarlierCall.excerpts(exchange.earlierCalls(), MAX_DATA_LENGTH / 2)))
+            + "\nContinue after them, and do not repeat a call that took effect. To continue a call whose outcome is unknown, or a crew that failed, request it with the same arguments.";
   }
 
   private void addStep(List<PromptMessage> messages, SessionEvent step) {
@@ -224,8 +254,25 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
             .findFirst()
             .orElse("");
     boolean failed = !(settled.outcome() instanceof Outcome.Succeeded);
+    String edit =
+        settled
+            .edited()
+            .map(
+                it ->
+                    "An approver replaced the arguments of this call with these:\n"
+                        + delimitUntrusted(it.toString())
+                        + "\nThe result:\n")
+            .orElse("");
+    // The run notes when a call of an earlier attempt has answered the request.
+    String note =
+        settled.outcome() instanceof Outcome.Succeeded ok && !exchange.earlierCalls().isEmpty()
+            ? ok.note().map(it -> "\n" + it).orElse("")
+            : "";
     return new PromptMessage.Tool(
-        settled.callId(), tool, delimitUntrusted(SessionText.describe(settled.outcome())), failed);
+        settled.callId(),
+        tool,
+        edit + delimitUntrusted(SessionText.describe(settled.outcome()) + note),
+        failed);
   }
 
   private String repairPrompt(ModelAnswer.Text text) {

@@ -121,12 +121,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                             false),
                         ""));
     Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
-    boolean sensitive =
-        exchange.received().tools().stream()
-            .anyMatch(
-                tool ->
-                    tool.trust().sensitive()
-                        && exchange.calls().stream().anyMatch(it -> it.tool().equals(tool.name())));
+    boolean sensitive = exchange.readSensitiveData();
     var entry =
         new Remark(
             exchange.key(),

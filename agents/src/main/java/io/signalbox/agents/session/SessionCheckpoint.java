@@ -42,7 +42,9 @@ record SessionCheckpoint(
           if (event instanceof SessionEvent.SessionErased) {
             checkpointState = Optional.empty();
           }
-          if ((event instanceof SessionEvent.Replied || event instanceof SessionEvent.Continued)
+          if ((event instanceof SessionEvent.Replied
+                  || event instanceof SessionEvent.Abandoned
+                  || event instanceof SessionEvent.Continued)
               && (point.key().isEmpty() || event.key().equals(point.key()))) {
             checkpointState = Optional.of(state);
           }

@@ -171,7 +171,8 @@ record SessionDecider(int maxQueue) {
         ? advance(
             state,
             at,
-            new SessionEvent.ToolSettled(settled.key(), settled.callId(), settled.outcome()))
+            new SessionEvent.ToolSettled(
+                settled.key(), settled.callId(), settled.outcome(), settled.edited()))
         : Decision.NOTHING;
   }
 

@@ -53,6 +53,7 @@ record SessionState(
     boolean paused) {
   static final int MAX_ANSWERED = 256;
   static final int MAX_REMEMBERED = 20;
+  private static final int MAX_RECALLED_CALLS_LENGTH = 30_000;
 
   SessionState {
     open = List.copyOf(open);
@@ -64,19 +65,29 @@ record SessionState(
   /** An outcome that was or will be reported to a run. */
   record Answered(String key, RunId run, int attempt, Outcome outcome) {}
 
-  /** An earlier message and the agent's final reply to it. */
-  record Remembered(String message, String reply, Optional<String> vouched) {
+  /**
+   * The tool calls that are remembered with an exchange.
+   *
+   * @param key the key of the exchange's message
+   * @param sensitive whether the agent called a tool that returns sensitive data
+   */
+  record RememberedCalls(String key, String text, boolean sensitive) {}
+
+  /** An earlier message and the agent's final reply to it, or a note that there was none. */
+  record Remembered(
+      String message, String reply, Optional<String> vouched, Optional<RememberedCalls> calls) {
     private static final int MAX_LENGTH = 1500;
 
     /**
      * Returns this exchange in the form that the run uses to evaluate the agent's tool requests.
      */
-    RecalledMessage recalled() {
+    RecalledMessage recalled(int maxCallsLength) {
       return new RecalledMessage(
           SessionText.truncate(vouched.orElse(message), MAX_LENGTH),
-          vouched.isPresent() ? SessionText.truncate(message, MAX_LENGTH) : "",
+          (vouched.isPresent() ? SessionText.truncate(message, MAX_LENGTH) : "")
+              + calls.map(it -> "\n" + SessionText.truncate(it.text(), maxCallsLength)).orElse(""),
           SessionText.truncate(reply, MAX_LENGTH),
-          false);
+          calls.filter(RememberedCalls::sensitive).isPresent());
     }
   }
 
@@ -86,11 +97,21 @@ record SessionState(
         Stream.of(history().text())
             .filter(it -> !it.isEmpty())
             .map(it -> new RecalledMessage("", SessionText.truncate(it, 4_000), "", false));
+    // The list is sent between nodes, so the exchanges that have calls share one limit.
+    int maxCallsLength =
+        MAX_RECALLED_CALLS_LENGTH
+            / (int)
+                Math.max(
+                    1,
+                    memory.stream()
+                        .filter(it -> it.calls().isPresent())
+                        .limit(MAX_REMEMBERED)
+                        .count());
     return Stream.concat(
             older,
             memory.stream()
                 .skip(Math.max(0, memory.size() - MAX_REMEMBERED))
-                .map(Remembered::recalled))
+                .map(it -> it.recalled(maxCallsLength)))
         .toList();
   }
 
@@ -229,13 +250,15 @@ record SessionState(
             Optional.of(checkpoint.earlier()),
             paused);
       }
-      case SessionEvent.Replied replied -> withEntry.withEnded(replied.key(), replied.outcome());
+      case SessionEvent.Replied replied ->
+          withEntry.withEnded(replied.key(), replied.outcome(), replied.keepsFailure());
       case SessionEvent.Abandoned abandoned ->
           withEntry.withEnded(
               abandoned.key(),
               new Outcome.Failed(
                       "runtime", 409, "The run abandoned this message.", Optional.empty())
-                  .withCode(ErrorCode.RUN_CANCELLED));
+                  .withCode(ErrorCode.RUN_CANCELLED),
+              abandoned.keepsFailure());
       case SessionEvent.SessionErased it when it.leavesSessionUsable() -> empty(id);
       case SessionEvent.SessionErased _ ->
           new SessionState(
@@ -253,7 +276,7 @@ record SessionState(
     };
   }
 
-  private SessionState withEnded(String key, Outcome outcome) {
+  private SessionState withEnded(String key, Outcome outcome, boolean keepsFailure) {
     Optional<AgentExchange> ended = open(key);
     if (ended.isEmpty()) {
       return this;
@@ -273,13 +296,24 @@ record SessionState(
             home,
             Optional.of(history().withNextTurn()),
             paused)
-        .withRemembered(exchange, outcome);
+        .withRemembered(exchange, outcome, keepsFailure);
   }
 
-  private SessionState withRemembered(AgentExchange exchange, Outcome outcome) {
-    if (exchange.inConversation()
-        || !(outcome instanceof Outcome.Succeeded
-            || outcome.equals(SessionStepPlanner.INTERRUPTED))) {
+  private SessionState withRemembered(
+      AgentExchange exchange, Outcome outcome, boolean keepsFailure) {
+    boolean succeeded = outcome instanceof Outcome.Succeeded;
+    Optional<RememberedCalls> calls =
+        succeeded || keepsFailure
+            ? EarlierCallsText.toRemember(exchange, outcome)
+                .map(it -> new RememberedCalls(exchange.key(), it, exchange.readSensitiveData()))
+            : Optional.empty();
+    boolean kept =
+        succeeded
+            || (keepsFailure
+                ? exchange.asked() > 0
+                : outcome.equals(SessionStepPlanner.INTERRUPTED));
+    // A conversation stores its turns, but not their calls.
+    if (!kept || (exchange.inConversation() && calls.isEmpty())) {
       return this;
     }
     var received = exchange.received();
@@ -289,12 +323,9 @@ record SessionState(
             received.claimed().isPresent()
                 ? "[a long message, left out here]"
                 : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message(),
-            outcome instanceof Outcome.Succeeded done
-                ? done.result().path("message").asText()
-                : SessionText.truncate(
-                    "[interrupted after this]\n" + exchange.toolResultsText(),
-                    SessionTranscript.MAX_ENTRY_LENGTH),
-            received.vouched()));
+            rememberedReply(exchange, outcome, keepsFailure),
+            received.vouched(),
+            calls));
     CompactedHistory compacted = history();
     while (all.size()
         > received
@@ -304,9 +335,27 @@ record SessionState(
             .orElse(AgentCapabilities.Window.DEFAULT)
             .exchanges()) {
       Remembered oldest = all.removeFirst();
-      compacted = compacted.withExchange(oldest.message(), oldest.reply());
+      compacted =
+          compacted.withExchange(
+              oldest.message(), oldest.reply(), oldest.calls().map(RememberedCalls::text));
     }
     return withHistory(all, compacted);
+  }
+
+  /** The reason for a failure is left out, because it may quote content that was rejected. */
+  private static String rememberedReply(
+      AgentExchange exchange, Outcome outcome, boolean keepsFailure) {
+    if (outcome instanceof Outcome.Succeeded done) {
+      return done.result().path("message").asText();
+    }
+    if (!keepsFailure) {
+      return SessionText.truncate(
+          "[interrupted after this]\n" + exchange.toolResultsText(),
+          SessionTranscript.MAX_ENTRY_LENGTH);
+    }
+    return outcome.equals(SessionStepPlanner.INTERRUPTED)
+        ? "[interrupted after this]"
+        : "[this turn failed before its reply]";
   }
 
   private SessionState withSummary(SessionEvent.ModelReplied replied) {

@@ -40,8 +40,8 @@ final class SessionTranscript {
                   "tool",
                   SessionText.describe(settled.outcome()),
                   tool(exchange, settled.callId()),
-                  context.put("callId", settled.callId())));
-      case SessionEvent.Replied(String _, Outcome.Failed failed) ->
+                  resultMetadata(context, settled)));
+      case SessionEvent.Replied(String _, Outcome.Failed failed, boolean _) ->
           updated.add(
               entry(
                   at,
@@ -111,6 +111,21 @@ final class SessionTranscript {
         yield entries;
       }
       case ModelAnswer.Failed _ -> List.of(); // The Replied event that follows reports the failure.
+    };
+  }
+
+  private static ObjectNode resultMetadata(ObjectNode context, SessionEvent.ToolSettled settled) {
+    context.put("callId", settled.callId());
+    settled
+        .edited()
+        .ifPresent(
+            it ->
+                context.put(
+                    "editedArguments", SessionText.truncate(it.toString(), MAX_ENTRY_LENGTH)));
+    return switch (settled.outcome()) {
+      case Outcome.Succeeded _ -> context;
+      case Outcome.Failed _, Outcome.Absent _ -> context.put("outcome", "failed");
+      case Outcome.Unknown _ -> context.put("outcome", "unknown");
     };
   }
 

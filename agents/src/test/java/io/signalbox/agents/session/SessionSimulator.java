@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs a session without an actor and stores each decision immediately as journal rows. */
 final class SessionSimulator {
@@ -25,6 +26,13 @@ final class SessionSimulator {
 
   SessionSimulator tool(String key, String callId, Outcome outcome) {
     var settled = new SessionCommand.ToolSettled(key, callId, outcome);
+    return store(loop.toolSettled(state, settled, SessionFixtures.NOW));
+  }
+
+  SessionSimulator editedTool(String key, String callId, Outcome outcome, String arguments) {
+    var settled =
+        new SessionCommand.ToolSettled(
+            key, callId, outcome, Optional.of(SessionFixtures.json(arguments)));
     return store(loop.toolSettled(state, settled, SessionFixtures.NOW));
   }
 

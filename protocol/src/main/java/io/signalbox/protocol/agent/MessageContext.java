@@ -13,16 +13,23 @@ import java.util.Optional;
  * @param keepIn the memory scope in which the session stores the message and its reply
  * @param seed the message from which a session in a forked run continues
  * @param whenBusy overrides the agent's own setting
+ * @param earlierCalls the agent's calls in earlier attempts of a task that is being retried
  */
 public record MessageContext(
     @JsonProperty("floor") Optional<ConversationAccess> conversationAccess,
     Optional<Hop> hop,
     Optional<String> keepIn,
     Optional<MessageRef> seed,
-    Optional<String> whenBusy) {
+    Optional<String> whenBusy,
+    Optional<List<EarlierCall>> earlierCalls) {
   public static final MessageContext NONE =
       new MessageContext(
-          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   /**
    * The conversation that the agent reads and replies to.

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -109,8 +110,20 @@ public interface SessionCommand extends Sent {
   /** The response to model call number {@code call} of the message with this key. */
   record ModelReplied(String key, int call, ModelAnswer answer) implements SessionCommand {}
 
-  /** The outcome of a tool call that the session requested from its run. */
-  record ToolSettled(String key, String callId, Outcome outcome) implements SessionCommand {}
+  /**
+   * The outcome of a tool call that the session requested from its run.
+   *
+   * @param edited the arguments that replaced the requested ones, if an approver changed them
+   */
+  record ToolSettled(String key, String callId, Outcome outcome, Optional<JsonNode> edited)
+      implements SessionCommand {
+    @JsonCreator
+    public ToolSettled {}
+
+    public ToolSettled(String key, String callId, Outcome outcome) {
+      this(key, callId, outcome, Optional.empty());
+    }
+  }
 
   /** Tells the session that the run no longer needs the reply. */
   record Abandon(String key) implements SessionCommand {}

@@ -179,12 +179,53 @@ public sealed interface SessionEvent {
 
   record ModelReplied(String key, int call, ModelAnswer answer) implements SessionEvent {}
 
-  record ToolSettled(String key, String callId, Outcome outcome) implements SessionEvent {}
+  /**
+   * A tool call has ended.
+   *
+   * @param edited the arguments that replaced the requested ones, if an approver changed them
+   */
+  record ToolSettled(String key, String callId, Outcome outcome, Optional<JsonNode> edited)
+      implements SessionEvent {
+    @JsonCreator
+    public ToolSettled {}
 
-  /** The outcome for the run. It is stored so that it can be sent again. */
-  record Replied(String key, Outcome outcome) implements SessionEvent {}
+    public ToolSettled(String key, String callId, Outcome outcome) {
+      this(key, callId, outcome, Optional.empty());
+    }
+  }
 
-  record Abandoned(String key) implements SessionEvent {}
+  /**
+   * The outcome for the run. It is stored so that it can be sent again.
+   *
+   * @param keepsFailure whether the turn failed and stays in the history; older events lack it
+   */
+  record Replied(
+      String key,
+      Outcome outcome,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsFailure)
+      implements SessionEvent {
+    @JsonCreator
+    public Replied {}
+
+    public Replied(String key, Outcome outcome) {
+      this(key, outcome, !(outcome instanceof Outcome.Succeeded));
+    }
+  }
+
+  /**
+   * The run no longer needs the reply.
+   *
+   * @param keepsFailure whether the turn stays in the history; older events lack it
+   */
+  record Abandoned(String key, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsFailure)
+      implements SessionEvent {
+    @JsonCreator
+    public Abandoned {}
+
+    public Abandoned(String key) {
+      this(key, true);
+    }
+  }
 
   /**
    * The session's content was permanently erased. The session accepts no more messages, unless it

@@ -63,6 +63,8 @@ public sealed interface Outcome extends Sent {
    * @param retryAfter the delay that the remote side requested, if any
    * @param error the error of a child run, which becomes the task's error
    * @param limited the limit that stopped the call, if any
+   * @param continuable whether the failed child run holds the work of agents, so that every retry
+   *     continues it
    */
   record Failed(
       String kind,
@@ -71,10 +73,23 @@ public sealed interface Outcome extends Sent {
       Optional<Duration> retryAfter,
       Optional<WorkflowError> error,
       Optional<LimitExceeded> limited,
-      Optional<String> code)
+      Optional<String> code,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable)
       implements Outcome {
     @JsonCreator
     public Failed {}
+
+    /** Creates a failure that a retry does not continue. */
+    public Failed(
+        String kind,
+        int status,
+        String detail,
+        Optional<Duration> retryAfter,
+        Optional<WorkflowError> error,
+        Optional<LimitExceeded> limited,
+        Optional<String> code) {
+      this(kind, status, detail, retryAfter, error, limited, code, false);
+    }
 
     /**
      * Creates a failure with the code of its limit or its error, or else the general code of its
@@ -114,12 +129,19 @@ public sealed interface Outcome extends Sent {
 
     @Override
     public Failed mapMessages(UnaryOperator<String> mapper) {
-      return new Failed(kind, status, mapper.apply(detail), retryAfter, error, limited, code);
+      return new Failed(
+          kind, status, mapper.apply(detail), retryAfter, error, limited, code, continuable);
+    }
+
+    /** Returns a copy that every retry continues. */
+    public Failed asContinuable() {
+      return new Failed(kind, status, detail, retryAfter, error, limited, code, true);
     }
 
     /** Returns a copy with a more specific code. */
     public Failed withCode(ErrorCode specific) {
-      return new Failed(kind, status, detail, retryAfter, error, limited, specific.asField());
+      return new Failed(
+          kind, status, detail, retryAfter, error, limited, specific.asField(), continuable);
     }
 
     /**

@@ -49,7 +49,7 @@ final class DiagnosisMessages {
     return switch (kind) {
       case TOOL_ERROR, TIMEOUT, LOST_DATABASE ->
           "Check that the remote service works again, then retry the run. It continues from the"
-              + " failed step.";
+              + " failed step, and an agent continues after the calls that it has made. A child run that was cancelled starts again, so check what it did first.";
       case RATE_LIMIT ->
           "Retry later, or send fewer calls at once. A budget with a rate limit spaces calls out.";
       case RESULT -> "Fix the response at its source or handle it in the workflow, then retry.";

@@ -4,9 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunEffect;
@@ -15,6 +19,8 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.UnsettledCall;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -92,7 +98,7 @@ final class ChildRunEffects {
   }
 
   /** Reports the end of the run to a waiting parent. */
-  static Stream<RunEffect> reportToParent(RunId run, RunState after) {
+  static Stream<RunEffect> reportToParent(RunId run, RunState before, RunState after) {
     return after.begun().flatMap(RunStartInfo::parent).filter(ParentRun::awaited).stream()
         .flatMap(
             parent ->
@@ -100,6 +106,32 @@ final class ChildRunEffects {
                     .map(
                         outcome ->
                             new RunEffect.ReportToParent(
-                                new RunId(run.tenant(), parent.run()), parent.key(), outcome)));
+                                new RunId(run.tenant(), parent.run()),
+                                parent.key(),
+                                outcome instanceof Outcome.Failed failed
+                                        && holdsAgentWork(failed, before, after)
+                                    ? failed.asContinuable()
+                                    : outcome)));
+  }
+
+  /**
+   * Returns whether a call or a timeout faulted a run in which agents have worked. An error that
+   * the workflow raised itself would only be raised again, so such a run is not continued.
+   */
+  private static boolean holdsAgentWork(Outcome.Failed failure, RunState before, RunState after) {
+    Optional<String> task = failure.error().map(WorkflowError::instance);
+    List<CallKind> failedCalls =
+        before.live().values().stream()
+            .filter(it -> task.equals(Optional.of(it.task())))
+            .flatMap(
+                it ->
+                    it.work() instanceof TaskState.Calling call
+                        ? Stream.of(call.kind())
+                        : Stream.empty())
+            .toList();
+    boolean timedOut = task.isPresent() && failure.status() == 408;
+    return failedCalls.contains(CallKind.AGENT)
+        || ((timedOut || !failedCalls.isEmpty())
+            && (!AgentCallHistory.isEmpty(after) || UnsettledCall.hasContinuableChild(after)));
   }
 }

@@ -135,7 +135,7 @@ public final class RunEffectDeriver {
       case RunEvent.RunFaulted _ ->
           Stream.concat(
               ListenEventApplier.activeListeners(after).map(ListenEventApplier::unsubscribe),
-              ChildRunEffects.reportToParent(run, after));
+              ChildRunEffects.reportToParent(run, before, after));
       case RunEvent.RunRetried _ ->
           ListenEventApplier.activeListeners(after)
               .flatMap(work -> ListenEventApplier.subscribe(work).stream());
@@ -149,7 +149,7 @@ public final class RunEffectDeriver {
       case RunEvent.TaskCancelled cancelled -> abandon(run, cancelled.id(), before).stream();
       case RunEvent.ChildPinned pinned -> ChildRunEffects.pinned(run, pinned.id(), after, false);
       case RunEvent.RunCompleted _, RunEvent.RunCancelled _ ->
-          ChildRunEffects.reportToParent(run, after);
+          ChildRunEffects.reportToParent(run, before, after);
       case RunEvent.RunStarted _, RunEvent.RunSuspended _, RunEvent.RunResumed _ -> Stream.of();
       case RunEvent.RunDeleted _, RunEvent.RunErased _ -> Stream.of();
       case RunEvent.TaskStarted _, RunEvent.TaskSkipped _ -> Stream.of();
@@ -198,7 +198,10 @@ public final class RunEffectDeriver {
         new RunEffect.SendToSession(
             asked.session(),
             new SessionCommand.ToolSettled(
-                run.id() + "-" + execution.parent(), asked.callId(), returned.outcome())));
+                run.id() + "-" + execution.parent(),
+                asked.callId(),
+                returned.outcome(),
+                asked.edited())));
   }
 
   private static Optional<RunEffect> abandon(RunId run, long id, RunState before) {

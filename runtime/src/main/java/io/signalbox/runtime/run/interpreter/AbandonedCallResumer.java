@@ -29,12 +29,34 @@ final class AbandonedCallResumer {
    * whether it did.
    */
   boolean tryResume(TaskExecution execution, CallKind kind, String target, JsonNode arguments) {
+    if (execution.asked().isPresent()) {
+      Optional<TaskState.Calling> open =
+          context
+              .agentRetries
+              .findOpen(execution, arguments)
+              .filter(it -> canResume(it, kind, target));
+      open.ifPresent(
+          it ->
+              resume(
+                  execution,
+                  new UnsettledCall(
+                      execution.id(), execution.task(), it, Optional.empty(), false)));
+      return open.isPresent();
+    }
     Optional<UnsettledCall> found =
         UnsettledCall.find(context.state(), execution)
-            .filter(it -> it.call().kind() == kind && it.call().target().equals(target))
+            .filter(it -> canResume(it.call(), kind, target))
             .filter(it -> isSameCall(kind, it.call().arguments(), arguments));
     found.ifPresent(it -> resume(execution, it));
     return found.isPresent();
+  }
+
+  /** A fork never continues a child of its source run. */
+  private boolean canResume(TaskState.Calling call, CallKind kind, String target) {
+    return call.kind() == kind
+        && call.target().equals(target)
+        && (kind != CallKind.WORKFLOW
+            || call.key().substring(0, call.key().lastIndexOf('-')).equals(context.run.id()));
   }
 
   private void resume(TaskExecution execution, UnsettledCall unsettled) {
@@ -43,7 +65,7 @@ final class AbandonedCallResumer {
       context.complete(execution, unsettled.result().get(), false, Optional.empty());
     } else if (call.kind() == CallKind.WORKFLOW) {
       context.calls.resend(execution, call, "the run was retried, and its child run with it");
-    } else if (call.stage() == TaskState.Stage.TOLD) {
+    } else if (call.stage() == TaskState.Stage.TOLD && execution.asked().isEmpty()) {
       if (!context.heldCalls.holdIfFrozen(
           execution,
           call.kind(),

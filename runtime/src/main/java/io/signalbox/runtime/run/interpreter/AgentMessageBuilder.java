@@ -135,7 +135,9 @@ public final class AgentMessageBuilder {
             .record()
             .map(it -> MemoryScopeResolver.resolve(state.startInfo(), Optional.of(session), it)),
         ConversationProgress.forkPoint(run, state, session),
-        text(with, "whenBusy"));
+        text(with, "whenBusy"),
+        Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))
+            .filter(it -> !it.isEmpty()));
   }
 
   private static List<ToolDefinition> tools(

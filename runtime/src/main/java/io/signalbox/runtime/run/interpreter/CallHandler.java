@@ -356,7 +356,9 @@ final class CallHandler {
               request.tool(),
               request.arguments(),
               decision.rule()));
-      applyPolicy(context.state().get(id), decision, request.arguments());
+      if (!context.agentRetries.tryAnswer(context.state().get(id))) {
+        applyPolicy(context.state().get(id), decision, request.arguments());
+      }
     }
     return context.runScheduled();
   }

@@ -62,6 +62,7 @@ public final class DecisionContext {
   final HttpCallHandler httpCalls = new HttpCallHandler(this);
   final UnknownOutcomeHandler unknownOutcomes = new UnknownOutcomeHandler(this);
   final AbandonedCallResumer resumedCalls = new AbandonedCallResumer(this);
+  final AgentRetryHandler agentRetries = new AgentRetryHandler(this);
   final AmbiguousResponseHandler errorResponses = new AmbiguousResponseHandler(this);
   final ApprovalHandler approvals = new ApprovalHandler(this);
   final GuardrailHoldHandler guards = new GuardrailHoldHandler(this);

@@ -13,6 +13,8 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolTaint;
+import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -88,6 +90,15 @@ final class TaintSources {
       read.add(content("data given with the message", data, false));
     }
     int number = 0;
+    for (RetainedAgentCall earlier : AgentCallHistory.of(context.state(), caller)) {
+      number++;
+      if (!isGatewayRefusal(earlier.outcome())) {
+        boolean own = earlier.asked().session().agent().equals(call.target());
+        results(context, earlier.asked(), earlier.outcome(), number)
+            .filter(it -> own || it.sensitive())
+            .forEach(read::add);
+      }
+    }
     for (TaskExecution child : AgentMessageTree.callsInTask(context.state(), caller)) {
       number++;
       if (child.asked().isPresent()

@@ -44,7 +44,15 @@ public final class CallEventApplier {
                     .map(TaskState.Calling::doubts)
                     .orElse(0),
                 Optional.of(event.leaseUntil())));
-    return UnsettledCall.remove(sent, event.id(), Optional.of(event.key()));
+    // A fork sends an agent call that was in progress again.
+    boolean restarted =
+        event.kind() == CallKind.AGENT
+            && state.get(event.id()).asked().isEmpty()
+            && state.get(event.id()).work() instanceof TaskState.Calling;
+    return UnsettledCall.remove(
+        restarted ? AgentCallHistory.onRetried(sent, event.id()) : sent,
+        event.id(),
+        Optional.of(event.key()));
   }
 
   static RunState held(RunState state, RunEvent.CallHeld event) {
@@ -119,10 +127,11 @@ public final class CallEventApplier {
                 Optional.ofNullable(state.live().get(id))
                     .flatMap(execution -> UnsettledCall.find(state, execution))
                     .map(UnsettledCall::call)
-                    .filter(it -> it.key().equals(key)));
+                    .filter(it -> it.key().equals(key)))
+        .or(() -> AgentCallHistory.findOpen(state, key).map(UnsettledCall::call));
   }
 
-  private static Optional<TaskState.Calling> currentCall(RunState state, long id) {
+  static Optional<TaskState.Calling> currentCall(RunState state, long id) {
     TaskExecution execution = state.live().get(id);
     if (execution == null) {
       return Optional.empty();
@@ -177,7 +186,8 @@ public final class CallEventApplier {
     return work;
   }
 
-  static RunState settled(RunState state, RunEvent.CallSettled event) {
+  static RunState settled(RunState before, RunEvent.CallSettled event) {
+    RunState state = AgentCallHistory.onSettled(before, event);
     TaskExecution execution = state.live().get(event.id());
     RunState open =
         execution != null && execution.work() instanceof TaskState.Calling work
@@ -222,10 +232,7 @@ public final class CallEventApplier {
   /** Updates the approval that the task execution waits for. */
   static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
     TaskExecution execution = state.get(id);
-    return state.put(
-        execution.with(
-            new TaskState.Approving(
-                change.apply(((TaskState.Approving) execution.work()).approval()))));
+    return state.put(execution.with(new TaskState.Approving(change.apply(((TaskState.Approving) execution.work()).approval()))));
   }
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */

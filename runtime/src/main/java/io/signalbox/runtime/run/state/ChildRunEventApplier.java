@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,8 @@ public final class ChildRunEventApplier {
       Optional<TaskExecution> leaving = leaving(state.get(member));
       rest = leaving.isPresent() ? rest.put(leaving.get()) : rest;
     }
-    return UnsettledCall.retain(state, subtree.reversed().stream().map(state::get).toList(), rest);
+    List<TaskExecution> removed = subtree.reversed().stream().map(state::get).toList();
+    return AgentCallHistory.retain(state, removed, UnsettledCall.retain(state, removed, rest));
   }
 
   /** Returns the executions that outlive the end of the run. */
@@ -106,8 +108,12 @@ public final class ChildRunEventApplier {
         String detail =
             run.error().flatMap(WorkflowError::detail).orElse("run " + run.id() + " faulted");
         int status = run.error().map(WorkflowError::status).orElse(500);
-        yield Optional.of(
-            new Outcome.Failed("runtime", status, detail, Optional.empty(), run.error()));
+        var failure = new Outcome.Failed("runtime", status, detail, Optional.empty(), run.error());
+        // A crew whose result was not accepted has nothing left to continue.
+        boolean unfinishedCrew =
+            run.workflow().namespace().equals(InternalTools.CREWS)
+                && run.error().filter(it -> !it.instance().endsWith("/giveUp")).isPresent();
+        yield Optional.of(unfinishedCrew ? failure.asContinuable() : failure);
       }
       case CANCELLED ->
           Optional.of(

@@ -57,7 +57,7 @@ public final class MapEventApplier {
     TaskExecution item = state.get(event.id());
     JsonNode output = ((TaskState.Item) item.work()).cursor().value();
     TaskState.Mapping work = (TaskState.Mapping) state.get(item.parent()).work();
-    return state
+    return AgentCallHistory.onTaskEnded(state, event.id())
         .without(event.id())
         .withTaskState(
             item.parent(),
@@ -75,7 +75,7 @@ public final class MapEventApplier {
     TaskState.Mapping work = (TaskState.Mapping) state.get(item.parent()).work();
     Map<Integer, WorkflowError> errors =
         work.collect() ? plus(work.errors(), event.index(), event.error()) : work.errors();
-    return state
+    return AgentCallHistory.onTaskEnded(state, event.id())
         .without(event.id())
         .withTaskState(
             item.parent(),

@@ -99,7 +99,9 @@ public record RunState(
           JobEventApplier.resetIdleTimer(
               TaskDeadlines.shift(withPhase(new RunPhase.Running()), resumed.since(), at), at);
       case RunEvent.RunRetried retried -> {
-        RunState resumed = UnsettledCall.onRunRetried(withPhase(new RunPhase.Running()));
+        RunState resumed =
+            AgentCallHistory.onRetried(
+                UnsettledCall.onRunRetried(withPhase(new RunPhase.Running())), ROOT);
         yield retried.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
       }
       case RunEvent.RunFrozen frozen ->
@@ -208,7 +210,8 @@ public record RunState(
       case RunEvent.CompensationFaulted faulted -> SagaEventApplier.fail(this, faulted);
       case RunEvent.RunMigrated migrated ->
           with(startInfo().migrated(migrated.workflow(), migrated.digest()));
-      case RunEvent.RunForked forked -> RunForkEventApplier.fork(this, forked, at);
+      case RunEvent.RunForked forked ->
+          AgentCallHistory.onForked(RunForkEventApplier.fork(this, forked, at), forked);
       case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);
       case RunEvent.ChildReleased released -> withoutOne(released.id());
     };

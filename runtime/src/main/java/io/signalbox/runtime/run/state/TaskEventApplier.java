@@ -85,6 +85,7 @@ public final class TaskEventApplier {
             work,
             event.input().isPresent() ? Optional.of(raw) : Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return moveCursor(state.add(started), event.parent(), event.task());
   }
@@ -104,7 +105,9 @@ public final class TaskEventApplier {
   }
 
   static RunState complete(RunState before, RunEvent.TaskCompleted event) {
-    RunState state = UnsettledCall.remove(before, event.id(), Optional.empty());
+    RunState state =
+        UnsettledCall.remove(
+            AgentCallHistory.onTaskEnded(before, event.id()), event.id(), Optional.empty());
     TaskExecution execution = state.get(event.id());
     JsonNode output = event.output().orElseGet(() -> ExtensionEventApplier.storedOutput(execution));
     RunState registered =
@@ -176,7 +179,8 @@ public final class TaskEventApplier {
                     Optional.empty())));
   }
 
-  static RunState scheduleRetry(RunState state, RunEvent.RetryScheduled event) {
+  static RunState scheduleRetry(RunState before, RunEvent.RetryScheduled event) {
+    RunState state = AgentCallHistory.onRetried(before, event.id());
     TaskExecution execution = state.get(event.id());
     TaskState.Trying work = (TaskState.Trying) execution.work();
     return state.put(

@@ -26,6 +26,7 @@ import org.pcollections.TreePSet;
  * @param extensions the extensions that apply to the task
  * @param asked present if an agent requested it as a tool call
  * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
+ * @param agentCalls on the root, the calls that {@link AgentCallHistory} keeps
  */
 public record TaskExecution(
     long id,
@@ -39,11 +40,13 @@ public record TaskExecution(
     TaskState work,
     Optional<JsonNode> raw,
     Optional<List<String>> extensions,
-    Optional<Map<String, UnsettledCall>> unsettled) {
+    Optional<Map<String, UnsettledCall>> unsettled,
+    Optional<Map<String, List<RetainedAgentCall>>> agentCalls) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
     unsettled = unsettled.filter(it -> !it.isEmpty()).map(TaskExecution::persistent);
+    agentCalls = agentCalls.filter(it -> !it.isEmpty());
   }
 
   /** Creates an execution without children whose input was not transformed. */
@@ -66,6 +69,7 @@ public record TaskExecution(
         Collections.emptySortedSet(),
         asked,
         work,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
@@ -103,6 +107,8 @@ public record TaskExecution(
     ToolCallOrigin(SessionId session, String callId, String tool, JsonNode arguments) {
       this(session, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
+
+    
   }
 
   TaskExecution withDelivery(JobCallRequests delivery) {
@@ -143,7 +149,8 @@ public record TaskExecution(
         work,
         raw,
         extensions,
-        unsettled);
+        unsettled,
+        agentCalls);
   }
 
   /** Returns the calls that abandoned subtasks left open. */
@@ -164,6 +171,24 @@ public record TaskExecution(
         work,
         raw,
         extensions,
+        Optional.of(calls),
+        agentCalls);
+  }
+
+  TaskExecution withAgentCalls(Map<String, List<RetainedAgentCall>> calls) {
+    return new TaskExecution(
+        id,
+        parent,
+        task,
+        input,
+        startedAt,
+        deadline,
+        children,
+        asked,
+        work,
+        raw,
+        extensions,
+        unsettled,
         Optional.of(calls));
   }
 
@@ -189,7 +214,8 @@ public record TaskExecution(
         taskState,
         raw,
         extensions,
-        unsettled);
+        unsettled,
+        agentCalls);
   }
 
   /** Returns a copy with another input. */
@@ -206,7 +232,8 @@ public record TaskExecution(
         taskState,
         Optional.empty(),
         extensions,
-        unsettled);
+        unsettled,
+        agentCalls);
   }
 
   TaskExecution withChild(long child) {
@@ -231,6 +258,7 @@ public record TaskExecution(
         taskState,
         raw,
         newExtensions,
-        unsettled);
+        unsettled,
+        agentCalls);
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -22,9 +24,14 @@ import org.pcollections.PMap;
  *
  * @param id the id of the task execution that made the call
  * @param result the result that arrived after the task was abandoned
+ * @param continuable whether it is a child run that every retry continues
  */
 public record UnsettledCall(
-    long id, String task, TaskState.Calling call, Optional<JsonNode> result) {
+    long id,
+    String task,
+    TaskState.Calling call,
+    Optional<JsonNode> result,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable) {
 
   // Retaining calls
 
@@ -37,6 +44,10 @@ public record UnsettledCall(
     PMap<String, UnsettledCall> open = HashTreePMap.empty();
     for (TaskExecution execution : abandoned.reversed()) {
       open = open.plusAll(execution.unsettledCalls());
+      // The crews that agents called are kept with their other calls.
+      open =
+          open.minusAll(
+              execution.unsettledCalls().values().stream().map(it -> it.call().key()).toList());
       Optional<UnsettledCall> own = unsettledCallOf(before, execution);
       if (own.isPresent()) {
         open = open.plus(position(before, execution), own.get());
@@ -69,7 +80,9 @@ public record UnsettledCall(
                     && work.doubts() > 0
                     && work.onUnknownOutcome() != OnUnknownOutcome.FAIL
                     && CallSideEffects.hasSideEffects(work))
-        .map(work -> new UnsettledCall(execution.id(), execution.task(), work, Optional.empty()));
+        .map(
+            work ->
+                new UnsettledCall(execution.id(), execution.task(), work, Optional.empty(), false));
   }
 
   /** Retains a faulted child run, so that it can continue if its parent faults and is retried. */
@@ -86,9 +99,13 @@ public record UnsettledCall(
                 parent
                     .unsettledCalls()
                     .plus(
-                        position(state, execution),
+                        execution.asked().isPresent() ? call.key() : position(state, execution),
                         new UnsettledCall(
-                            execution.id(), execution.task(), call, Optional.empty()))))
+                            execution.id(),
+                            execution.task(),
+                            call,
+                            Optional.empty(),
+                            outcome instanceof Outcome.Failed it && it.continuable()))))
         : state;
   }
 
@@ -141,7 +158,21 @@ public record UnsettledCall(
     return state.live().values().stream()
         .flatMap(execution -> execution.unsettledCalls().values().stream())
         .filter(it -> it.call().key().equals(key))
-        .findFirst();
+        .findFirst()
+        .or(() -> AgentCallHistory.findOpen(state, key));
+  }
+
+  /** Returns the crews that failed for the agent which requested this call and can continue. */
+  public static Stream<UnsettledCall> failedCrews(RunState state, TaskExecution requested) {
+    return state.get(requested.parent()).unsettledCalls().values().stream()
+        .filter(UnsettledCall::continuable);
+  }
+
+  /** Returns whether the run holds a failed child that every retry continues. */
+  public static boolean hasContinuableChild(RunState state) {
+    return state.live().values().stream()
+        .flatMap(it -> it.unsettledCalls().values().stream())
+        .anyMatch(UnsettledCall::continuable);
   }
 
   // Updating calls
@@ -153,6 +184,15 @@ public record UnsettledCall(
    */
   static RunState remove(RunState state, long id, Optional<String> key) {
     TaskExecution execution = state.live().get(id);
+    if (execution != null && execution.asked().isPresent() && key.isPresent()) {
+      TaskExecution agent = state.get(execution.parent());
+      return AgentCallHistory.onResumed(
+          agent.unsettled().isEmpty()
+              ? state
+              : state.put(agent.withUnsettledCalls(agent.unsettledCalls().minus(key.get()))),
+          execution,
+          key.get());
+    }
     TaskExecution owner = execution == null ? null : findOwner(state, execution);
     if (execution == null || owner == null) {
       return state;
@@ -162,7 +202,11 @@ public record UnsettledCall(
         key.equals(
             Optional.ofNullable(owner.unsettledCalls().get(position)).map(it -> it.call().key()));
     RunState next = state.put(owner.withUnsettledCalls(owner.unsettledCalls().minus(position)));
-    if (!sameCall) {
+    // A child that a try continues gets the time of an ordinary attempt.
+    boolean continuedChild =
+        owner.work() instanceof TaskState.Trying
+            && owner.unsettledCalls().get(position).continuable();
+    if (!sameCall || continuedChild) {
       return next;
     }
     for (TaskExecution at = execution; at.id() != owner.id(); at = next.get(at.parent())) {
@@ -184,7 +228,7 @@ public record UnsettledCall(
         it ->
             it.call().key().equals(settled.key())
                     && settled.outcome() instanceof Outcome.Succeeded ok
-                ? new UnsettledCall(it.id(), it.task(), it.call(), Optional.of(ok.result()))
+                ? new UnsettledCall(it.id(), it.task(), it.call(), Optional.of(ok.result()), false)
                 : it);
   }
 
@@ -199,16 +243,22 @@ public record UnsettledCall(
         it ->
             it.call().onUnknownOutcome() == OnUnknownOutcome.ASK
                 ? new UnsettledCall(
-                    it.id(), it.task(), it.call().withUnknownAttempts(0), it.result())
+                    it.id(),
+                    it.task(),
+                    it.call().withUnknownAttempts(0),
+                    it.result(),
+                    it.continuable())
                 : it);
   }
 
-  /** Forgets the child runs of a try whose body restarts, so that they restart too. */
+  /**
+   * Forgets the child runs of a try whose body restarts, except those that hold the work of agents.
+   */
   static TaskExecution onTryRestarted(TaskExecution trying) {
     return trying.withUnsettledCalls(
         filterAndMap(
             trying.unsettledCalls(),
-            it -> it.call().kind() != CallKind.WORKFLOW,
+            it -> it.call().kind() != CallKind.WORKFLOW || it.continuable(),
             UnaryOperator.identity()));
   }
 

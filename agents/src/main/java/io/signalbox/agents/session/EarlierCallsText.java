@@ -1,0 +1,61 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.run.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes the tool calls of earlier turns as plain text, which every provider accepts. */
+final class EarlierCallsText {
+  private static final int MAX_REMEMBERED_LENGTH = 12_000;
+
+  private EarlierCallsText() {}
+
+  /** Returns one line for each call. */
+  static String of(List<EarlierCall> calls) {
+    return calls.stream()
+        .map(
+            it ->
+                it.tool()
+                    + " "
+                    + it.arguments()
+                    + (it.edited() ? " (an approver changed the arguments to these)" : "")
+                    + ": "
+                    + SessionText.describe(it.outcome()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /**
+   * Returns the calls that the session remembers of an exchange: all of them if it failed, and
+   * otherwise those that an approver edited, because the reply may not mention the change.
+   */
+  static Optional<String> toRemember(AgentExchange exchange, Outcome outcome) {
+    // An interrupt comes before the pending calls have started.
+    Outcome unsettled =
+        outcome.equals(SessionStepPlanner.INTERRUPTED)
+            ? new Outcome.Absent()
+            : new Outcome.Unknown("the turn ended before the call did");
+    List<EarlierCall> calls =
+        Stream.concat(
+                exchange.settled().stream()
+                    .map(
+                        it ->
+                            new EarlierCall(
+                                exchange.key(),
+                                it.call().tool(),
+                                it.edited().orElse(it.call().arguments()),
+                                it.edited().isPresent(),
+                                it.outcome())),
+                exchange.pending().stream()
+                    .map(
+                        it ->
+                            new EarlierCall(
+                                exchange.key(), it.tool(), it.arguments(), false, unsettled)))
+            .filter(it -> it.edited() || !(outcome instanceof Outcome.Succeeded))
+            .toList();
+    return Optional.of(of(EarlierCall.excerpts(calls, MAX_REMEMBERED_LENGTH)))
+        .filter(it -> !it.isEmpty());
+  }
+}

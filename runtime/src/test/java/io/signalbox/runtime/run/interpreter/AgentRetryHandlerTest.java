@@ -1,0 +1,197 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static io.signalbox.runtime.run.interpreter.ChildRunsTest.effects;
+import static io.signalbox.runtime.run.interpreter.RunSimulator.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.blob.StorageJson;
+import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Every retry of an agent task continues after the calls of its earlier attempts. */
+class AgentRetryHandlerTest {
+  private static final String TASK =
+      "{a: {call: agent, with: {agent: clerk, message: Pay, members: [payer]}}}";
+  private static final String PLAIN = "- " + TASK;
+  private static final String RETRY = "catch: {retry: {limit: {attempt: {count: 3}}}}";
+
+  private static RunSimulator start(String tasks, String... approvers) {
+    return RunSimulator.of(tasks)
+        .tool("pay", OnUnknownOutcome.ASK, approvers)
+        .agent("clerk", "pay")
+        .agent("payer", "pay")
+        .start("{}");
+  }
+
+  private static <T> T last(RunSimulator run, Class<T> type) {
+    return effects(run, RunEffect.SendToSession.class).stream()
+        .map(RunEffect.SendToSession::command)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList()
+        .getLast();
+  }
+
+  private static SessionCommand.Converse message(RunSimulator run) {
+    return last(run, SessionCommand.Converse.class);
+  }
+
+  private static List<EarlierCall> shown(RunSimulator run) {
+    return message(run).brief().flatMap(MessageContext::earlierCalls).orElse(List.of());
+  }
+
+  private static RunSimulator request(RunSimulator run, String tool, String arguments) {
+    var session = new SessionId("default", message(run).agent().name(), "s");
+    return run.give(
+        new RunInput.ToolRequested(
+            session, message(run).key(), "c" + run.state.nextSeq(), tool, json(arguments)));
+  }
+
+  private static RunSimulator pay(RunSimulator run) {
+    return request(run, "pay", "{\"a\":1}").succeed(run.lastSent().key(), 1, "\"R-7\"");
+  }
+
+  private static RunSimulator fail(RunSimulator run) {
+    return run.fail(message(run).key(), 1, "communication", 400);
+  }
+
+  private static RunSimulator retry(RunSimulator run) {
+    assertThat(run.status()).isEqualTo(RunStatus.FAULTED);
+    return run.crash()
+        .give(
+            new RunInput.Control(
+                RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+  }
+
+  private static void assertContinuesAfterThePayment(RunSimulator run) {
+    assertThat(shown(run)).singleElement().asString().contains("pay", "R-7");
+    request(run, "pay", "{\"a\":1}").crash();
+    assertThat(run.sent()).hasSize(1);
+    assertThat(last(run, SessionCommand.ToolSettled.class).outcome().toString())
+        .contains("R-7", "not made again");
+  }
+
+  @Test
+  void aRetriedRunContinuesEveryTime() {
+    RunSimulator run = pay(start(PLAIN));
+    for (int i = 0; i < 3; i++) {
+      assertContinuesAfterThePayment(retry(fail(run)));
+    }
+    assertThat(request(run, "pay", "{\"a\":1}").sent()).as("a second call on purpose").hasSize(2);
+  }
+
+  @Test
+  void aTryContinuesAfterAFailureOfTheAgentOrOfALaterTask() {
+    assertContinuesAfterThePayment(fail(pay(start("- t: {try: [" + TASK + "], " + RETRY + "}"))));
+    String later = "{b: {raise: {error: {type: 'https://example.com/e', status: 500}}}}";
+    RunSimulator run = pay(start("- t: {try: [" + TASK + ", " + later + "], " + RETRY + "}"));
+    assertContinuesAfterThePayment(run.succeed(message(run).key(), 1, "{}"));
+  }
+
+  @Test
+  void aLaterIterationIsANewTaskAndAFinishedTaskIsForgotten() {
+    RunSimulator run =
+        retry(fail(pay(start("- l: {for: {in: '${ [1, 2] }'}, do: [" + TASK + "]}"))));
+    assertThat(shown(run.succeed(message(run).key(), 1, "{}"))).isEmpty();
+    assertThat(AgentCallHistory.isEmpty(run.state)).isTrue();
+    assertThat(pay(run).sent()).hasSize(2);
+  }
+
+  @Test
+  void anAgentThatWasAskedByAnotherContinuesToo() {
+    RunSimulator run = start(PLAIN);
+    String clerk = message(run).key();
+    fail(pay(request(run, InternalTools.ASK, "{\"to\":\"payer\",\"message\":\"Pay\"}")));
+    retry(run.fail(clerk, 1, "communication", 400));
+    assertThat(shown(run)).extracting(EarlierCall::tool).containsExactly(InternalTools.ASK);
+    assertContinuesAfterThePayment(
+        request(run, InternalTools.ASK, "{\"to\":\"payer\",\"message\":\"Again\"}"));
+  }
+
+  @Test
+  void aCallInFlightIsResolvedUnderItsKeyUnlessItsAnswerArrivesLate() {
+    RunSimulator run = retry(fail(request(start(PLAIN), "pay", "{\"a\":1}")));
+    assertThat(shown(run).getFirst().outcome()).isInstanceOf(Outcome.Unknown.class);
+    request(run, "pay", "{\"a\":1}").pass(Duration.ofMinutes(5)).crash();
+    assertThat(run.sent()).hasSize(1);
+    assertThat(run.status()).isEqualTo(RunStatus.WAITING);
+    assertThat(run.facts(RunEvent.CallUnknown.class).getLast().key())
+        .isEqualTo(run.lastSent().key());
+
+    RunSimulator late = fail(request(start(PLAIN), "pay", "{\"a\":1}"));
+    assertContinuesAfterThePayment(retry(late.succeed(late.lastSent().key(), 1, "\"R-7\"")));
+  }
+
+  @Test
+  void anEditIsReportedAndItsCallIsNotApprovedAgain() {
+    RunSimulator run = request(start(PLAIN, "role:boss"), "pay", "{\"a\":1}");
+    String approval = "r1-" + run.facts(RunEvent.ApprovalRequested.class).getFirst().id();
+    run.edit(approval, Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
+    run.succeed(run.lastSent().key(), 1, "\"R-7\"");
+    assertThat(last(run, SessionCommand.ToolSettled.class).edited()).contains(json("{\"a\":2}"));
+    assertThat(shown(retry(fail(run))).getFirst().arguments()).isEqualTo(json("{\"a\":2}"));
+    assertContinuesAfterThePayment(run);
+    assertThat(last(run, SessionCommand.ToolSettled.class).edited()).contains(json("{\"a\":2}"));
+  }
+
+  @Test
+  void aForkContinuesATaskThatFailedOrWasInProgress() {
+    for (RunSimulator run : List.of(pay(start(PLAIN)), fail(pay(start(PLAIN))))) {
+      var fork =
+          new ForkRun(
+              "r0",
+              run.state.nextSeq() - 1,
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              "user:bob",
+              Optional.empty());
+      assertContinuesAfterThePayment(run.give(new RunInput.Forked(fork, run.now, List.of())));
+    }
+  }
+
+  @Test
+  void aTryContinuesAChildThatFailedInAnAgentTask() {
+    RunSimulator parent =
+        start(
+            "- t: {try: [{c: {run: {workflow: {namespace: ns, name: child, version: latest}}}}], "
+                + RETRY
+                + "}");
+    String key = effects(parent, RunEffect.FindChild.class).getFirst().key();
+    StartRun order =
+        effects(ChildRunsTest.pinned(parent, key), RunEffect.StartChild.class).getFirst().order();
+    RunSimulator child = RunSimulator.of(PLAIN).agent("clerk").give(new RunInput.Start(order, ""));
+    Outcome outcome = effects(fail(child), RunEffect.ReportToParent.class).getFirst().outcome();
+    parent.give(new RunInput.Performed(key, 1, outcome));
+    RunEffect.StartChild again = effects(parent, RunEffect.StartChild.class).getLast();
+    assertThat(again.retry()).isTrue();
+    assertThat(again.child().id()).isEqualTo(key);
+  }
+
+  @Test
+  void theKeptCallsSurviveASnapshot() throws Exception {
+    RunSimulator run = fail(request(pay(start(PLAIN)), "pay", "{\"a\":2}"));
+    assertThat(AgentCallHistory.isEmpty(run.state)).isFalse();
+ var serializer = new RunSnapshotSerializer();
+ var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "head", false));
+    assertThat(serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot))).isEqualTo(snapshot);
+  }
+}
