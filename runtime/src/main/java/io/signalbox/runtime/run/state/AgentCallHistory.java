@@ -147,7 +147,10 @@ public final class AgentCallHistory {
             earlier ->
                 update(
                     state.put(
-                        state.get(execution.id()).withEditedArguments(earlier.asked().edited().orElse(earlier.asked().arguments()))),
+                        state
+                            .get(execution.id())
+                            .withEditedArguments(
+                                earlier.asked().edited().orElse(earlier.asked().arguments()))),
                     path(state, execution),
                     it -> Optional.of(it).filter(_ -> it.id() != earlier.id())))
         .orElse(state);

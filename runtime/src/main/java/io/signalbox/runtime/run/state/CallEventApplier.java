@@ -215,7 +215,7 @@ public final class CallEventApplier {
     return ApprovalEventApplier.requested(event, "", at);
   }
 
-  /** Applies a vote. A job's call keeps edited arguments, so that its result can name them. */
+  /** Applies a vote. A requested call keeps edited arguments, so that its result can name them. */
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
     RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
     TaskExecution execution = voted.get(event.id());
@@ -224,7 +224,7 @@ public final class CallEventApplier {
             && work.approval().details().path(HELD_FIELD).has("result");
     return event
         .arguments()
-        .filter(_ -> !wasExecuted && JobEventApplier.delivery(execution).isPresent())
+        .filter(_ -> !wasExecuted && execution.asked().isPresent())
         .map(it -> voted.put(execution.withEditedArguments(it)))
         .orElse(voted);
   }
@@ -232,7 +232,10 @@ public final class CallEventApplier {
   /** Updates the approval that the task execution waits for. */
   static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
     TaskExecution execution = state.get(id);
-    return state.put(execution.with(new TaskState.Approving(change.apply(((TaskState.Approving) execution.work()).approval()))));
+    return state.put(
+        execution.with(
+            new TaskState.Approving(
+                change.apply(((TaskState.Approving) execution.work()).approval()))));
   }
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */

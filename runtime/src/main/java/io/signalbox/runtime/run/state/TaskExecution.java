@@ -107,8 +107,6 @@ public record TaskExecution(
     ToolCallOrigin(SessionId session, String callId, String tool, JsonNode arguments) {
       this(session, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
-
-    
   }
 
   TaskExecution withDelivery(JobCallRequests delivery) {

@@ -8,7 +8,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -17,10 +16,11 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.entity.RunEntity;
+import io.signalbox.runtime.run.entity.RunSnapshot;
+import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.RunEffect;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -190,8 +190,9 @@ class AgentRetryHandlerTest {
   void theKeptCallsSurviveASnapshot() throws Exception {
     RunSimulator run = fail(request(pay(start(PLAIN)), "pay", "{\"a\":2}"));
     assertThat(AgentCallHistory.isEmpty(run.state)).isFalse();
- var serializer = new RunSnapshotSerializer();
- var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "head", false));
-    assertThat(serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot))).isEqualTo(snapshot);
+    var serializer = new RunSnapshotSerializer();
+    var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "head", false));
+    assertThat(serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot)))
+        .isEqualTo(snapshot);
   }
 }
