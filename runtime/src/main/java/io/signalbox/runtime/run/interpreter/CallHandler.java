@@ -491,6 +491,12 @@ final class CallHandler {
     try {
       TaskExecution execution =
           context.state().live().get(Long.parseLong(key, dash + 1, key.length(), 10));
+      if (execution != null
+          && execution.work() instanceof TaskState.Returned(Outcome.Failed failed)
+          && failed.continuable()) {
+        // An agent may have called the failed crew again, which continues under this key.
+        return findAdopted(key).or(() -> Optional.of(execution));
+      }
       return execution == null || key(execution).filter(it -> !it.equals(key)).isPresent()
           ? findAdopted(key)
           : Optional.of(execution);

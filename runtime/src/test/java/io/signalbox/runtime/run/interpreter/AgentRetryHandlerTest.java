@@ -4,6 +4,7 @@ import static io.signalbox.runtime.run.interpreter.ChildRunsTest.effects;
 import static io.signalbox.runtime.run.interpreter.RunSimulator.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
@@ -14,8 +15,11 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
@@ -184,6 +188,35 @@ class AgentRetryHandlerTest {
     RunEffect.StartChild again = effects(parent, RunEffect.StartChild.class).getLast();
     assertThat(again.retry()).isTrue();
     assertThat(again.child().id()).isEqualTo(key);
+  }
+
+  @Test
+  void aFailedCrewThatAnAgentCallsAgainContinues() {
+    var crew =
+        new ToolDefinition(
+            "crew.pay",
+            "builtin",
+            "Pays",
+            Json.object(),
+            Optional.empty(),
+            ToolRisk.WRITE,
+            OnUnknownOutcome.IDEMPOTENT,
+            Duration.ofSeconds(10),
+            List.of(),
+            Json.object());
+    for (boolean sameAttempt : List.of(true, false)) {
+      RunSimulator run = RunSimulator.of(PLAIN).tool(crew).agent("clerk", "crew.pay").start("{}");
+      String key =
+          effects(request(run, "crew.pay", "{}"), RunEffect.FindChild.class).getFirst().key();
+      var error = WorkflowError.standard("runtime", 500, "Failed", "why", "/do/1");
+      var failure = new Outcome.Failed("runtime", 500, "why", Optional.empty(), Optional.of(error));
+      ChildRunsTest.pinned(run, key).give(new RunInput.Performed(key, 1, failure.asContinuable()));
+      request(sameAttempt ? run : retry(fail(run)), "crew.pay", "{}");
+      assertThat(effects(run, RunEffect.StartChild.class).getLast().retry()).isTrue();
+      run.succeed(key, 1, "\"paid\"").crash();
+      assertThat(last(run, SessionCommand.ToolSettled.class).outcome())
+          .isInstanceOf(Outcome.Succeeded.class);
+    }
   }
 
   @Test
