@@ -205,7 +205,9 @@ public record UnsettledCall(
     // A child that a try continues gets the time of an ordinary attempt.
     boolean continuedChild =
         owner.work() instanceof TaskState.Trying
-            && owner.unsettledCalls().get(position).continuable();
+            && Optional.ofNullable(owner.unsettledCalls().get(position))
+                .filter(UnsettledCall::continuable)
+                .isPresent();
     if (!sameCall || continuedChild) {
       return next;
     }
