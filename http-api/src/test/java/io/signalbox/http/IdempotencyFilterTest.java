@@ -32,7 +32,7 @@ class IdempotencyFilterTest {
   }
 
   @Test
-  void theRunIdFollowsFromTheKeySoACrashInTheMiddleActsOnce() {
+  void theRunIdFollowsFromTheCallerAndTheKeySoACrashInTheMiddleActsOnce() {
     String target = "/v1/runs";
     Told first = TestHttpServer.post(target, HELLO, "Idempotency-Key", "i-3");
     String id = first.body().path("id").asText();
@@ -40,11 +40,13 @@ class IdempotencyFilterTest {
         .isEqualTo(
             RunIds.derive(
                 HexDigests.sha256(
-                    "i-3",
+                    TestHttpServer.get("/v1/me").body().path("principal").asText(),
                     HexDigests.sha256(
-                        "POST",
-                        target,
-                        HexDigests.sha256(HELLO.getBytes(StandardCharsets.UTF_8))))));
+                        "i-3",
+                        HexDigests.sha256(
+                            "POST",
+                            target,
+                            HexDigests.sha256(HELLO.getBytes(StandardCharsets.UTF_8)))))));
   }
 
   @Test

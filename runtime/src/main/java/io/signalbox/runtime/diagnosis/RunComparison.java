@@ -66,7 +66,7 @@ final class RunComparison {
     return value.isPojo() ? "large" : value.getNodeType().name().toLowerCase(java.util.Locale.ROOT);
   }
 
-  private static void compareTool(
+  static void compareTool(
       ToolDefinition expected, ToolDefinition actual, List<Difference> differences) {
     if (!expected.equals(actual)) {
       JsonNode before = Json.tree(expected);

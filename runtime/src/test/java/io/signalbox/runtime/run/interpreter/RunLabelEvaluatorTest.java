@@ -23,6 +23,13 @@ class RunLabelEvaluatorTest {
   }
 
   @Test
+  void aTaskCannotSetALabelOfTheGateway() {
+    RunSimulator play = labelled("{ a2a.owner: 'user:ada' }", "{}");
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(play.view().labels()).isEmpty();
+  }
+
+  @Test
   void nullTakesALabelOff() {
     RunSimulator play =
         RunSimulator.of(
