@@ -5,6 +5,7 @@ import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ConfiguredModelDirectory;
+import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.ModelCallExecutor;
 import io.signalbox.agents.model.provider.ModelDispatcher;
@@ -30,6 +31,7 @@ import io.signalbox.agents.tool.mcp.McpSessionClient;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaEntityClient;
+import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
@@ -118,7 +120,8 @@ public final class AgentsModule {
       Supplier<CompletionStage<Done>> whenSettled,
       Predicate<String> secrets,
       DetectorCatalog detectors,
-      ModelDirectory models) {
+      ModelDirectory models,
+      MemoryCallGuard memoryCalls) {
     public Services {
       builtins = List.copyOf(builtins);
       processes = Set.copyOf(processes);
@@ -159,18 +162,22 @@ public final class AgentsModule {
       SharedAgentServices sharedServices) {
     Function<ModelCallRecord, CompletionStage<?>> callLog =
         call -> sharedServices.threads().record(List.of(call), Optional.empty());
+    QuotaAccounting accounts =
+        new QuotaAccounting(
+            QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
+    SystemCallAccounting systemCalls =
+        new SystemCallAccounting(limits, accounts, InstantSource.system());
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
             settings.guardrails(),
             new EgressGuard(settings.tools().egress()),
             pseudonyms,
             new JudgeCallLogger(
-                callLog, settings.models().prices()::costMicros, InstantSource.system()));
+                callLog, settings.models().prices()::costMicros, InstantSource.system()),
+            systemCalls);
     ClusterSharding sharding = ClusterSharding.get(system);
     ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.tools().egress());
-    QuotaAccounting accounts =
-        new QuotaAccounting(
-            QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
+
     ModelAccounting modelAccounts =
         new ModelAccounting(
             limits,
@@ -242,7 +249,8 @@ public final class AgentsModule {
         accounts::whenSettled,
         secrets::has,
         guardrails.detectors(),
-        new ConfiguredModelDirectory(models, settings.models(), limits));
+        new ConfiguredModelDirectory(models, settings.models(), limits),
+        new MemoryCallGuard(systemCalls, guardrails, settings.models().prices()::costMicros));
   }
 
   /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */

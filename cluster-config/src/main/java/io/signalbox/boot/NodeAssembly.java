@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
 import io.signalbox.agents.AgentsSettings;
+import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -16,6 +17,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.SharedServicesModule;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -121,15 +124,19 @@ final class NodeAssembly implements AutoCloseable {
     rejectForeignTenants();
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
+    CompletableFuture<MemoryCallGuard> memoryCalls = new CompletableFuture<>();
+    Function<URI, byte[]> fetcher = AgentsModule.documentFetcher(settings.agents());
     SharedAgentServices sharedServices =
         SharedServicesModule.start(
             system,
             database,
             settings.runtime().memories(),
-            settings.agents().embeddings(),
+            MemoryCallGuard.guarding(
+                settings.agents().embeddings(), () -> Blocking.await(memoryCalls)),
             settings.agents().models().prices()::costMicros,
-            AgentsModule.documentFetcher(settings.agents()),
-            AgentsModule.pushNotifier(settings.agents()));
+            (tenant, url) -> Blocking.await(memoryCalls).fetch(tenant, () -> fetcher.apply(url)),
+            AgentsModule.pushNotifier(settings.agents()),
+            tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant));
     AgentsModule.Services agents =
         AgentsModule.start(
             system,
@@ -153,6 +160,7 @@ final class NodeAssembly implements AutoCloseable {
             Optional.of(settings.adminKey().administrator()),
             this::isHomedElsewhere);
     modelCallRules.complete(runtime.modelCallRules()::apply);
+    memoryCalls.complete(agents.memoryCalls());
     AgentsModule.startMcpMonitor(
         system, settings.agents(), agents.openMcpServers(), runtime.catalog());
     CallDrain calls = new CallDrain(system, agents.permits(), agents.whenSettled());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests freezes over HTTP: frozen work pauses and later continues where it stopped. */
 class FreezeJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+
+  private static final String ACCEPT = "application/json, text/event-stream";
 
   private final Client client = GATEWAY.client();
 
@@ -166,5 +169,70 @@ class FreezeJourney {
     client.get("/v1/freezes/" + id).problem(404);
     JsonNode wrong = client.post("/v1/freezes", "{scope: 'planet:earth', reason: x}").problem(422);
     assertThat(wrong.at("/errors/0/pointer").asText()).isEqualTo("/scope");
+  }
+
+  @Test
+  void aCallerThatWaitsIsRefusedAtOnceAndLeavesNoRun() throws Exception {
+    client.put("/v1/agents/icy", "{model: scripted/x, script: [{reply: hello}]}").expect(201);
+    String chat = "{model: 'agent:icy', messages: [{role: user, content: hi}]}";
+    String id = freeze("agent:icy");
+    for (String path : List.of("/v1/chat/completions", "/jobs/icy/v1/chat/completions")) {
+      JsonNode error = client.post(path, chat).expect(503).json().path("error");
+      assertThat(error.path("signalbox_code").asText()).isEqualTo("frozen");
+      assertThat(error.path("code").asText()).isEqualTo("not_ready");
+    }
+    client
+        .post(
+            "/a2a/icy",
+            "{jsonrpc: '2.0', id: 1, method: SendMessage, params: {message: {messageId: m, role: ROLE_USER, parts: [{text: hi}]}}}")
+        .problem(503);
+    String session =
+        client
+            .post(
+                "/mcp",
+                "{jsonrpc: '2.0', id: 1, method: initialize, params: {protocolVersion: '2025-06-18', capabilities: {}, clientInfo: {name: c, version: '1'}}}",
+                "Accept",
+                ACCEPT)
+            .expect(200)
+            .header("Mcp-Session-Id");
+    assertThat(
+            client
+                .post(
+                    "/mcp",
+                    "{jsonrpc: '2.0', id: 2, method: tools/call, params: {name: agent.icy, arguments: {message: hi}}}",
+                    "Accept",
+                    ACCEPT,
+                    "Mcp-Session-Id",
+                    session)
+                .response()
+                .body())
+        .contains("\"frozen\"");
+    thaw(id);
+    assertThat(client.get("/v1/agents/icy/sessions").expect(200).json().path("items")).isEmpty();
+    client.post("/v1/chat/completions", chat).expect(200);
+  }
+
+  @Test
+  void anAgentThatReachesAFrozenToolIsCancelledForACallerThatWaits() throws Exception {
+    try (RecordingService outside =
+        RecordingService.open().on("/sleet", _ -> Said.json(200, "{}"))) {
+      tool("sleet", outside);
+      client
+          .put(
+              "/v1/agents/skater",
+              "{model: scripted/x, tools: [sleet], script: [{tool: sleet}, {reply: done}]}")
+          .expect(201);
+      String id = freeze("tool:sleet");
+      String run =
+          client
+              .post(
+                  "/v1/chat/completions",
+                  "{model: 'agent:skater', messages: [{role: user, content: hi}]}")
+              .expect(503)
+              .header("Signalbox-Run");
+      thaw(id);
+      assertThat(client.run(run).path("status").asText()).isEqualTo("cancelled");
+      assertThat(outside.received("/sleet")).isEmpty();
+    }
   }
 }

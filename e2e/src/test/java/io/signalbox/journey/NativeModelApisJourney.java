@@ -1,7 +1,9 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -244,6 +246,37 @@ class NativeModelApisJourney {
       assertThat(PROVIDERS.received(provider).getLast().body()).doesNotContain("forbidden");
     } finally {
       client.send("DELETE", "/v1/guardrails/all", "").expect(204);
+    }
+  }
+
+  @Test
+  void aHeldResponseIsInItsThreadOnlyAfterItsApproval() throws Exception {
+    PROVIDERS.on("/chat", _ -> StubOpenAiModel.message("{content: The codeword is heron}"));
+    crews.put(
+        "guardrails/held",
+        "{approvers: ['role:reader'], checks: [{detector: words, any: [heron], 'on': [output], action: ask}]}");
+    try {
+      String body = "{model: openai/m, messages: [{role: user, content: hi}]}";
+      var reply =
+          Blocking.runOnVirtualThread(
+              () ->
+                  assertDoesNotThrow(
+                      () ->
+                          client.post(
+                              "/jobs/held/v1/chat/completions", body, "Signalbox-Thread", "held")));
+      Eventually.get("the job exists", () -> client.get("/jobs/held").status(), it -> it == 200);
+      String approval =
+          "/v1/approvals/" + client.waiting("held.job", "approval").at("/waitingFor/0/id").asText();
+      Client reader = client.keyFor("user:rae", "reader");
+      assertThat(reader.get(approval).expect(200).response().body()).contains("codeword");
+      assertThat(client.get("/v1/threads/held").expect(200).response().body())
+          .doesNotContain("codeword");
+      assertThat(client.history("held.job").toString()).doesNotContain("codeword");
+      reader.post(approval + "/decisions", "{decision: approve}").expect(200);
+      assertThat(reply.join().expect(200).response().body()).contains("codeword");
+      assertThat(client.get("/v1/threads/held").expect(200).response().body()).contains("codeword");
+    } finally {
+      client.send("DELETE", "/v1/guardrails/held", "").expect(204);
     }
   }
 

@@ -33,7 +33,7 @@ final class ApiEndpoints {
     ModuleClients modules = dependencies.moduleClients(system, settings);
     LongLivedConnectionLimiter streamLimiter =
         new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
-    RunStarter starter = new RunStarter(modules, clock, streamLimiter);
+    RunStarter starter = new RunStarter(modules, clock, streamLimiter, dependencies.models());
     ApprovalDecisionService decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     McpEndpoints mcp =
         new McpEndpoints(

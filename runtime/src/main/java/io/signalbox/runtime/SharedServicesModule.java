@@ -21,8 +21,9 @@ import io.signalbox.runtime.view.JdbcSessionJournals;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
@@ -38,8 +39,9 @@ public final class SharedServicesModule {
   private SharedServicesModule() {}
 
   /**
-   * Starts the services. The {@code fetcher} downloads a document, and the {@code pusher} sends a
-   * task status notification.
+   * Starts the services. The {@code fetcher} downloads a document for a tenant, and the {@code
+   * pusher} sends a task status notification. Both wait while {@code isFrozen} holds for the
+   * tenant.
    */
   public static SharedAgentServices start(
       ActorSystem<?> system,
@@ -47,8 +49,9 @@ public final class SharedServicesModule {
       MemorySettings settings,
       TextEmbeddingModel embeddings,
       CallLog.Pricing pricing,
-      Function<URI, byte[]> fetcher,
-      BiPredicate<A2aPushConfigStore.PushConfig, String> pusher) {
+      BiFunction<String, URI, byte[]> fetcher,
+      BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
+      Predicate<String> isFrozen) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(
@@ -65,7 +68,7 @@ public final class SharedServicesModule {
             new EmbeddingCallLogger(threads, pricing, embeddings.model()),
             settings);
     KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);
-    JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher);
+    JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher, isFrozen);
 
     scheduleMaintenance(system, "threads", threads::runMaintenance);
     scheduleMaintenance(system, "memories", memories::runMaintenance);
@@ -74,7 +77,7 @@ public final class SharedServicesModule {
       scheduleMaintenance(
           system,
           "knowledge",
-          new KnowledgeSynchronizer(database, libraries, fetcher)::synchronize);
+          new KnowledgeSynchronizer(database, libraries, fetcher, isFrozen)::synchronize);
     }
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),

@@ -16,7 +16,10 @@ import java.util.List;
  * may block.
  */
 public interface DetectorDescriptor extends DetectorSpec {
-  /** The run that the content belongs to, and the place at which the guardrails apply. */
+  /**
+   * The run that the content belongs to, and the place at which the guardrails apply. The id is
+   * empty for content outside a run.
+   */
   record Source(RunId run, Guardrail.Location where) {}
 
   /**

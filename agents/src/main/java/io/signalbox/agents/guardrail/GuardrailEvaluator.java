@@ -131,6 +131,17 @@ public final class GuardrailEvaluator {
       this.run = run;
     }
 
+    /** Treats content that no detector can read as a finding of every check. */
+    public Evaluation evaluateUnreadable(GuardrailStage stage, AppliedGuardrails guardrails) {
+      List<LocatedFinding> found = new ArrayList<>();
+      for (Guardrail rule : guardrails.rules()) {
+        rule.checks().stream()
+            .filter(it -> it.on().contains(stage) && detectors.inspectsContent(it))
+            .forEach(it -> found.add(uninspectedFinding(rule, it, stage, "")));
+      }
+      return verdict(found, guardrails.cleared(), true);
+    }
+
     /** Inspects all texts in one piece of content. */
     public Evaluation evaluate(
         GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {

@@ -1,11 +1,14 @@
 package io.signalbox.agents.guardrail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -13,6 +16,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,6 +37,7 @@ public record JudgeCallLogger(
     InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(JudgeCallLogger.class);
   private static final String CALLER = "system:guardrail";
+  private static final int CHARACTERS_PER_TOKEN = 4;
   private static final String PROVIDER = "judge/";
   private static final Pattern MODEL = Pattern.compile("\\w[\\w.:@/-]{0,199}");
 
@@ -41,7 +46,7 @@ public record JudgeCallLogger(
    *
    * @param response the judge's response, or a missing node
    */
-  void record(
+  ModelCallRecord record(
       DetectorDescriptor.Source source, URI url, Instant startedAt, int status, JsonNode response) {
     String judge = PROVIDER + url.getHost();
     String model =
@@ -78,13 +83,36 @@ public record JudgeCallLogger(
     } catch (RefusalException | CancellationException e) {
       LOG.warn("The call log may lack a call of {}: {}", judge, e.getMessage());
     }
+    return entry;
+  }
+
+  /**
+   * Returns the bill of one request. The judge's model is unknown until it answers, so the smallest
+   * cost is reserved, which only an exhausted budget refuses.
+   */
+  static Bill bill(DetectorDescriptor.Source source, URI url, String text) {
+    ModelCallRecord.Origin origin = origin(source, PROVIDER + url.getHost());
+    Map<String, String> path =
+        new HashMap<>(
+            Map.of(
+                Budget.KEY,
+                CALLER,
+                Budget.MODEL,
+                origin.requestedModel(),
+                Budget.NAMESPACE,
+                origin.namespace()));
+    origin.run().ifPresent(it -> path.put(Budget.RUN, it));
+    origin.agent().ifPresent(it -> path.put(Budget.AGENT, it));
+    return SystemCallAccounting.bill(
+            origin.tenant(), path, text.length() / CHARACTERS_PER_TOKEN + 1L, 1)
+        .withAncestors(source.where().namespaces(), Optional.empty());
   }
 
   private static ModelCallRecord.Origin origin(DetectorDescriptor.Source source, String judge) {
     Guardrail.Location where = source.where();
     return new ModelCallRecord.Origin(
         source.run().tenant(),
-        Optional.of(source.run().id()),
+        Optional.of(source.run().id()).filter(it -> !it.isEmpty()),
         CALLER,
         where.namespace().isEmpty() ? MessageOrigin.SYSTEM_NAMESPACE : where.namespace(),
         Optional.of(where.agent()).filter(it -> !it.isEmpty()),

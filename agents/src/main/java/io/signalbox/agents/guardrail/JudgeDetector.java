@@ -5,11 +5,15 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.quota.SystemCallAccounting;
+import io.signalbox.agents.tool.quota.SystemCallReservation;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +29,8 @@ import java.util.Map;
 /**
  * The {@code url} detector, which calls an external classifier or model over HTTP. The request is
  * {@code POST {"text", "stage"}}. The response has a {@code score} from 0 to 1 and an optional
- * {@code label}. Every request that the egress rules allow is added to the call log.
+ * {@code label}. Every request that the egress rules allow is counted in the tenant's budgets and
+ * added to the call log.
  */
 public final class JudgeDetector {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -36,6 +41,7 @@ public final class JudgeDetector {
   private final EgressGuard egress;
   private final Map<String, String> credentials;
   private final JudgeCallLogger calls;
+  private final SystemCallAccounting accounting;
 
   /**
    * Creates a detector whose requests are subject to the egress rules.
@@ -46,11 +52,13 @@ public final class JudgeDetector {
       HttpClient client,
       EgressGuard egress,
       Map<String, String> credentials,
-      JudgeCallLogger calls) {
+      JudgeCallLogger calls,
+      SystemCallAccounting accounting) {
     this.client = client;
     this.egress = egress;
     this.credentials = Map.copyOf(credentials);
     this.calls = calls;
+    this.accounting = accounting;
   }
 
   List<DetectorMatch> find(
@@ -86,15 +94,20 @@ public final class JudgeDetector {
     if (credential != null) {
       request.header("Authorization", credential);
     }
-    try (EgressGuard.Permit _ = egress.permit(url)) {
-      return send(source, request.build());
+    try (EgressGuard.Permit _ = egress.permit(url);
+        var reservation = accounting.reserve(JudgeCallLogger.bill(source, url, text))) {
+      return send(source, request.build(), reservation);
+    } catch (RefusalException e) {
+      throw new DetectorUnavailableException(
+          "judge-over-budget", "The judge was not asked: " + e.getMessage());
     } catch (CallException e) {
       throw new DetectorUnavailableException(
           "judge-refused", "The request to the judge is not allowed: " + e.getMessage());
     }
   }
 
-  private JsonNode send(DetectorDescriptor.Source source, HttpRequest request)
+  private JsonNode send(
+      DetectorDescriptor.Source source, HttpRequest request, SystemCallReservation reservation)
       throws DetectorUnavailableException {
     Instant startedAt = calls.clock().instant();
     int status = 502;
@@ -120,7 +133,13 @@ public final class JudgeDetector {
       throw new DetectorUnavailableException(
           "judge-interrupted", "The request to the judge was interrupted.");
     } finally {
-      calls.record(source, request.uri(), startedAt, status, body);
+      ModelCallRecord call = calls.record(source, request.uri(), startedAt, status, body);
+      if (status == 200) {
+        reservation.used(
+            call.usage().input() + call.usage().output(), call.costMicros().orElse(0L));
+      } else if (status < 499) {
+        reservation.refund();
+      }
     }
   }
 }

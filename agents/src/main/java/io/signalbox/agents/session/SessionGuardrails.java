@@ -108,7 +108,8 @@ final class SessionGuardrails {
       return answer;
     }
     CompletableFuture<ModelAnswer> checked =
-        answer.thenApplyAsync(it -> checkOutput(exchange, it), THREADS);
+        answer.thenApplyAsync(
+            it -> new AnswerInspector(guardrails, exchange.received()).inspect(it), THREADS);
     var _ =
         checked.whenComplete(
             (_, _) -> {
@@ -117,31 +118,6 @@ final class SessionGuardrails {
               }
             });
     return checked;
-  }
-
-  /** Checks a model's final text and adds the findings to its metadata. */
-  private ModelAnswer checkOutput(AgentExchange exchange, ModelAnswer answer) {
-    Optional<AppliedGuardrails> guards =
-        exchange.received().guards().filter(it -> it.inspects(GuardrailStage.OUTPUT));
-    if (guards.isEmpty() || !(answer instanceof ModelAnswer.Text text)) {
-      return answer;
-    }
-    var content = Json.object().put("message", text.content());
-    var inspection =
-        guardrails.inspect(exchange.received().run(), GuardrailStage.OUTPUT, guards.get(), content);
-    if (inspection.report().isEmpty()) {
-      return answer;
-    }
-    GuardrailReport guarded = inspection.report().get();
-    ObjectNode metadata =
-        text.metadata() instanceof ObjectNode object ? object.deepCopy() : Json.object();
-    metadata.set("guarded", Json.tree(guarded));
-    if (guarded.verdict() == Verdict.BLOCKED) {
-      metadata.put("withheld", inspection.reason());
-      return new ModelAnswer.Text("", metadata, text.usage());
-    }
-    return new ModelAnswer.Text(
-        inspection.content().path("message").asText(), metadata, text.usage());
   }
 
   /** Returns the outcome of a reply that a guardrail withheld. */
@@ -176,11 +152,15 @@ final class SessionGuardrails {
    * are sent with the reply instead.
    */
   static Optional<RunCommand> findingsCommand(String key, ModelAnswer answer) {
-    return answer instanceof ModelAnswer.Text text
-        ? findings(text.metadata())
-            .filter(it -> it.verdict() != Verdict.HELD)
-            .map(it -> new RunCommand.Noticed(key, it))
-        : Optional.empty();
+    Optional<GuardrailReport> report =
+        switch (answer) {
+          case ModelAnswer.Text it -> findings(it.metadata());
+          case ModelAnswer.ToolCalls it -> findings(it.metadata());
+          case ModelAnswer.Failed _ -> Optional.empty();
+        };
+    return report
+        .filter(it -> it.verdict() != Verdict.HELD)
+        .map(it -> new RunCommand.Noticed(key, it));
   }
 
   private static Optional<GuardrailReport> findings(JsonNode metadata) {

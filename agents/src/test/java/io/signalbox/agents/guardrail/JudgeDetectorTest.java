@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.model.provider.ModelPrice;
 import io.signalbox.agents.model.provider.ModelPriceTable;
@@ -15,6 +16,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +46,7 @@ class JudgeDetectorTest {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile String answer = "";
   private HttpServer server;
+  private final ModelCallRules rules = ModelCallRules.NONE;
 
   @BeforeEach
   void open() throws IOException {
@@ -80,7 +84,9 @@ class JudgeDetectorTest {
         new JudgeCallLogger(
             call -> CompletableFuture.completedStage(logged.add(call)),
             new ModelPriceTable(Map.of("own/guard", new ModelPrice(2, 10)))::costMicros,
-            InstantSource.system()));
+            InstantSource.system()),
+        TestGuardrails.accounting(
+            rules, (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
   }
 
   @Test

@@ -69,20 +69,24 @@ record A2aMessageHandler(
       throw A2aException.invalid(
           "contextId may have at most " + MAX_CONTEXT_ID_LENGTH + " characters.");
     }
-    return Blocking.await(
-        starter.start(
+    RunStarter.StartRequest planned =
+        skill.toStartRequest(
             call,
-            skill.toStartRequest(
-                call,
-                message,
+            message,
+            context,
+            Map.of(
+                A2aTasks.OWNER,
+                call.caller().id(),
+                A2aTasks.CONTEXT,
                 context,
-                Map.of(
-                    A2aTasks.OWNER,
-                    call.caller().id(),
-                    A2aTasks.CONTEXT,
-                    context,
-                    A2aTasks.SKILL,
-                    skill.id()))));
+                A2aTasks.SKILL,
+                skill.id()));
+    RunStarter.StartRequest request =
+        message.path("role").asText().equals("ROLE_USER") ? planned : planned.withUntrustedInput();
+    return Blocking.await(
+        params.at("/configuration/returnImmediately").asBoolean()
+            ? starter.start(call, request)
+            : starter.startUnlessFrozen(call, request));
   }
 
   private RunView answerTask(RunView run, JsonNode message) {

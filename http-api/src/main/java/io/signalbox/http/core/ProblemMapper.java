@@ -31,6 +31,9 @@ public final class ProblemMapper {
       case Refusal.Conflict it when it.faults().isEmpty() -> ProblemException.conflict(it.detail());
       case Refusal.Conflict it ->
           ProblemException.conflict(it.detail()).withMember("errors", Json.tree(it.faults()));
+      case Refusal.NotAllowed it when ErrorCode.forRule(it.rule()) == ErrorCode.BUDGET_EXCEEDED ->
+          ProblemException.of(429, "limited", it.detail())
+              .withMember("rule", TextNode.valueOf(it.rule()));
       case Refusal.NotAllowed it ->
           ProblemException.of(403, "not-allowed", it.detail())
               .withMember("rule", TextNode.valueOf(it.rule()));

@@ -10,6 +10,7 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.http.llm.exchange.ModelExchangeService;
+import io.signalbox.http.runs.FreezeGuard;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -90,6 +91,10 @@ public final class ModelEndpoints {
   private AdmittedRequest admit(ApiCall call, ModelEndpointRequest parsed) {
     ModelCallRules rules = authorizer.rules(call);
     String qualified = authorizer.authorize(call, rules, parsed.request());
+    if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {
+      FreezeGuard.requireUnfrozenAgent(
+          rules.limits(), qualified.substring(AdmittedRequest.AGENT_PREFIX.length()));
+    }
     ClientRequest resolved = history.resolve(call, parsed.request(), qualified);
     if (resolved != parsed.request()) {
       authorizer.authorizeProviderTools(call, resolved);

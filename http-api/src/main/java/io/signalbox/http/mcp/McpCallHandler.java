@@ -280,8 +280,9 @@ final class McpCallHandler {
     return plan(it.call(), run, it.method(), it.params())
         .thenCompose(
             runPlan ->
-                starter
-                    .start(it.call(), runPlan.startRequest())
+                (it.isTaskRequest()
+                        ? starter.start(it.call(), runPlan.startRequest())
+                        : starter.startUnlessFrozen(it.call(), runPlan.startRequest()))
                     .thenCompose(
                         started ->
                             it.isTaskRequest()
@@ -539,7 +540,10 @@ final class McpCallHandler {
     String cause =
         McpApprovalElicitor.pendingApprovalId(view)
             .map(id -> "it is waiting for approval " + id)
-            .orElse("a person must resolve the outcome of one of its calls");
+            .orElse(
+                isFrozen(view)
+                    ? "it is waiting for the end of a freeze"
+                    : "a person must resolve the outcome of one of its calls");
     String text =
         ("Not done yet: %s. The call is run %s and continues in the background. To get its result,"
                 + " fetch the task with this ID or make the same call again.")
@@ -558,6 +562,10 @@ final class McpCallHandler {
           .put("taskId", run.id());
     }
     return message;
+  }
+
+  private static boolean isFrozen(RunView run) {
+    return run.waitingFor().stream().anyMatch(it -> it.kind().equals("freeze"));
   }
 
   private long deadline() {
@@ -617,7 +625,7 @@ final class McpCallHandler {
         view.status() == RunStatus.WAITING
             && view.waitingFor().stream()
                 .anyMatch(wait -> wait.kind().equals("approval") || wait.kind().equals("outcome"));
-    return needsHuman && !waitForHumans
+    return (needsHuman || isFrozen(view)) && !waitForHumans
         ? CompletableFuture.completedStage(new RunProgress(view, approval))
         : Patterns.after(
             POLL_INTERVAL, system, () -> awaitProgress(it, view.id(), waitForHumans, elicitedIds));

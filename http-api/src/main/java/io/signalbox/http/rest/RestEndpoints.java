@@ -125,6 +125,7 @@ public record RestEndpoints(
             new ToolRoutes(modules, taskRunner, toolHealth).endpoints(),
             new AgentRoutes(modules, sessions, taskRunner).endpoints(),
             new AgentSessionRoutes(
+                    modules,
                     new NamedResourceHandler(modules, "agent"),
                     sessions,
                     sharedServices.journals(),

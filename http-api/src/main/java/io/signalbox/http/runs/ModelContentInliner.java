@@ -10,6 +10,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.blob.JsonValueWalker;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.chat.ChatCompletions;
 import io.signalbox.protocol.llm.codec.ClientResponses;
@@ -113,12 +114,24 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
     /** Resolves one approval or a page of them. The gateway itself sets an approval's run. */
     JsonNode inApprovals(String tenant, JsonNode body) {
       if (!(body.get("items") instanceof ArrayNode items)) {
-        return resolve(new RunId(tenant, body.path("run").asText()), body);
+        return inApproval(tenant, body);
       }
       ObjectNode page = Json.object().setAll((ObjectNode) body);
       ArrayNode resolved = page.putArray("items");
-      items.forEach(it -> resolved.add(resolve(new RunId(tenant, it.path("run").asText()), it)));
+      items.forEach(it -> resolved.add(inApproval(tenant, it)));
       return page;
+    }
+
+    /** The approval has its held result only if the reader may see it. */
+    private JsonNode inApproval(String tenant, JsonNode approval) {
+      RunId run = new RunId(tenant, approval.path("run").asText());
+      JsonNode resolved = resolve(run, approval);
+      if (resolved.path("details").path(HeldResults.FIELD) instanceof ObjectNode held) {
+        response(run, held.path("result"), true)
+            .filter(this::fits)
+            .ifPresent(it -> held.set("result", it));
+      }
+      return resolved;
     }
 
     JsonNode resolve(RunId run, JsonNode node) {
@@ -131,7 +144,10 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
         return node;
       }
       if (node.has(ModelCallReference.FIELD) || node.has(ModelCallReference.RESPONSE_FIELD)) {
-        return request(run, node).or(() -> response(run, node)).filter(this::fits).orElse(node);
+        return request(run, node)
+            .or(() -> response(run, node, false))
+            .filter(this::fits)
+            .orElse(node);
       }
       ObjectNode copy = Json.object();
       node.forEachEntry((name, value) -> copy.set(name, resolve(run, value)));
@@ -146,10 +162,18 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
                   load(run, it, () -> log.loadRequestOf(run, it).map(sent -> sent.body().tree())));
     }
 
-    private Optional<JsonNode> response(RunId run, JsonNode summary) {
+    private Optional<JsonNode> response(RunId run, JsonNode summary, boolean forReview) {
       return StoredResponse.find(summary)
           .flatMap(
-              it -> load(run, it, () -> log.loadResponseOf(run, it).map(past -> toChat(it, past))))
+              it ->
+                  load(
+                      run,
+                      List.of(it, forReview),
+                      () ->
+                          (forReview
+                                  ? log.loadResponseForReview(run, it)
+                                  : log.loadResponseOf(run, it))
+                              .map(past -> toChat(it, past))))
           .map(
               body -> {
                 ObjectNode completion = Json.object().setAll((ObjectNode) body);

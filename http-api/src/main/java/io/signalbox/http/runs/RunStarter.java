@@ -12,11 +12,13 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,10 +31,15 @@ import java.util.concurrent.CompletionStage;
 public final class RunStarter {
   private final ModuleClients modules;
   private final InstantSource clock;
+  private final ModelDirectory models;
   private final LongLivedConnectionLimiter streamLimiter;
 
   public RunStarter(
-      ModuleClients modules, InstantSource clock, LongLivedConnectionLimiter streamLimiter) {
+      ModuleClients modules,
+      InstantSource clock,
+      LongLivedConnectionLimiter streamLimiter,
+      ModelDirectory models) {
+    this.models = models;
     this.modules = modules;
     this.clock = clock;
     this.streamLimiter = streamLimiter;
@@ -49,6 +56,13 @@ public final class RunStarter {
       boolean hidden) {
     public StartRequest {
       labels = Map.copyOf(labels);
+    }
+
+    /** Returns a copy whose input is not a user's own words, so that it is no trusted task. */
+    public StartRequest withUntrustedInput() {
+      Map<String, String> all = new HashMap<>(labels);
+      all.put(MessageOrigin.UNTRUSTED_INPUT_LABEL, "true");
+      return new StartRequest(namespace, name, version, input, all, id, hidden);
     }
 
     /** Returns the request in the form that {@code run: workflow} uses. */
@@ -75,6 +89,17 @@ public final class RunStarter {
 
   public CompletionStage<RunView> start(ApiCall call, StartRequest startRequest) {
     return start(call, startRequest, Optional.empty());
+  }
+
+  /** Starts a run for a caller that will wait for its end, or fails with 503 if it is frozen. */
+  public CompletionStage<RunView> startUnlessFrozen(ApiCall call, StartRequest startRequest) {
+    return models
+        .rules(call.tenant())
+        .thenCompose(
+            rules -> {
+              FreezeGuard.requireUnfrozen(rules.limits(), startRequest);
+              return start(call, startRequest);
+            });
   }
 
   /**

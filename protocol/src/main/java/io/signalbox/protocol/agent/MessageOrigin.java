@@ -21,6 +21,9 @@ public record MessageOrigin(
    */
   public static final String SYSTEM_NAMESPACE = "signalbox";
 
+  /** The label of a run whose input was written by an agent or a tool instead of its caller. */
+  public static final String UNTRUSTED_INPUT_LABEL = "untrusted-input";
+
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);
   }

@@ -31,4 +31,10 @@ public record Freeze(String id, String what, String target, String reason, Strin
   public String scope() {
     return target.isEmpty() ? what : what + ":" + target;
   }
+
+  /** Explains to a caller that its request was refused because of this freeze. */
+  public String describeRefusal() {
+    return "The request is refused by a freeze of %s (%s). Retry when the freeze has been lifted."
+        .formatted(scope(), reason);
+  }
 }

@@ -1,13 +1,15 @@
 package io.signalbox.protocol.guardrail;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Specifies which checks apply to which content, and their actions. In a pattern, {@code *} matches
  * any text. An empty list of patterns matches everything.
  *
- * @param namespaces patterns for the namespace of the run's workflow
+ * @param namespaces patterns for the namespace of the run's workflow or of a run above it
  * @param agents patterns for the agents whose messages, replies and tool calls are checked; a
  *     workflow's own calls have no agent and match only an empty list
  * @param tools patterns for the call target
@@ -34,7 +36,7 @@ public record Guardrail(
 
   /** Returns whether this guardrail applies at the location. */
   public boolean matches(Location where) {
-    return matches(namespaces, where.namespace())
+    return where.namespaces().stream().anyMatch(it -> matches(namespaces, it))
         && matches(agents, where.agent())
         && (where.target().isEmpty() || matches(tools, where.target()));
   }
@@ -68,6 +70,23 @@ public record Guardrail(
    *
    * @param agent the agent, or empty for a workflow's own calls
    * @param target the call target, or empty for an agent's messages and replies
+   * @param ancestors the namespaces of the runs above this one, if there are any
    */
-  public record Location(String namespace, String agent, String target) {}
+  public record Location(
+      String namespace, String agent, String target, Optional<List<String>> ancestors) {
+    @JsonCreator
+    public Location {
+      ancestors = ancestors.map(List::copyOf);
+    }
+
+    /** Creates a location in a run without a parent. */
+    public Location(String namespace, String agent, String target) {
+      this(namespace, agent, target, Optional.empty());
+    }
+
+    /** Returns the namespace, followed by those of the ancestors. */
+    public List<String> namespaces() {
+      return Stream.concat(Stream.of(namespace), ancestors.stream().flatMap(List::stream)).toList();
+    }
+  }
 }

@@ -19,6 +19,24 @@ public interface TextEmbeddingModel {
     return of(texts);
   }
 
+  /** Embeds texts that belong to a scope, so that the rules of its tenant can apply. */
+  default List<float[]> of(MemoryScope scope, List<String> texts, Consumer<RemoteCall> calls) {
+    return of(texts, calls);
+  }
+
+  /** Returns whether the texts leave the gateway. */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /**
+   * Returns {@code provider/model}. A remote server speaks OpenAI's API, so that is the default
+   * provider.
+   */
+  static String qualify(String model) {
+    return model.contains("/") ? model : "openai/" + model;
+  }
+
   /** One request to an embedding server, with the HTTP status and the tokens that it reported. */
   record RemoteCall(int status, long inputTokens, Instant startedAt, Duration latency) {}
 }

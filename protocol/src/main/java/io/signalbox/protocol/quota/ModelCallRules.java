@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.model.ModelRoute;
 import java.util.Map;
 import java.util.Optional;
@@ -9,13 +10,23 @@ import java.util.Optional;
  *
  * @param routes the model routes by name
  * @param metadataOnly whether the tenant stores the content of none of its model calls
+ * @param guardrails all guardrails by name, for the calls that no run selects them for
  */
 public record ModelCallRules(
-    TenantLimits limits, Map<String, ModelRoute> routes, boolean metadataOnly) {
+    TenantLimits limits,
+    Map<String, ModelRoute> routes,
+    boolean metadataOnly,
+    Map<String, Guardrail> guardrails) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {
     routes = Map.copyOf(routes);
+    guardrails = Map.copyOf(guardrails);
+  }
+
+  /** Creates the rules of a tenant without guardrails. */
+  public ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes, boolean metadataOnly) {
+    this(limits, routes, metadataOnly, Map.of());
   }
 
   /** Creates the rules of a tenant that keeps content unless a route says otherwise. */

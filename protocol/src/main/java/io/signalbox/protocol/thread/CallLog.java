@@ -99,6 +99,12 @@ public interface CallLog {
   /** Loads a request, but only if it was stored for this run. */
   Optional<ClientRequest> loadRequestOf(RunId run, StoredRequest reference);
 
-  /** Loads a response body, but only if a call of this run received it. */
+  /**
+   * Loads a response body, but only if a call of this run received it and no guardrail holds it.
+   */
   Optional<PastResponse> loadResponseOf(RunId run, ModelCallReference.StoredResponse reference);
+
+  /** Like {@link #loadResponseOf}, but also loads a held response. Only approvers may see it. */
+  Optional<PastResponse> loadResponseForReview(
+      RunId run, ModelCallReference.StoredResponse reference);
 }

@@ -42,10 +42,17 @@ public interface ThreadStore {
    * @param id the unique id by which the journal refers to it
    * @param body the response body in the client's API, absent if only metadata may be stored
    * @param clientIds the ids by which the client may refer to it later, such as {@code resp_...}
+   * @param isHeld whether a guardrail holds it, so that only approvers can read it until {@link
+   *     ThreadStore#loadResponse} delivers it
    */
-  record Response(String id, Optional<byte[]> body, List<String> clientIds) {
+  record Response(String id, Optional<byte[]> body, List<String> clientIds, boolean isHeld) {
     public Response {
       clientIds = List.copyOf(clientIds);
+    }
+
+    /** Creates a response that no guardrail holds. */
+    public Response(String id, Optional<byte[]> body, List<String> clientIds) {
+      this(id, body, clientIds, false);
     }
   }
 
@@ -70,7 +77,10 @@ public interface ThreadStore {
    */
   CompletionStage<?> record(List<ModelCallRecord> attempts, Optional<Response> response);
 
-  /** Loads a response body, unless its content was not kept or has been erased. */
+  /**
+   * Loads a response body for delivery to its client, unless its content was not kept or has been
+   * erased. This releases a held response, so call it only for a journalled outcome.
+   */
   Optional<JsonNode> loadResponse(String tenant, String thread, String responseId);
 
   /** Returns those client ids for which {@link #findByClientId} would find no call. */

@@ -53,7 +53,7 @@ public record TenantRules(
 
   /** Returns the rules that apply to model calls. */
   public ModelCallRules forModelCalls(boolean metadataOnly) {
-    return new ModelCallRules(limits, modelRoutes, metadataOnly);
+    return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails);
   }
 
   /** Creates rules without guardrails and model routes. */

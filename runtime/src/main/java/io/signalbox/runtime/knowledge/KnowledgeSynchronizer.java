@@ -15,20 +15,26 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Reindexes changed documents from folders and URLs. One instance runs on every node, and a lease
- * lets only one of them synchronize a collection at a time.
+ * lets only one of them synchronize a collection at a time. The collections of a frozen tenant wait
+ * for the thaw.
  */
 public record KnowledgeSynchronizer(
-    Database database, KnowledgeRepository collections, Function<URI, byte[]> fetcher) {
+    Database database,
+    KnowledgeRepository collections,
+    BiFunction<String, URI, byte[]> fetcher,
+    Predicate<String> isFrozen) {
   /** If a node stops while synchronizing, another takes over when this lease expires. */
   private static final String LEASE = "now() + interval '5 minutes'";
 
@@ -40,6 +46,8 @@ public record KnowledgeSynchronizer(
   private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
   private static final Pattern SUPPORTED_FILES =
       Pattern.compile("(?i)[^~].*\\.(txt|md|markdown|csv|rst|html?|pdf|rtf|docx?|xlsx?|pptx?)");
+
+  private static final Duration FREEZE_RECHECK = Duration.ofSeconds(5);
 
   private record DueCollection(KnowledgeRepository.Id id, Sources sources) {}
 
@@ -62,11 +70,22 @@ public record KnowledgeSynchronizer(
       if (due.isEmpty()) {
         return;
       }
-      synchronize(due.getFirst().id(), due.getFirst().sources());
+      KnowledgeRepository.Id id = due.getFirst().id();
+      if (isFrozen.test(id.tenant()) || !synchronize(id, due.getFirst().sources())) {
+        database.callOrRefuse(
+            connection ->
+                Sql.update(
+                    connection,
+                    "update library set due = now() + ? * interval '1 second'" + UNCHANGED,
+                    FREEZE_RECHECK.toSeconds(),
+                    id.tenant(),
+                    id.name()));
+      }
     }
   }
 
-  private void synchronize(KnowledgeRepository.Id id, Sources sources) {
+  /** Returns false if a freeze has interrupted the work. */
+  private boolean synchronize(KnowledgeRepository.Id id, Sources sources) {
     Map<String, IndexedDocument> unseen = new HashMap<>();
     database
         .callOrRefuse(
@@ -82,20 +101,18 @@ public record KnowledgeSynchronizer(
                     id.tenant(),
                     id.name()))
         .forEach(it -> unseen.put(it.getKey(), it.getValue()));
-    sources
-        .urls()
-        .forEach(
-            url ->
-                indexIfChanged(
-                    id,
-                    url,
-                    PlainCredentials.maskText(url),
-                    unseen,
-                    () -> fetcher.apply(URI.create(url))));
+    for (String url : sources.urls()) {
+      if (!indexIfChanged(
+          id, url, PlainCredentials.maskText(url), unseen, () -> fetcher.apply(id.tenant(), URI.create(url)))) {
+        return false;
+      }
+    }
     for (String folder : sources.folders()) {
       try {
         for (Path file : listFiles(id, folder)) {
-          indexIfChanged(id, folder, file.toString(), unseen, () -> readFile(file));
+          if (!indexIfChanged(id, folder, file.toString(), unseen, () -> readFile(file))) {
+            return false;
+          }
         }
       } catch (IOException | UncheckedIOException | RefusalException e) {
         // A temporarily unavailable folder keeps its documents.
@@ -104,6 +121,7 @@ public record KnowledgeSynchronizer(
             id, folder, folder, "", "The folder cannot be read: " + e.getMessage());
       }
     }
+
     unseen.keySet().forEach(it -> collections.remove(id.tenant(), id.name(), it));
     database.callOrRefuse(
         connection ->
@@ -114,9 +132,11 @@ public record KnowledgeSynchronizer(
                 sources.every().toSeconds(),
                 id.tenant(),
                 id.name()));
+    return true;
   }
 
-  private void indexIfChanged(
+  /** Returns false if a freeze has refused the work. */
+  private boolean indexIfChanged(
       KnowledgeRepository.Id id,
       String source,
       String name,
@@ -138,6 +158,9 @@ public record KnowledgeSynchronizer(
         collections.index(id, source, name, content);
       }
     } catch (RefusalException e) {
+      if (e.refusal().code().equals(ErrorCode.FROZEN.asField())) {
+        return false;
+      }
       // An invalid file is not indexed again until it changes.
       collections.recordFailure(
           id,
@@ -146,6 +169,7 @@ public record KnowledgeSynchronizer(
           e.refusal() instanceof Refusal.Invalid ? digest : "",
           e.refusal().detail());
     }
+    return true;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.memory;
 
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -14,6 +15,7 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -44,6 +46,13 @@ public final class PostgresMemoryStore implements MemoryService {
   private final MemorySettings settings;
   private final Map<MemoryScope, CachedIndex> indexes;
   private volatile boolean reembeddingComplete;
+
+  /** The scopes whose re-embedding was refused. They wait so that other scopes get their turn. */
+  private final Cache<MemoryScope, Boolean> postponed =
+      CacheBuilder.newBuilder()
+          .expireAfterWrite(Duration.ofSeconds(30))
+          .maximumSize(10_000)
+          .build();
 
   /** The cached index of a scope. A scope that was deleted and recreated has a different id. */
   private static final class CachedIndex {
@@ -120,6 +129,7 @@ public final class PostgresMemoryStore implements MemoryService {
   private List<byte[]> embed(MemoryScope scope, Stream<String> texts) {
     return embeddingModel
         .of(
+            scope,
             texts
                 .map(it -> it.substring(0, Math.min(it.length(), MAX_EMBEDDED_CHARACTERS)))
                 .toList(),
@@ -290,7 +300,10 @@ public final class PostgresMemoryStore implements MemoryService {
     }
     if (!reembeddingComplete) {
       List<MemoryScope> outdated = findScopes("model <> ?", embeddingModel.model());
-      outdated.stream().limit(5).forEach(this::reembedBatch);
+      outdated.stream()
+          .filter(it -> postponed.getIfPresent(it) == null)
+          .limit(5)
+          .forEach(this::reembedOrPostpone);
       reembeddingComplete = outdated.isEmpty();
     }
   }
@@ -305,6 +318,15 @@ public final class PostgresMemoryStore implements MemoryService {
                     + " limit 1000)",
                 row -> new MemoryScope(row.getString(1), row.getString(2)),
                 value));
+  }
+
+  private void reembedOrPostpone(MemoryScope scope) {
+    try {
+      reembedBatch(scope);
+    } catch (RefusalException e) {
+      postponed.put(scope, true);
+      throw e;
+    }
   }
 
   private void reembedBatch(MemoryScope scope) {

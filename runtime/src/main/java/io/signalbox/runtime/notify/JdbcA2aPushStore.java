@@ -11,6 +11,7 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +20,12 @@ import org.slf4j.LoggerFactory;
  * while it is being sent. A status that is outdated by then is skipped.
  *
  * @param sender sends a status to a receiver and returns whether it was accepted
+ * @param isFrozen tests whether a tenant is frozen, so that its notifications must wait
  */
 public record JdbcA2aPushStore(
-    Database database, BiPredicate<A2aPushConfigStore.PushConfig, String> sender)
+    Database database,
+    BiPredicate<A2aPushConfigStore.PushConfig, String> sender,
+    Predicate<String> isFrozen)
     implements A2aPushConfigStore {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcA2aPushStore.class);
   private static final int MAX_RECEIVERS = 10;
@@ -108,6 +112,15 @@ public record JdbcA2aPushStore(
 
   private void send(Due it) {
     try {
+      if (isFrozen.test(it.task().tenant())) {
+        update(
+            "update a2a_push set attempts = attempts - 1, due_at = now() + interval '5 s'"
+                + WHERE_ID,
+            it.task().tenant(),
+            it.task().id(),
+            it.id());
+        return;
+      }
       boolean accepted = sender.test(it.push(), A2a.state(it.status(), !it.news().isEmpty()));
       if (!accepted && it.attempts() < ATTEMPTS) {
         update(

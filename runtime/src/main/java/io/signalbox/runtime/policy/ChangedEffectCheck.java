@@ -69,7 +69,11 @@ public final class ChangedEffectCheck implements PolicyCheck {
                 abbreviate(request.arguments()));
     List<String> approvers =
         tool.approvers().isEmpty()
-            ? request.rules().taint().resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, "").approvers()
+            ? request
+                .rules()
+                .taint()
+                .resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, List.of(), "")
+                .approvers()
             : tool.approvers();
     return new PolicyCheckResult.RequireApproval(
         RULE,

@@ -52,7 +52,9 @@ public final class DeniedTools {
             .evaluate(
                 request.tool(),
                 () -> {
-                  Map<String, Object> variables = new HashMap<>(PolicyVariables.of(request));
+                  Map<String, Object> variables =
+                      new HashMap<>(
+                          PolicyVariables.of(request, request.run().workflow().namespace()));
                   variables.keySet().retainAll(KNOWN_VARIABLES);
                   return variables;
                 })

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import java.util.ArrayList;
@@ -35,13 +36,34 @@ public final class PolicyEngine {
     return decide(request, CHECKS);
   }
 
-  /** Returns the result of every policy rule for the tool, in evaluation order. */
+  /**
+   * Returns the result of every policy rule for the tool, in evaluation order. A rule that denies
+   * or asks also applies if it would in the namespace of a run above this one.
+   */
   public static List<RuleEvaluation> findings(PolicyRequest request) {
+    List<RuleEvaluation> own = findings(request, request.run().workflow().namespace());
+    if (own.isEmpty() || request.run().ancestors().isEmpty()) {
+      return own;
+    }
+    List<RuleEvaluation> all = new ArrayList<>(own);
+    for (String namespace : request.run().ancestors()) {
+      List<RuleEvaluation> inherited = findings(request, namespace);
+      for (int i = 0; i < all.size(); i++) {
+        RuleEvaluation it = inherited.get(i);
+        if (it.applies() && !all.get(i).applies() && it.rule().effect() != Policy.Effect.ALLOW) {
+          all.set(i, it);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static List<RuleEvaluation> findings(PolicyRequest request, String namespace) {
     return request
         .rules()
         .accessRules()
         .policies()
-        .evaluate(request.tool(), () -> PolicyVariables.of(request));
+        .evaluate(request.tool(), () -> PolicyVariables.of(request, namespace));
   }
 
   static PolicyDecision decide(PolicyRequest request, List<PolicyCheck> checks) {

@@ -3,6 +3,8 @@ package io.signalbox.runtime.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -77,11 +79,53 @@ public record PolicyRequest(
    * The data about the run that the checks may use.
    *
    * @param usage the run's consumption so far
+   * @param ancestors the other namespaces of the runs above it, whose restrictions apply too
    */
   public record Run(
-      String id, WorkflowRef workflow, Caller startedBy, Map<String, String> labels, Usage usage) {
+      String id,
+      WorkflowRef workflow,
+      Caller startedBy,
+      Map<String, String> labels,
+      Usage usage,
+      List<String> ancestors) {
     public Run {
       labels = Map.copyOf(labels);
+      ancestors = List.copyOf(ancestors);
+    }
+
+    /** Describes a run without a parent. */
+    public Run(
+        String id,
+        WorkflowRef workflow,
+        Caller startedBy,
+        Map<String, String> labels,
+        Usage usage) {
+      this(id, workflow, startedBy, labels, usage, List.of());
+    }
+
+    /**
+     * Returns a copy for a child of this parent. A job only passes on its caller's request, so its
+     * namespace does not count.
+     */
+    public Run below(Optional<ParentRun> parent) {
+      return parent
+          .flatMap(ParentRun::namespaces)
+          .map(
+              all ->
+                  new Run(
+                      id,
+                      workflow,
+                      startedBy,
+                      labels,
+                      usage,
+                      all.stream()
+                          .filter(
+                              it ->
+                                  !it.equals(MessageOrigin.SYSTEM_NAMESPACE)
+                                      && !it.equals(workflow.namespace()))
+                          .distinct()
+                          .toList()))
+          .orElse(this);
     }
   }
 

@@ -14,7 +14,8 @@ import java.util.Set;
 final class PolicyVariables {
   private PolicyVariables() {}
 
-  static Map<String, Object> of(PolicyRequest request) {
+  /** Returns the variables with the given value of {@code run.namespace}. */
+  static Map<String, Object> of(PolicyRequest request, String namespace) {
     Map<String, Object> variables = new HashMap<>();
     variables.put("principal", principal(request));
     variables.put(
@@ -22,7 +23,7 @@ final class PolicyVariables {
         Map.of(
             "name",
             request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : ""));
-    variables.put("run", run(request.run()));
+    variables.put("run", run(request.run(), namespace));
     variables.put("tool", tool(request));
     variables.put("arguments", CelValues.of(request.arguments()));
     variables.put("usage", usage(request));
@@ -58,12 +59,12 @@ final class PolicyVariables {
         caller.behalf().map(Caller.Behalf::id).orElse(""));
   }
 
-  private static Map<String, Object> run(PolicyRequest.Run run) {
+  private static Map<String, Object> run(PolicyRequest.Run run, String namespace) {
     return Map.of(
         "id",
         run.id(),
         "namespace",
-        run.workflow().namespace(),
+        namespace,
         "workflow",
         run.workflow().name(),
         "version",

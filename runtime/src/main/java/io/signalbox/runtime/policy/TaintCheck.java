@@ -37,6 +37,7 @@ final class TaintCheck implements PolicyCheck {
             .resolve(
                 tool.get(),
                 request.run().workflow().namespace(),
+                request.run().ancestors(),
                 request.requester() instanceof PolicyRequest.Requester.Agent(String name)
                     ? name
                     : "");

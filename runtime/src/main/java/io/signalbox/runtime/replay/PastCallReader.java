@@ -65,11 +65,12 @@ final class PastCallReader {
     }
     PolicyRequest.Run runInfo =
         new PolicyRequest.Run(
-            run,
-            startInfo.get().workflow(),
-            startInfo.get().caller().orElseGet(() -> Caller.named(startInfo.get().startedBy())),
-            startInfo.get().labels(),
-            known.usage());
+                run,
+                startInfo.get().workflow(),
+                startInfo.get().caller().orElseGet(() -> Caller.named(startInfo.get().startedBy())),
+                startInfo.get().labels(),
+                known.usage())
+            .below(startInfo.get().parent());
     for (RunEvent event : batch.facts()) {
       if (event instanceof RunEvent.ToolRequested it) {
         Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());

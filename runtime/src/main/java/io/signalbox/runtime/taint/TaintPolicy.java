@@ -3,6 +3,7 @@ package io.signalbox.runtime.taint;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -55,17 +56,30 @@ public record TaintPolicy(List<TaintRule> rules) {
     }
   }
 
-  /** Returns the policy for a call of this tool by this agent in this namespace. */
-  public EffectivePolicy resolve(ToolDefinition tool, String namespace, String agent) {
-    List<TaintRule> matching =
+  /**
+   * Returns the policy for a call of this tool by this agent in this namespace.
+   *
+   * @param ancestors the namespaces of the runs above, whose rules can only make it stricter
+   */
+  public EffectivePolicy resolve(
+      ToolDefinition tool, String namespace, List<String> ancestors, String agent) {
+    List<TaintRule> own =
         rules.stream().filter(it -> matches(it, namespace, agent, tool.name())).toList();
+    List<TaintRule> matching =
+        rules.stream()
+            .filter(
+                it ->
+                    own.contains(it)
+                        || ancestors.stream()
+                            .anyMatch(above -> matches(it, above, agent, tool.name())))
+            .toList();
     List<String> approvers =
         tool.approvers().isEmpty()
             ? matching.stream().flatMap(it -> it.approvers().stream()).distinct().toList()
             : tool.approvers();
     return new EffectivePolicy(
-        strictest(matching, TaintRule::onSteered, tool.trust().onTainted()),
-        strictest(matching, TaintRule::ruleOfTwo, Optional.empty()),
+        strictest(own, matching, TaintRule::onSteered, tool.trust().onTainted()),
+        strictest(own, matching, TaintRule::ruleOfTwo, Optional.empty()),
         approvers.isEmpty() ? DEFAULT_APPROVERS : approvers,
         matching.stream().map(it -> "taint-rule:" + it.name()).toList());
   }
@@ -79,6 +93,15 @@ public record TaintPolicy(List<TaintRule> rules) {
 
   private static boolean matchesAny(List<String> patterns, String text) {
     return patterns.isEmpty() || patterns.stream().anyMatch(it -> GlobPattern.matches(it, text));
+  }
+
+  private static Action strictest(
+      List<TaintRule> own,
+      List<TaintRule> all,
+      Function<TaintRule, Optional<String>> actionOf,
+      Optional<String> declared) {
+    return Collections.min(
+        List.of(strictest(own, actionOf, declared), strictest(all, actionOf, declared)));
   }
 
   private static Action strictest(

@@ -24,7 +24,7 @@ final class CallInsert {
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
       request, response_key, id, tenant, run, caller, namespace, agent, api, requested_model, model,
-      error_code, tags, client_keys
+      error_code, tags, client_keys, response_held
       """;
   private static final ColumnArrays.Layout CALLS =
       ColumnArrays.Layout.of(
@@ -35,7 +35,8 @@ final class CallInsert {
           first_token_ms integer, status smallint, passthrough boolean, thread uuid, request uuid,
           response_key uuid, id text, tenant text, run text, caller text, namespace text,
           agent text, api text, requested_model text, model text, error_code text, tags jsonb,
-          client_keys uuid[], generation bigint, response bytea
+          client_keys uuid[],
+          response_held boolean, generation bigint, response bytea
           """);
 
   static final String SQL =
@@ -128,6 +129,7 @@ final class CallInsert {
             .filter(ids -> !ids.isEmpty())
             .map(ids -> ids.stream().map(id -> clientKey(origin.tenant(), origin.caller(), id)))
             .map(ColumnArrays::literal),
+        response.map(ThreadStore.Response::isHeld).filter(it -> it),
         generation.filter(_ -> thread.isPresent()),
         body);
   }

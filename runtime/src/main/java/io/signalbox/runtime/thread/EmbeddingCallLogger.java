@@ -27,8 +27,7 @@ public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, 
   /** Blocks until the call is committed. A failure is only logged, so that the vectors are used. */
   @Override
   public void accept(MemoryScope scope, TextEmbeddingModel.RemoteCall call) {
-    // The server speaks OpenAI's API, so a name without a provider has OpenAI's prices.
-    String qualified = model.contains("/") ? model : "openai/" + model;
+    String qualified = TextEmbeddingModel.qualify(model);
     TokenUsage usage = TokenUsage.of(call.inputTokens(), 0);
     ModelCallRecord entry =
         new ModelCallRecord(

@@ -156,12 +156,24 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
   @Override
   public Optional<PastResponse> loadResponseOf(
       RunId run, ModelCallReference.StoredResponse reference) {
+    return loadResponse(run, reference, false);
+  }
+
+  @Override
+  public Optional<PastResponse> loadResponseForReview(
+      RunId run, ModelCallReference.StoredResponse reference) {
+    return loadResponse(run, reference, true);
+  }
+
+  private Optional<PastResponse> loadResponse(
+      RunId run, ModelCallReference.StoredResponse reference, boolean includeHeld) {
     SqlConditions where =
         new SqlConditions(run.tenant())
             .and("run = ?", run.id())
             .and(
                 "response_key = ?",
                 CallInsert.responseKey(run.tenant(), reference.thread(), reference.id()));
-    return read(connection -> ThreadContentReader.findResponse(connection, keys, where));
+    return read(
+        connection -> ThreadContentReader.findResponse(connection, keys, where, includeHeld));
   }
 }

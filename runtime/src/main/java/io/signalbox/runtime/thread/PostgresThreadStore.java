@@ -249,11 +249,18 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
-    SqlConditions where =
-        new SqlConditions(tenant)
-            .and("response_key = ?", CallInsert.responseKey(tenant, thread, responseId));
+    UUID key = CallInsert.responseKey(tenant, thread, responseId);
+    SqlConditions where = new SqlConditions(tenant).and("response_key = ?", key);
     return database
-        .callOrRefuse(it -> ThreadContentReader.findResponse(it, keys, where))
+        .callOrRefuse(
+            it -> {
+              var found = ThreadContentReader.findResponse(it, keys, where, true);
+              Sql.update(
+                  it,
+                  "update model_call set response_held = null where response_key = ? and response_held",
+                  key);
+              return found;
+            })
         .map(CallLog.PastResponse::body);
   }
 
@@ -275,7 +282,8 @@ public final class PostgresThreadStore implements ThreadStore {
                   ThreadContentReader.findResponse(
                           connection,
                           keys,
-                          new SqlConditions(tenant).and("id = ?", call.get().id()))
+                          new SqlConditions(tenant).and("id = ?", call.get().id()),
+                          false)
                       .map(CallLog.PastResponse::body)));
         });
   }

@@ -135,10 +135,18 @@ final class ThreadContentReader {
     return decodeFirst("select content from model_segment where id = ?", id);
   }
 
-  /** Loads the response body of one of the thread's calls, if it has one. */
+  /**
+   * Loads the response body of one of the thread's calls, if it has one that no guardrail holds.
+   */
   Optional<RequestBlock> loadResponse(ModelCallRecord call) throws SQLException {
+    return loadResponse(call, false);
+  }
+
+  private Optional<RequestBlock> loadResponse(ModelCallRecord call, boolean includeHeld)
+      throws SQLException {
     return decodeFirst(
-            "select response from model_call where id = ? and tenant = ? and response is not null",
+            "select response from model_call where id = ? and tenant = ? and response is not null"
+                + (includeHeld ? "" : " and response_held is null"),
             call.id(),
             call.origin().tenant())
         .map(List::getFirst);
@@ -153,7 +161,8 @@ final class ThreadContentReader {
 
   /** Loads the response body of the newest call that meets the conditions. */
   static Optional<CallLog.PastResponse> findResponse(
-      Connection connection, ContentKeyStore keys, SqlConditions where) throws SQLException {
+      Connection connection, ContentKeyStore keys, SqlConditions where, boolean includeHeld)
+      throws SQLException {
     Optional<ModelCallRecord> call = ModelCallRows.findNewest(connection, where);
     Optional<UUID> thread =
         call.flatMap(ModelCallRecord::request).flatMap(it -> ThreadDigests.parse(it.thread()));
@@ -163,7 +172,7 @@ final class ThreadContentReader {
         ? Optional.empty()
         : reader
             .get()
-            .loadResponse(call.orElseThrow())
+            .loadResponse(call.orElseThrow(), includeHeld)
             .map(it -> new CallLog.PastResponse(call.orElseThrow(), it.parse()));
   }
 }

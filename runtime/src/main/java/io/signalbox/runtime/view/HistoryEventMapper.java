@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -40,7 +41,10 @@ public final class HistoryEventMapper {
     return events;
   }
 
-  /** Returns the event's fields, with a tool reduced to its name and risk. */
+  /**
+   * Returns the event's fields, with a tool reduced to its name and risk, and without a result that
+   * a guardrail holds.
+   */
   private static ObjectNode data(RunEvent event) {
     ObjectNode data = (ObjectNode) Json.tree(event);
     if (event instanceof RunEvent.CallDispatched call && call.kind() == CallKind.TOOL) {
@@ -51,6 +55,12 @@ public final class HistoryEventMapper {
           .or(() -> call.tool().map(ToolDefinition::risk))
           .ifPresent(risk -> tool.put("risk", risk.text()));
       data.remove("risk");
+    }
+    // Only the approvals that guardrails request name a call and have no terms.
+    if (event instanceof RunEvent.ApprovalRequested it
+        && it.tool().isPresent()
+        && it.terms().isEmpty()) {
+      data.set("details", HeldResults.conceal(it.details()));
     }
     return data;
   }

@@ -71,6 +71,6 @@ enum ContentEncoding {
 
   /** Returns the length of a text's data URL prefix, or 0. */
   static int payloadStart(String text) {
-    return text.startsWith("data:") ? text.indexOf(',') + 1 : 0;
+    return text.regionMatches(true, 0, "data:", 0, "data:".length()) ? text.indexOf(',') + 1 : 0;
   }
 }

@@ -8,7 +8,21 @@ import java.util.Set;
  * {@link ContentPosition#key}.
  */
 final class ContentVocabulary {
-  /** Top-level fields that configure a call or define its tools. A response may echo them. */
+  /** Top-level fields that only name a model or something that the provider stores. */
+  static final Set<String> REFERENCES = words("model previousresponseid cachedcontent servicetier");
+
+  /** Fields of options that hold the credentials with which a provider calls an MCP server. */
+  static final Set<String> MCP_CREDENTIALS = words("authorization authorizationtoken headers");
+
+  /** Fields whose numbers are bounds, times or seeds, which may resemble a phone or card number. */
+  static final Set<String> NUMBERS =
+      words(
+          """
+          minimum maximum exclusiveminimum exclusivemaximum maxlength maxitems seed randomseed
+          created createdat completedat expiresat
+          """);
+
+  /** Top-level fields that configure a call or define its tools. They count as instructions. */
   static final Set<String> OPTIONS =
       words(
           """
@@ -27,14 +41,16 @@ final class ContentVocabulary {
       words(
           """
           id object type role status usage usagemetadata systemfingerprint modelversion responseid
-          createtime stopreason stopsequence incompletedetails
+          container createtime stopreason stopsequence incompletedetails
           """);
 
   static final Set<String> CONVERSATIONS = words("messages input contents");
   static final Set<String> INSTRUCTIONS = words("system instructions systeminstruction");
   static final Set<String> REPLIES = words("choices output content candidates");
 
-  /** Fields of a message or block whose string identifies, classifies or signs it. */
+  /**
+   * Fields of a message or block that identify, classify or sign it, if they hold an identifier.
+   */
   static final Set<String> STRUCTURAL =
       words(
           """

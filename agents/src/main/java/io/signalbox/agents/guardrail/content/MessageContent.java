@@ -6,18 +6,22 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The content of one message that has one level of trust. It has no ids, cache markers or media, so
- * it is equal whenever a client resends the message.
+ * The content of one message that has one level of trust. It has no ids or cache markers, so it is
+ * equal whenever a client resends the message.
  */
 public final class MessageContent {
   private final List<ContentField> fields;
   private final boolean isOwn;
   private final int index;
+  private final Optional<String> unreadableType;
   private final ArrayNode content = Json.MAPPER.createArrayNode();
 
-  MessageContent(List<ContentField> fields, boolean isOwn, int index) {
+  MessageContent(
+      List<ContentField> fields, boolean isOwn, int index, Optional<String> unreadableType) {
+    this.unreadableType = unreadableType;
     this.fields = List.copyOf(fields);
     this.isOwn = isOwn;
     this.index = index;
@@ -34,8 +38,16 @@ public final class MessageContent {
     return isOwn;
   }
 
+  /** Returns the media type of content that detectors cannot read, such as a binary file. */
+  public Optional<String> unreadableType() {
+    return unreadableType;
+  }
+
   /** Converts a JSON pointer into {@link #content} to one into the request or response. */
   public String locate(String pointer) {
+    if (unreadableType.isPresent()) {
+      return fields.getFirst().position().pointer();
+    }
     if (pointer.isEmpty()) {
       List<ContentPosition> path = fields.getFirst().position().path();
       return path.get(index < 0 ? 0 : Math.min(1, path.size() - 1)).pointer();

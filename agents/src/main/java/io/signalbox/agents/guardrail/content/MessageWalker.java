@@ -3,15 +3,36 @@ package io.signalbox.agents.guardrail.content;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Separates the content of one message from its structure. A name is structural only in an object
  * that the API defines. Any other value is content as a whole, whatever names it has inside.
  */
 final class MessageWalker {
+  /** One word with a letter in it, such as an id or a signature in Base64. */
+  private static final Pattern IDENTIFIER =
+      Pattern.compile("(?=[^A-Za-z]*+[A-Za-z])[\\w.:/+=|-]++");
+
+  private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_$.:-]{0,64}");
+  private static final String TOKEN_NUMBERS = "token numbers";
+
+  /** Shorter numbers cannot be sensitive, and detectors do not read them. */
+  private static final int MIN_DIGITS = 9;
+
   private final List<ContentField> own = new ArrayList<>();
   private final List<ContentField> untrusted = new ArrayList<>();
   private final List<ContentPosition> logprobs = new ArrayList<>();
+  private final List<Unreadable> unreadable = new ArrayList<>();
+  private final boolean readsLogprobs;
+
+  /** A value that detectors cannot read. */
+  record Unreadable(ContentField field, String mediaType, boolean isOwn) {}
+
+  /** A response's logprobs repeat its text, but those in a request may hold anything. */
+  MessageWalker(boolean readsLogprobs) {
+    this.readsLogprobs = readsLogprobs;
+  }
 
   /** The author of a value. */
   enum Source {
@@ -33,6 +54,62 @@ final class MessageWalker {
     return logprobs;
   }
 
+  List<Unreadable> unreadable() {
+    return unreadable;
+  }
+
+  /** Notes a prompt that is given as token numbers, whose meaning depends on the model. */
+  void readTokens(ContentPosition prompt) {
+    unreadable.add(
+        new Unreadable(ContentField.of(prompt, ContentEncoding.PLAIN), TOKEN_NUMBERS, false));
+  }
+
+  /**
+   * Reads an option or a tool's definition value by value, so that a schema keeps its structure.
+   */
+  void readOption(ContentPosition option) {
+    if (!option.value().isContainerNode()) {
+      if (hasText(option)) {
+        add(ContentField.of(option, ContentEncoding.PLAIN), Source.OWN);
+      }
+      return;
+    }
+    boolean isMcpServer = option.type().equals("mcp") || option.value().has("authorization_token");
+    for (ContentPosition child : option.children()) {
+      if (option.value().isArray()) {
+        readOption(child);
+      } else if (!(isMcpServer && ContentVocabulary.MCP_CREDENTIALS.contains(child.key()))
+          && !(child.key().equals("type") && isIdentifier(child))) {
+        readOptionField(child);
+      }
+    }
+  }
+
+  private void readOptionField(ContentPosition field) {
+    if (field.value().isContainerNode() && hasPlainName(field)) {
+      readOption(field);
+    } else {
+      readUnknown(field, Source.OWN);
+    }
+  }
+
+  private static boolean isIdentifier(ContentPosition field) {
+    return field.value().isTextual() && IDENTIFIER.matcher(field.value().asText()).matches();
+  }
+
+  private static boolean hasPlainName(ContentPosition field) {
+    return PLAIN_NAME.matcher(field.name()).matches();
+  }
+
+  private static boolean hasText(ContentPosition field) {
+    JsonNode value = field.value();
+    return value.isTextual()
+        || value.isContainerNode()
+        || (value.isIntegralNumber()
+            && value.asText().length() >= MIN_DIGITS
+            && !ContentVocabulary.NUMBERS.contains(field.key()));
+  }
+
   /** Reads a message, an item or a plain text. */
   void readMessage(ContentPosition message, Source source) {
     if (message.value().isObject()) {
@@ -44,7 +121,9 @@ final class MessageWalker {
 
   /** Reads a field that no API defines. */
   void readUnknown(ContentPosition field, Source source) {
-    if (field.value().isTextual() || field.value().isContainerNode()) {
+    if (!hasPlainName(field)) {
+      (source == Source.OWN ? own : untrusted).add(ContentField.labelled(field));
+    } else if (hasText(field)) {
       add(ContentField.labelled(field), source);
     }
   }
@@ -67,29 +146,44 @@ final class MessageWalker {
     String key = field.key();
     if (ContentVocabulary.LOGPROBS.contains(key)) {
       logprobs.add(field);
+      if (readsLogprobs) {
+        readUnknown(field, source);
+      }
     } else if (field.value().isTextual()) {
       readString(object, field, source);
     } else if (ContentVocabulary.CONTAINERS.contains(key)) {
       readContainer(field, key, source);
     } else if (ContentVocabulary.TEXTS.contains(key) || key.equals("arguments")) {
       add(ContentField.of(field, ContentEncoding.PLAIN), source);
-    } else if (!key.equals("tools") || !ContentVocabulary.TOOL_LISTS.contains(object.type())) {
+    } else if (key.equals("tools") && ContentVocabulary.TOOL_LISTS.contains(object.type())) {
+      readOption(field);
+    } else {
       readUnknown(field, source);
     }
   }
 
   private void readString(ContentPosition object, ContentPosition field, Source source) {
     String key = field.key();
-    if (ContentVocabulary.STRUCTURAL.contains(key)) {
+    // A participant's name is free text, unlike the name of a tool.
+    boolean isParticipant =
+        key.equals("name") && source != Source.TOOL && object.value().has("role");
+    if (ContentVocabulary.STRUCTURAL.contains(key) && !isParticipant && isIdentifier(field)) {
       return;
     }
-    MediaFields.Kind kind = MediaFields.classify(object, field);
-    if (kind == MediaFields.Kind.OPAQUE) {
-      return;
+    switch (MediaFields.classify(object, field)) {
+      case MediaFields.Kind.Encrypted _ -> {}
+      case MediaFields.Kind.Binary(String mediaType) ->
+          unreadable.add(
+              new Unreadable(
+                  ContentField.of(field, ContentEncoding.PLAIN), mediaType, source == Source.OWN));
+      case MediaFields.Kind.Base64Text _ ->
+          add(ContentField.of(field, ContentEncoding.BASE64_TEXT), source);
+      case MediaFields.Kind.Text _ -> readText(field, key, source);
     }
-    if (kind == MediaFields.Kind.BASE64_TEXT) {
-      add(ContentField.of(field, ContentEncoding.BASE64_TEXT), source);
-    } else if (key.equals("arguments")) {
+  }
+
+  private void readText(ContentPosition field, String key, Source source) {
+    if (key.equals("arguments")) {
       add(ContentField.of(field, ContentEncoding.JSON_STRING), source);
     } else if (ContentVocabulary.TEXTS.contains(key)
         || ContentVocabulary.CONTAINERS.contains(key)) {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,21 +25,21 @@ import java.util.function.Function;
  */
 public final class ModelDocument {
   private final ObjectNode root;
+  private final boolean isRequest;
   private final List<MessageContent> messages = new ArrayList<>();
   private final List<ContentPosition> logprobs = new ArrayList<>();
   private int lastModelTurn = -1;
 
-  private ModelDocument(ObjectNode root) {
+  private ModelDocument(ObjectNode root, boolean isRequest) {
+    this.isRequest = isRequest;
     this.root = root;
   }
 
-  /** Reads a request. Its options and tool definitions are not even parsed. */
+  /** Reads a request. */
   public static ModelDocument ofRequest(RawJson body) {
-    ModelDocument document = new ModelDocument(Json.object());
+    ModelDocument document = new ModelDocument(Json.object(), true);
     for (String name : body.names()) {
-      if (!isRequestOption(ContentPosition.key(name))) {
-        document.root.set(name, parse(body, body.span(name).orElseThrow()));
-      }
+      document.root.set(name, parse(body, body.span(name).orElseThrow()));
     }
     document.readRequest(ContentPosition.root(document.root));
     return document;
@@ -46,7 +47,7 @@ public final class ModelDocument {
 
   /** Reads a response. None of it counts as the model's own earlier words. */
   public static ModelDocument ofResponse(ModelApi api, ObjectNode body) {
-    ModelDocument document = new ModelDocument(body.deepCopy());
+    ModelDocument document = new ModelDocument(body.deepCopy(), false);
     for (ContentPosition field : ContentPosition.root(document.root).children()) {
       String key = field.key();
       boolean isEcho =
@@ -55,12 +56,16 @@ public final class ModelDocument {
       if (ContentVocabulary.REPLIES.contains(key)) {
         document.readMessages(field, _ -> MessageWalker.Source.USER);
       } else if (!isEcho
-          && !ContentVocabulary.OPTIONS.contains(key)
+          && !isReference(field)
           && !ContentVocabulary.RESPONSE_METADATA.contains(key)) {
         document.read(-1, it -> it.readUnknown(field, MessageWalker.Source.USER));
       }
     }
     return document;
+  }
+
+  private static boolean isReference(ContentPosition field) {
+    return field.value().isTextual() && ContentVocabulary.REFERENCES.contains(field.key());
   }
 
   private static boolean isRequestOption(String key) {
@@ -80,6 +85,9 @@ public final class ModelDocument {
     for (ContentPosition field : request.children()) {
       String key = field.key();
       if (ContentVocabulary.CONVERSATIONS.contains(key)) {
+        if (hasTokens(field.value())) {
+          read(-1, it -> it.readTokens(field));
+        }
         readMessages(field, this::source);
       } else if (ContentVocabulary.INSTRUCTIONS.contains(key)) {
         for (ContentPosition part : elements(field)) {
@@ -87,10 +95,21 @@ public final class ModelDocument {
         }
       } else if (key.equals("generatecontentrequest") && field.value().isObject()) {
         readRequest(field);
-      } else if (!isRequestOption(key)) {
+      } else if (isRequestOption(key)) {
+        // Each tool is a message of its own, so that it has its own size limit and cached result.
+        for (ContentPosition part :
+            isReference(field) ? List.<ContentPosition>of() : elements(field)) {
+          read(-1, it -> it.readOption(part));
+        }
+      } else {
         read(-1, it -> it.readUnknown(field, MessageWalker.Source.USER));
       }
     }
+  }
+
+  private static boolean hasTokens(JsonNode prompt) {
+    return prompt.isNumber()
+        || (prompt.isArray() && prompt.valueStream().anyMatch(ModelDocument::hasTokens));
   }
 
   private MessageWalker.Source source(ContentPosition message) {
@@ -117,13 +136,17 @@ public final class ModelDocument {
   }
 
   private void read(int index, Consumer<MessageWalker> reader) {
-    MessageWalker walker = new MessageWalker();
+    MessageWalker walker = new MessageWalker(isRequest);
     reader.accept(walker);
     if (!walker.own().isEmpty()) {
-      messages.add(new MessageContent(walker.own(), true, index));
+      messages.add(new MessageContent(walker.own(), true, index, Optional.empty()));
     }
     if (!walker.untrusted().isEmpty()) {
-      messages.add(new MessageContent(walker.untrusted(), false, index));
+      messages.add(new MessageContent(walker.untrusted(), false, index, Optional.empty()));
+    }
+    for (MessageWalker.Unreadable it : walker.unreadable()) {
+      messages.add(
+          new MessageContent(List.of(it.field()), it.isOwn(), index, Optional.of(it.mediaType())));
     }
     logprobs.addAll(walker.logprobs());
   }

@@ -12,6 +12,7 @@ import io.signalbox.agents.guardrail.injection.InjectionClassifier;
 import io.signalbox.agents.guardrail.injection.InjectionDetector;
 import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
 import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +47,19 @@ public final class GuardrailEnforcer {
   private final GuardrailEvaluator evaluator;
   private final PseudonymStore pseudonyms;
   private final Duration timeout;
+  private final List<String> skippedMediaTypes;
 
-  /** Creates an enforcer that waits up to the timeout for the pseudonym store. */
+  /**
+   * Creates an enforcer that waits up to the timeout for the pseudonym store.
+   *
+   * @param skippedMediaTypes the starts of the media types of files that pass unread
+   */
   public GuardrailEnforcer(
-      GuardrailEvaluator evaluator, PseudonymStore pseudonyms, Duration timeout) {
+      GuardrailEvaluator evaluator,
+      PseudonymStore pseudonyms,
+      Duration timeout,
+      List<String> skippedMediaTypes) {
+    this.skippedMediaTypes = List.copyOf(skippedMediaTypes);
     this.evaluator = evaluator;
     this.pseudonyms = pseudonyms;
     this.timeout = timeout;
@@ -63,19 +74,21 @@ public final class GuardrailEnforcer {
       GuardrailSettings settings,
       EgressGuard egress,
       PseudonymStore pseudonyms,
-      JudgeCallLogger judgeCalls) {
+      JudgeCallLogger judgeCalls,
+      SystemCallAccounting accounting) {
     var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
     var client = HttpClient.newBuilder().connectTimeout(settings.requestTimeout()).build();
     var detectors =
         DetectorRegistry.builtIn(
             new InjectionDetector(embedder, InjectionClassifier.loadBundled()),
             new TopicDetector(embedder),
-            new JudgeDetector(client, egress, settings.credentials(), judgeCalls),
+            new JudgeDetector(client, egress, settings.credentials(), judgeCalls, accounting),
             settings.region());
     return new GuardrailEnforcer(
         new GuardrailEvaluator(detectors, settings.maxCharacters(), settings.scanTimeout()),
         pseudonyms,
-        settings.requestTimeout());
+        settings.requestTimeout(),
+        settings.skippedMediaTypes());
   }
 
   /** Returns the detectors that checks can name. */
@@ -100,15 +113,48 @@ public final class GuardrailEnforcer {
   /** Inspects the content and redacts it where a guardrail requires that. */
   public Inspection inspect(
       RunId run, GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+    return inspect(
+        run, stage, guardrails, content, values -> assign(run, Optional.empty(), values));
+  }
+
+  /** Inspects content that belongs to no run as {@code input}. Its pseudonyms are not stored. */
+  public Inspection inspectOutsideRun(
+      String tenant, AppliedGuardrails guardrails, JsonNode content) {
+    return inspect(
+        new RunId(tenant, ""),
+        GuardrailStage.INPUT,
+        guardrails,
+        content,
+        values -> Optional.of(PseudonymStore.unstored(values)));
+  }
+
+  private Inspection inspect(
+      RunId run,
+      GuardrailStage stage,
+      AppliedGuardrails guardrails,
+      JsonNode content,
+      Function<Set<SensitiveValue>, Optional<Map<SensitiveValue, String>>> pseudonymsOf) {
     if (!guardrails.inspects(stage)) {
       return new Inspection(content, Optional.empty(), "");
     }
     long startNanos = System.nanoTime();
-    var evaluation = evaluator.evaluate(run, stage, guardrails, content);
+    boolean isReturned = stage == GuardrailStage.RESULT || stage == GuardrailStage.OUTPUT;
+    // An approval of what was sent does not cover what comes back.
+    var evaluation =
+        evaluator.evaluate(
+            run,
+            stage,
+            isReturned
+                ? new AppliedGuardrails(guardrails.where(), guardrails.rules(), false)
+                : guardrails,
+            content);
     JsonNode redacted = content;
-    if (evaluation.verdict() == Verdict.PASSED && !evaluation.redactions().isEmpty()) {
-      var names =
-          assign(run, Optional.empty(), Redactor.valuesToRedact(content, evaluation.redactions()));
+    // A held result is delivered as it is stored, so it is redacted before the approval.
+    boolean isKept =
+        evaluation.verdict() == Verdict.PASSED
+            || (isReturned && evaluation.verdict() == Verdict.HELD);
+    if (isKept && !evaluation.redactions().isEmpty()) {
+      var names = pseudonymsOf.apply(Redactor.valuesToRedact(content, evaluation.redactions()));
       if (names.isEmpty()) {
         return redactionFailed(content, guardrails, stage, microsSince(startNanos));
       }
@@ -120,6 +166,10 @@ public final class GuardrailEnforcer {
         redacted,
         evaluation.toReport(guardrails.rules(), elapsedMicros),
         evaluation.describeFindings());
+  }
+
+  boolean skipsFilesOf(String mediaType) {
+    return skippedMediaTypes.stream().anyMatch(mediaType::startsWith);
   }
 
   GuardrailEvaluator evaluator() {

@@ -16,12 +16,7 @@ public final class GuardrailRefusals {
    * rule.
    */
   public static Outcome.Failed toOutcome(Optional<GuardrailReport> report, String reason) {
-    String rule =
-        report.stream()
-            .flatMap(it -> it.findings().stream())
-            .findFirst()
-            .map(it -> "guardrail:" + it.guardrail())
-            .orElse("guardrail");
+
     return new Outcome.Failed(
         "authorization",
         403,
@@ -29,6 +24,15 @@ public final class GuardrailRefusals {
         Optional.empty(),
         Optional.of(
             WorkflowError.standard("authorization", 403, "Not allowed", reason, "")
-                .withRule(rule)));
+                .withRule(rule(report))));
+  }
+
+  /** Returns the name of the rule that refuses, which is that of the most severe finding. */
+  public static String rule(Optional<GuardrailReport> report) {
+    return report.stream()
+        .flatMap(it -> it.findings().stream())
+        .findFirst()
+        .map(it -> "guardrail:" + it.guardrail())
+        .orElse("guardrail");
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.agents.guardrail.enforcement;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  * @param maxCachedEmbeddings the maximum number of cached embeddings
  * @param requestTimeout the timeout for the pseudonym store
  * @param credentials the credentials sent to external judges, by name
+ * @param skippedMediaTypes the starts of the media types of binary files that pass unread
  */
 public record GuardrailSettings(
     int maxCharacters,
@@ -21,9 +23,11 @@ public record GuardrailSettings(
     String region,
     int maxCachedEmbeddings,
     Duration requestTimeout,
-    Map<String, String> credentials) {
+    Map<String, String> credentials,
+    List<String> skippedMediaTypes) {
   public GuardrailSettings {
     credentials = Map.copyOf(credentials);
+    skippedMediaTypes = List.copyOf(skippedMediaTypes);
     if (maxCharacters < 1 || maxCachedEmbeddings < 1) {
       throw new IllegalArgumentException(
           "The settings max-characters and max-cached-embeddings must be at least 1.");
@@ -52,6 +56,7 @@ public record GuardrailSettings(
         config.getString("region"),
         config.getInt("max-cached-embeddings"),
         config.getDuration("request-timeout"),
-        credentials);
+        credentials,
+        config.getStringList("skipped-media-types"));
   }
 }

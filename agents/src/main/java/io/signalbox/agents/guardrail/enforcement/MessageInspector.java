@@ -130,8 +130,8 @@ public final class MessageInspector {
     GuardrailEvaluator.Batch batch = enforcer.evaluator().newBatch(call.run());
     AppliedGuardrails uncleared = withChecks(guards, _ -> true);
     List<Flagged> flagged = new ArrayList<>();
-    for (MessageContent message : response.messages()) {
-      Evaluation found = batch.evaluate(GuardrailStage.OUTPUT, uncleared, message.content());
+    for (MessageContent message : inspected(response)) {
+      Evaluation found = evaluate(batch, GuardrailStage.OUTPUT, uncleared, message);
       flagged.add(new Flagged(message, found, ""));
     }
     Verdict verdict = mostSevere(flagged);
@@ -153,14 +153,12 @@ public final class MessageInspector {
     String version = digest(call.run().tenant(), Json.tree(guards.rules()));
     Map<String, Integer> occurrences = new HashMap<>();
     List<Flagged> flagged = new ArrayList<>();
-    for (MessageContent message : request.messages()) {
-      String key = digest(version + message.isOwn(), message.content());
+    for (MessageContent message : inspected(request)) {
+      String key = digest(version + message.isOwn() + message.unreadableType(), message.content());
       Optional<Evaluation> cached = results.find(key);
       Evaluation found =
           cached.orElseGet(
-              () ->
-                  batch.evaluate(
-                      GuardrailStage.INPUT, message.isOwn() ? own : all, message.content()));
+              () -> evaluate(batch, GuardrailStage.INPUT, message.isOwn() ? own : all, message));
       if (cached.isEmpty() && found.isConclusive()) {
         results.put(key, found.findings().isEmpty() ? Evaluation.CLEAN : found);
       }
@@ -171,6 +169,22 @@ public final class MessageInspector {
       }
     }
     return flagged;
+  }
+
+  private List<MessageContent> inspected(ModelDocument document) {
+    return document.messages().stream()
+        .filter(it -> it.unreadableType().filter(enforcer::skipsFilesOf).isEmpty())
+        .toList();
+  }
+
+  private static Evaluation evaluate(
+      GuardrailEvaluator.Batch batch,
+      GuardrailStage stage,
+      AppliedGuardrails guards,
+      MessageContent message) {
+    return message.unreadableType().isPresent()
+        ? batch.evaluateUnreadable(stage, guards)
+        : batch.evaluate(stage, guards, message.content());
   }
 
   /** A held message has passed only because a person approved the request. */

@@ -204,15 +204,17 @@ public final class ModelCallExecutor {
           call, report.failed((ModelCallResult.Failed) result, attempts.log()), input.report());
     }
     ModelGuardrails.Checked<ObjectNode> output = guardrails.checkResponse(context, answered.body());
+    // A stream may have events that the inspected body lacks, so the client gets it made anew.
+    boolean isUnchanged =
+        output.content() == answered.body()
+            && !(context.request().stream() && ModelGuardrails.readsResponse(context));
     Outcome outcome =
         output.refusal().isPresent()
             ? report.failed(output.refusal().get(), attempts.log())
             : report.succeeded(
-                output.content() == answered.body()
-                    ? answered
-                    : answered.withBody(output.content()),
+                isUnchanged ? answered : answered.withBody(output.content()),
                 attempts.log(),
-                output.report().isPresent());
+                output.report());
     return performed(
         call, outcome, GuardedCallExecutor.mergeReports(input.report(), output.report()));
   }

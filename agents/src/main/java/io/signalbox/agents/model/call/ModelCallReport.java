@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
@@ -63,12 +64,12 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
   /**
    * Concludes an answered call.
    *
-   * @param hasFindings whether a guardrail found something, so that the reply is to be read again
+   * @param findings what guardrails found in the response, which is then to be read again
    */
   Outcome succeeded(
       ModelCallResult.Answered result,
       List<ModelCallAttempts.LoggedAttempt> attempts,
-      boolean hasFindings) {
+      Optional<GuardrailReport> findings) {
     List<ModelCallAttempts.LoggedAttempt> logged = endingWith(attempts, 200, Optional.empty());
     if (context.reference().isEmpty()) {
       record(logged, Optional.empty());
@@ -79,6 +80,8 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
     ClientRequest request = context.request();
     String id = TimeOrderedIds.generate(clock.millis());
     byte[] document = document(result);
+    boolean isHeld =
+        findings.filter(it -> it.verdict() == GuardrailReport.Verdict.HELD).isPresent();
 
     // The response is committed first, because the outcome that refers to it is final.
     record(
@@ -87,15 +90,21 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
             new ThreadStore.Response(
                 id,
                 Optional.of(document).filter(_ -> reference.keepResponse()),
-                clientIds(reference, result.body()))));
+                clientIds(reference, result.body()),
+                isHeld)));
+    // A held response reaches its client through the store, which releases it.
     finish(
         new ExchangeResult(
-            id,
+            isHeld ? "" : id,
             result.headers(),
-            ByteString.fromArrayUnsafe(remainder(result, document)),
+            isHeld
+                ? ByteString.emptyByteString()
+                : ByteString.fromArrayUnsafe(remainder(result, document)),
             Optional.empty()));
     ModelReply reply =
-        hasFindings ? ClientResponses.decode(request.api(), result.body()) : result.reply();
+        findings.isPresent()
+            ? ClientResponses.decode(request.api(), result.body())
+            : result.reply();
     return new Outcome.Succeeded(
         summary(reply, reference.delivery() == ModelCallReference.Delivery.JOB)
             .<ObjectNode>set(METADATA_FIELD, result.metadata())

@@ -57,9 +57,16 @@ final class ModelGuardrails {
         refusalIf(result.verdict() != GuardrailReport.Verdict.PASSED, result));
   }
 
+  /** Returns whether a guardrail reads the call's response. */
+  static boolean readsResponse(ModelCallContext context) {
+    return context.inspectsOutput()
+        && !context.countsTokens()
+        && context.request().api() != ModelApi.EMBEDDINGS;
+  }
+
   Checked<ObjectNode> checkResponse(ModelCallContext context, ObjectNode response) {
     ModelApi api = context.request().api();
-    if (!context.inspectsOutput() || context.countsTokens() || api == ModelApi.EMBEDDINGS) {
+    if (!readsResponse(context)) {
       return new Checked<>(response, Optional.empty(), Optional.empty());
     }
     ObjectNode inspected = api == ModelApi.GEMINI ? withoutHiddenReasoning(response) : response;

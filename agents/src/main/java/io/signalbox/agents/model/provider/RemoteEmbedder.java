@@ -29,7 +29,9 @@ import java.util.stream.Stream;
 
 /** Computes embeddings with any server that implements OpenAI's {@code POST /embeddings}. */
 public final class RemoteEmbedder implements TextEmbeddingModel {
-  private static final int BATCH_SIZE = 32;
+  /** The most texts in one request. */
+  public static final int BATCH_SIZE = 32;
+
   private final String model;
   private final ProviderSettings provider;
   private final Map<String, String> headers;
@@ -56,6 +58,11 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   @Override
   public String model() {
     return model;
+  }
+
+  @Override
+  public boolean isRemote() {
+    return true;
   }
 
   @Override

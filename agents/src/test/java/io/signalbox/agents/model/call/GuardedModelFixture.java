@@ -54,7 +54,8 @@ final class GuardedModelFixture implements DetectorDescriptor {
           new GuardrailEnforcer(
               new GuardrailEvaluator(BUILT_IN.with(this), 1_000, Duration.ofMinutes(1)),
               pseudonyms,
-              Duration.ofSeconds(5)));
+              Duration.ofSeconds(5),
+              List.of("image/", "audio/")));
   private int calls;
 
   @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelReply;
@@ -48,6 +49,15 @@ final class AgentExchanges {
     input.set("request", chat);
     // This content enters a run, so it gets the checks of any other run input.
     return (ObjectNode) RequestBodyReader.parse(RawJson.serialize(input.set("data", data)));
+  }
+
+  /** Builds the request for the agent's run. Only a user's message is a trusted task. */
+  static RunStarter.StartRequest startRequest(JsonNode input) {
+    RunStarter.StartRequest request = RunStarter.StartRequest.builtin("ask-agent", input);
+    JsonNode messages = input.at("/request/messages");
+    return messages.path(messages.size() - 1).path("role").asText().equals("user")
+        ? request
+        : request.withUntrustedInput();
   }
 
   /** Converts the output of {@code ask-agent} to a chat completion. */

@@ -83,7 +83,10 @@ final class ModelCallFollower {
    * something that its client cannot wait for.
    */
   private boolean holdsStream(RunReply.IsCall state) {
-    if (state.waitsFor().isEmpty() || admitted.isForAgent()) {
+    // An agent's caller can wait for a person, but not for the end of a freeze.
+    boolean isFrozenRun =
+        state.call() == 0 && state.waitsFor().filter(it -> it.kind().equals("freeze")).isPresent();
+    if (state.waitsFor().isEmpty() || (admitted.isForAgent() && !isFrozenRun)) {
       return false;
     }
     RunView.WaitingFor waitingFor = state.waitsFor().get();

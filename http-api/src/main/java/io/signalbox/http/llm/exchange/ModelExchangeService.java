@@ -218,8 +218,9 @@ public record ModelExchangeService(
   }
 
   private static RunStarter.StartRequest workflow(AdmittedRequest admitted, JsonNode input) {
-    return RunStarter.StartRequest.builtin(
-        admitted.isForAgent() ? "ask-agent" : "ask-model", input);
+    return admitted.isForAgent()
+        ? AgentExchanges.startRequest(input)
+        : RunStarter.StartRequest.builtin("ask-model", input);
   }
 
   private ModelCallFollower follower(RunId run, AdmittedRequest admitted, ModelExchange exchange) {

@@ -24,6 +24,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
@@ -242,8 +243,12 @@ public final class AgentRoutes {
                 throw ProblemException.notFound("This session has no messages.")
                     .withCode(ErrorCode.SESSION_NOT_FOUND);
               }
-              return ApiResponse.ok(view);
-            });
+              return view;
+            })
+        .thenCompose(
+            view ->
+                Blocking.<ApiResponse>runOnVirtualThread(
+                    () -> ApiResponse.ok(HeldReplyFilter.of(modules, call.tenant()).apply(view))));
   }
 
   private CompletionStage<ApiResponse> sendMessage(ApiCall call) {

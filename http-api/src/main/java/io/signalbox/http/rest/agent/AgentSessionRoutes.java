@@ -11,6 +11,7 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -38,6 +39,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * mailbox.
  */
 public record AgentSessionRoutes(
+    ModuleClients modules,
     NamedResourceHandler agents,
     AgentSessionClient sessions,
     SessionJournalReader journals,
@@ -106,7 +108,7 @@ public record AgentSessionRoutes(
     AgentSessionEventCursor events = new AgentSessionEventCursor(cursor);
     SessionCommand.Live live = Blocking.await(sessions.ask(id, SessionCommand.Listen::new));
     if (events.rows() < live.rows()) {
-      journals.readAfter(id, events.rows()).forEach(events::applyTurn);
+      read(id, events.rows()).forEach(events::applyTurn);
     }
     if (events.rows() == live.rows()) {
       events.applyPartialAnswer(live.thoughts(), live.words());
@@ -114,9 +116,14 @@ public record AgentSessionRoutes(
     return events.result();
   }
 
+  private List<SessionEventBatch> read(SessionId id, long afterRows) {
+    HeldReplyFilter filter = HeldReplyFilter.of(modules, id.tenant());
+    return journals.readAfter(id, afterRows).stream().map(filter::apply).toList();
+  }
+
   private ApiResponse export(ApiCall call) {
     long after = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
-    List<SessionEventBatch> turns = journals.readAfter(sessionId(call), after);
+    List<SessionEventBatch> turns = read(sessionId(call), after);
     if (turns.isEmpty() && after == 0) {
       throw ProblemException.notFound("This session has no messages.")
           .withCode(ErrorCode.SESSION_NOT_FOUND);

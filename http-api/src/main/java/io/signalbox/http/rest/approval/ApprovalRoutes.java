@@ -13,7 +13,6 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
@@ -79,7 +78,7 @@ public final class ApprovalRoutes {
                                 call,
                                 items,
                                 ApprovalView::id,
-                                Json::tree,
+                                it -> HeldResultVisibility.toJson(it, call.caller()),
                                 page.nextCursor(),
                                 page.unreadable())));
   }
@@ -104,7 +103,7 @@ public final class ApprovalRoutes {
                     call,
                     page.items(),
                     ApprovalView::id,
-                    Json::tree,
+                    it -> HeldResultVisibility.toJson(it, call.caller()),
                     page.nextCursor(),
                     page.unreadable()));
   }
@@ -114,7 +113,7 @@ public final class ApprovalRoutes {
     return modules
         .runs()
         .askApproval(runOf(call, id), to -> new RunCommand.GetApproval(id, to))
-        .<ApiResponse>thenApply(ApiResponse::ok)
+        .thenApply(it -> show(call, it))
         .exceptionallyCompose(
             failure ->
                 ProblemException.hasStatus(404, failure)
@@ -135,7 +134,7 @@ public final class ApprovalRoutes {
             page ->
                 page.items().stream()
                     .findFirst()
-                    .<ApiResponse>map(ApiResponse::ok)
+                    .map(it -> show(call, it))
                     .orElseThrow(
                         () ->
                             ProblemException.notFound("There is no approval " + id + ".")
@@ -157,7 +156,7 @@ public final class ApprovalRoutes {
             id,
             new ApprovalDecisionService.Decision(
                 decision, call.caller(), reason, arguments, hash, Optional.empty()))
-        .thenApply(ApiResponse::ok);
+        .thenApply(it -> show(call, it));
   }
 
   private CompletionStage<ApiResponse> claim(ApiCall call) {
@@ -184,7 +183,15 @@ public final class ApprovalRoutes {
         .askApproval(
             runOf(call, id),
             replyTo -> new RunCommand.Handle(id, handling, call.caller(), to, reason, replyTo))
-        .thenApply(ApiResponse::ok);
+        .thenApply(it -> show(call, it));
+  }
+
+  private static ApiResponse show(ApiCall call, ApprovalView approval) {
+    return ApiResponse.ok(HeldResultVisibility.toJson(approval, call.caller()));
+  }
+
+  private static List<JsonNode> toJson(ApiCall call, List<ApprovalView> approvals) {
+    return approvals.stream().map(it -> HeldResultVisibility.toJson(it, call.caller())).toList();
   }
 
   private static String truncate(String reason) {

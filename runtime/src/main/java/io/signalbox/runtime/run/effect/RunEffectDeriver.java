@@ -123,7 +123,7 @@ public final class RunEffectDeriver {
                               dispatched.id(),
                               dispatched.kind() == CallKind.MODEL ? "" : dispatched.target(),
                               dispatched.cleared().isPresent()))));
-      case RunEvent.CallProbed probed -> probe(run, probed, after).stream();
+      case RunEvent.CallProbed probed -> probe(run, rules, probed, after).stream();
       case RunEvent.EventEmitted emitted ->
           Stream.of(new RunEffect.Publish(run.id() + "-" + emitted.id(), emitted.event()));
       case RunEvent.ListenStarted started -> ListenEventApplier.effect(started).stream();
@@ -258,7 +258,8 @@ public final class RunEffectDeriver {
         && call.doubts() > 0;
   }
 
-  private static Optional<RunEffect> probe(RunId run, RunEvent.CallProbed event, RunState after) {
+  private static Optional<RunEffect> probe(
+      RunId run, TenantRules rules, RunEvent.CallProbed event, RunState after) {
     TaskExecution execution = after.live().get(event.id());
     return execution != null && execution.work() instanceof TaskState.Calling work
         ? Optional.of(
@@ -273,6 +274,8 @@ public final class RunEffectDeriver {
                         work.tool(),
                         event.leaseUntil())
                     .withParentSpan(callerSpan(run, after, event.id()))
+                    .withGuards(
+                        GuardrailSelector.forCall(rules, after, event.id(), work.target(), false))
                     .sentUntil(work.sentUntil())))
         : Optional.empty();
   }

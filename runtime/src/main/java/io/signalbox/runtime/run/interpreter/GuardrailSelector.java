@@ -5,7 +5,9 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -21,14 +23,13 @@ public final class GuardrailSelector {
   /** Returns the guardrails for a message to this agent and for its reply. */
   static Optional<AppliedGuardrails> forMessage(
       TenantRules rules, RunState state, String agent, boolean cleared) {
-    return select(rules, new Guardrail.Location(namespace(state), agent, ""), cleared);
+    return select(rules, location(state, agent, ""), cleared);
   }
 
   /** Returns the guardrails for an external call. */
   public static Optional<AppliedGuardrails> forCall(
       TenantRules rules, RunState state, long id, String target, boolean cleared) {
-    return select(
-        rules, new Guardrail.Location(namespace(state), agent(state, id), target), cleared);
+    return select(rules, location(state, agent(state, id), target), cleared);
   }
 
   private static Optional<AppliedGuardrails> select(
@@ -50,8 +51,12 @@ public final class GuardrailSelector {
         : Optional.of(new AppliedGuardrails(where, matching, cleared));
   }
 
-  private static String namespace(RunState state) {
-    return state.begun().map(it -> it.workflow().namespace()).orElse("");
+  private static Guardrail.Location location(RunState state, String agent, String target) {
+    return new Guardrail.Location(
+        state.begun().map(it -> it.workflow().namespace()).orElse(""),
+        agent,
+        target,
+        state.begun().flatMap(RunStartInfo::parent).flatMap(ParentRun::namespaces));
   }
 
   /** Returns the requesting agent, or an empty string. */
@@ -75,10 +80,7 @@ public final class GuardrailSelector {
   static Optional<String> findLoopViolation(
       TenantRules rules, RunState state, TaskExecution agent, ToolCall toolCall) {
     Optional<AppliedGuardrails> guards =
-        select(
-            rules,
-            new Guardrail.Location(namespace(state), toolCall.agent(), toolCall.tool()),
-            false);
+        select(rules, location(state, toolCall.agent(), toolCall.tool()), false);
     for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
       for (GuardrailCheck check : rule.checks()) {
         if (check.detector().equals("loop")

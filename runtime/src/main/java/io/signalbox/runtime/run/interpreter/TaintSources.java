@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
@@ -171,9 +172,11 @@ final class TaintSources {
     return TrustedTextSplit.split(message, trustedTexts);
   }
 
-  /** Input from events and other runs is untrusted. */
+  /** Input from events, other runs and other agents is untrusted. */
   private static boolean startedByPerson(RunStartInfo startInfo) {
-    return startInfo.parent().isEmpty() && !startInfo.startedBy().startsWith("event");
+    return startInfo.parent().isEmpty()
+        && !startInfo.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
+        && !startInfo.startedBy().startsWith("event");
   }
 
   private static void collectTexts(JsonNode node, List<String> into) {

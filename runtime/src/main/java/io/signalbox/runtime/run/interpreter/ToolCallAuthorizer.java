@@ -117,7 +117,7 @@ final class ToolCallAuthorizer {
             startInfo.workflow(),
             RunCallers.starter(context),
             startInfo.labels(),
-            context.state().usage()),
+            context.state().usage()).below(startInfo.parent()),
         tool,
         arguments,
         taintContext,

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.state;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
@@ -19,7 +20,7 @@ import java.util.function.UnaryOperator;
 /** Applies call and approval events to the run state. All methods are pure and total. */
 public final class CallEventApplier {
   /** The field of the details of an approval that describes a call held by a guardrail. */
-  public static final String HELD_FIELD = "heldByGuardrail";
+  public static final String HELD_FIELD = HeldResults.FIELD;
 
   private CallEventApplier() {}
 

@@ -1,0 +1,36 @@
+package io.signalbox.protocol.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+
+/**
+ * Removes the result that a guardrail holds from the details of its approval, for readers who may
+ * not decide on it. All methods are pure.
+ */
+public final class HeldResults {
+  /** The field of an approval's details that describes the held call. */
+  public static final String FIELD = "heldByGuardrail";
+
+  private HeldResults() {}
+
+  /**
+   * Returns the details of a guardrail's approval without the result. Large details are blob
+   * references, whose digests would give access to the result, so they are removed as a whole.
+   */
+  public static JsonNode conceal(JsonNode details) {
+    if (!(details instanceof ObjectNode fields)) {
+      return details.isPojo() ? Json.object() : details;
+    }
+    JsonNode held = fields.path(FIELD);
+    if (!held.isPojo() && !held.has("result")) {
+      return details;
+    }
+    ObjectNode visible = Json.object();
+    if (held instanceof ObjectNode call) {
+      visible.setAll(call);
+    }
+    visible.put("resultWithheld", true).remove("result");
+    return Json.object().<ObjectNode>setAll(fields).set(FIELD, visible);
+  }
+}
