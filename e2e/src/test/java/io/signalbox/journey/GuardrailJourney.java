@@ -415,7 +415,7 @@ class GuardrailJourney {
       admin
           .put(
               "/v1/policies/above",
-              "rules: [{name: refuse, tools: [below], effect: deny, when: \"run.namespace == 'journey' && arguments.text == 'no'\"}]")
+              "rules: [{id: refuse, tools: [below], effect: deny, when: \"run.namespace == 'journey' && arguments.text == 'no'\"}]")
           .expect(201);
       admin.deploy(
           "above",

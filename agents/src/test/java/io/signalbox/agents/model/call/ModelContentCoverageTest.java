@@ -252,6 +252,9 @@ class ModelContentCoverageTest {
         "{'prompt_cache_key':'019a3c5e-7b1d-7f42-9c3e-5d8a1b6f2e90','seed':4539148803436467,'tools':[%s]}"
             .formatted(String.join(",", Collections.nCopies(100, tool)));
     assertThat(fixture.request(ModelApi.ANTHROPIC, body).report()).isEmpty();
+    String ids =
+        "{'metadata':{'user_id':'{\\'device_id\\':\\'9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08\\',\\'session_id\\':\\'019a3c5e-7b1d-7f42-9c3e-5d8a1b6f2e90\\'}'},'client_metadata':{'session_id':'019a3c5e-7b1d-7f42-9c3e-5d8a1b6f2e90'}}";
+    assertThat(fixture.request(ModelApi.ANTHROPIC, ids).report()).isEmpty();
   }
 
   private static String base64(String text) {

@@ -131,16 +131,19 @@ final class HeldReplyFilter {
   /** A message may have several held replies, so the report identifies the approved one. */
   private boolean isWithheld(String key, JsonNode metadata) {
     return isHeld(metadata)
-        && !approvedReports
-            .computeIfAbsent(key, it -> approvedResult.apply(it).path("metadata").path(REPORT))
-            .equals(HeldReplyFilter::compare, metadata.path(REPORT));
+        && !metadata
+            .path(REPORT)
+            .equals(
+                HeldReplyFilter::compare,
+                approvedReports.computeIfAbsent(
+                    key, it -> approvedResult.apply(it).path("metadata").path(REPORT)));
   }
 
   /** The stores may return the same number as different types. */
   private static int compare(JsonNode one, JsonNode other) {
     return one.isNumber() && other.isNumber()
         ? Double.compare(one.doubleValue(), other.doubleValue())
-        : one.asText().compareTo(other.asText());
+        : one.equals(other) ? 0 : 1;
   }
 
   private static JsonNode withoutThoughts(JsonNode metadata) {

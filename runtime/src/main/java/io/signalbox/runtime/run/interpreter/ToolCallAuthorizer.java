@@ -113,11 +113,12 @@ final class ToolCallAuthorizer {
             ? new PolicyRequest.Requester.Workflow()
             : new PolicyRequest.Requester.Agent(agent),
         new PolicyRequest.Run(
-            context.run.id(),
-            startInfo.workflow(),
-            RunCallers.starter(context),
-            startInfo.labels(),
-            context.state().usage()).below(startInfo.parent()),
+                context.run.id(),
+                startInfo.workflow(),
+                RunCallers.starter(context),
+                startInfo.labels(),
+                context.state().usage())
+            .below(startInfo.parent()),
         tool,
         arguments,
         taintContext,
