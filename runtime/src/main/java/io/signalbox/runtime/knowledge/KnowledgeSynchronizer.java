@@ -103,7 +103,11 @@ public record KnowledgeSynchronizer(
         .forEach(it -> unseen.put(it.getKey(), it.getValue()));
     for (String url : sources.urls()) {
       if (!indexIfChanged(
-          id, url, PlainCredentials.maskText(url), unseen, () -> fetcher.apply(id.tenant(), URI.create(url)))) {
+          id,
+          url,
+          PlainCredentials.maskText(url),
+          unseen,
+          () -> fetcher.apply(id.tenant(), URI.create(url)))) {
         return false;
       }
     }
