@@ -397,7 +397,10 @@ class GuardrailJourney {
         Eventually.get(
             "the session follows the decision",
             () -> admin.get(session + view).expect(200).response().body(),
-            it -> it.contains(CARD) == decision.equals("approve"));
+            // The export also shows the agent's definition, which has the script.
+            it ->
+                it.replaceAll("\"script\":\\[.*?]", "").contains(CARD)
+                    == decision.equals("approve"));
       }
     }
   }

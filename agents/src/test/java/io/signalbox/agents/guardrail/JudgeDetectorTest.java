@@ -46,7 +46,6 @@ class JudgeDetectorTest {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile String answer = "";
   private HttpServer server;
-  private final ModelCallRules rules = ModelCallRules.NONE;
 
   @BeforeEach
   void open() throws IOException {
@@ -86,7 +85,8 @@ class JudgeDetectorTest {
             new ModelPriceTable(Map.of("own/guard", new ModelPrice(2, 10)))::costMicros,
             InstantSource.system()),
         TestGuardrails.accounting(
-            rules, (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
+            ModelCallRules.NONE,
+            (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
   }
 
   @Test

@@ -190,10 +190,6 @@ public final class ApprovalRoutes {
     return ApiResponse.ok(HeldResultVisibility.toJson(approval, call.caller()));
   }
 
-  private static List<JsonNode> toJson(ApiCall call, List<ApprovalView> approvals) {
-    return approvals.stream().map(it -> HeldResultVisibility.toJson(it, call.caller())).toList();
-  }
-
   private static String truncate(String reason) {
     return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
   }
