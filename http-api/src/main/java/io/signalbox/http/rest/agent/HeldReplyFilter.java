@@ -91,9 +91,12 @@ final class HeldReplyFilter {
     if (event instanceof SessionEvent.Concluded it) {
       return new SessionEvent.Concluded(it.key(), result(it.key(), it.result()));
     }
-    if (event instanceof SessionEvent.Replied(String key, Outcome.Succeeded ok)) {
+    if (event
+        instanceof SessionEvent.Replied(String key, Outcome.Succeeded ok, boolean keepsFailure)) {
       return new SessionEvent.Replied(
-          key, new Outcome.Succeeded(result(key, ok.result()), ok.usage(), ok.note()));
+          key,
+          new Outcome.Succeeded(result(key, ok.result()), ok.usage(), ok.note()),
+          keepsFailure);
     }
     if (event instanceof SessionEvent.Continued it && hasHeldReply(it.past())) {
       // The checkpoint repeats replies in its history and summary, where they cannot be told apart.
