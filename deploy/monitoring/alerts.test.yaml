@@ -24,9 +24,10 @@ tests:
       - { series: 'signalbox_jvm_pauses_seconds_total{job="signalbox",instance="a"}', values: '0+3x60' }
       - { series: 'signalbox_files_open{job="signalbox",instance="a"}', values: '90x60' }
       - { series: 'signalbox_files_max{job="signalbox",instance="a"}', values: '100x60' }
+      - { series: 'signalbox_runs_affected{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_runs_unsettled{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_runs_ended_total{job="signalbox",status="faulted"}', values: '0+2x60' }
       - { series: 'signalbox_runs_ended_total{job="signalbox",status="completed"}', values: '0+8x60' }
     promql_expr_test:
-      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 15 }] }
+      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 16 }] }
       - { expr: 'count(ALERTS{job!="signalbox"}) or vector(0)', eval_time: 14m, exp_samples: [{ labels: '{}', value: 0 }] }

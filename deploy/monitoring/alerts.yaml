@@ -14,7 +14,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} cannot reach its database."
+          summary: "{{ $labels.instance }} cannot write to its database, which is unreachable, read-only, out of disk space or waiting for a standby."
       - alert: SignalboxNotReady
         expr: signalbox_ready{check!="database"} == 0
         for: 2m
@@ -87,6 +87,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} run(s) in {{ $labels.job }} are waiting for a person to resolve a call with an unknown outcome."
+      - alert: SignalboxRunsAffected
+        expr: max by (job) (signalbox_runs_affected) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A database failover lost journal rows of {{ $value }} run(s) in {{ $labels.job }}. Their calls may be repeated."
       - alert: SignalboxRunsFail
         expr: sum by (job) (rate(signalbox_runs_ended_total{status="faulted"}[10m])) > 0.1 * sum by (job) (rate(signalbox_runs_ended_total[10m]))
         for: 10m

@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
       RunsCommand.class,
       WatchCommand.class,
       WhyCommand.class,
+      AffectedRunsCommand.class,
       ApprovalsCommand.class,
       DecisionCommand.ApproveCommand.class,
       DecisionCommand.RejectCommand.class,

@@ -35,7 +35,8 @@ class CommandOutputEscapingTest {
        "output":{$:$},"decisions":[{"decision":$,"by":$}],"errors":[{"pointer":$,"message":$}],
        "error":{"status":$,"title":$,"detail":$,"instance":$},"causes":[{"task":$,"why":$}],
        "differs":[{"what":$,"then":$,"now":$}],"waitingFor":[{"kind":"outcome","id":$,"what":$}],
-       "items":[{"id":$,"status":$,"title":$,"approvers":[$],"waitingFor":[$],"expires":$}]}
+       "items":[{"id":$,"status":$,"title":$,"approvers":[$],"waitingFor":[$],"expires":$,
+       "run":$,"foundAt":$,"calls":[{"kind":$,"target":$,"task":$,"key":$}]}]}
       """;
 
   private static final String EVENT =
@@ -55,6 +56,7 @@ class CommandOutputEscapingTest {
             List.of("runs", "refused"),
             List.of("run", "w"),
             List.of("why", "r"),
+            List.of("affected"),
             List.of("watch", "r"),
             List.of("approvals"),
             List.of("approvals", "a"),

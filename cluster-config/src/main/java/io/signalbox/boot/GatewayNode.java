@@ -153,13 +153,16 @@ public final class GatewayNode implements AutoCloseable {
               ClusterFormation.pekkoConfig(settings.cluster()).withFallback(config));
       ActorSystem<Void> system =
           ActorSystem.create(
-              Behaviors.empty(), NAME, ClusterFormation.setup(fullConfig, settings.cluster()));
+              Behaviors.empty(),
+              NAME,
+              ClusterFormation.setup(fullConfig, settings.cluster()).and(store.journalPool()));
       startedSystem = Optional.of(system);
       ClusterFormation.join(system, settings.cluster());
       NodeAssembly assembly =
           new NodeAssembly(
               system,
               store.database(),
+              store.probe(),
               NodeAssembly.ModuleSettings.from(config, key, Optional.of(store.gatewayDatabase())),
               MetricsSetup.start(fullConfig, system.getWhenTerminated()),
               additionalKinds);
@@ -275,6 +278,7 @@ public final class GatewayNode implements AutoCloseable {
               () -> Cluster.get(system).manager().tell(new Down(self.address())));
       nodeRegistry.set(Optional.of(registry));
       system.systemActorOf(DeadNodeDetector.create(registry), "deaths", Props.empty());
+      store.followFailovers(system);
       assembly.startModules();
     } catch (Throwable e) {
       if (!stopping.get()) {

@@ -9,6 +9,7 @@ import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.JournalLatency;
+import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.http.HttpDependencies;
 import io.signalbox.http.HttpModule;
 import io.signalbox.http.HttpSettings;
@@ -80,6 +81,7 @@ final class NodeAssembly implements AutoCloseable {
   NodeAssembly(
       ActorSystem<?> system,
       Database database,
+      WriteProbe probe,
       ModuleSettings settings,
       Supplier<String> metrics,
       List<ResourceKind<?>> additionalKinds) {
@@ -88,7 +90,7 @@ final class NodeAssembly implements AutoCloseable {
     this.database = database;
     this.settings = settings;
     this.metrics = metrics;
-    this.health = new ReadinessMonitor(system, database);
+    this.health = new ReadinessMonitor(system, probe);
     var _ = health.ready().thenRun(() -> ready.complete(Done.getInstance()));
   }
 

@@ -5,12 +5,17 @@ import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.ConnectionPools;
 import io.signalbox.boot.database.DatabaseAddress;
+import io.signalbox.boot.database.FailoverHandler;
+import io.signalbox.boot.database.JournalDatabaseProvider;
+import io.signalbox.boot.database.PrimaryConnections;
 import io.signalbox.boot.database.SchemaMigrations;
+import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
@@ -18,6 +23,7 @@ import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.MasterKeyCheck;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.ServerChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,22 +35,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The gateway's embedded or external database, with the connection pool for everything except the
- * journal.
- */
+/** The gateway's embedded or external database, with its connection pools. */
 final class NodeDatabase implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeDatabase.class);
   private static final String NO_KEY = "none";
-  private static final String JOURNAL = "pekko-persistence-jdbc.shared-databases.slick.db.";
 
   private final DatabaseAddress configuredAddress;
   private final DatabaseAddress address;
   private final Optional<RunningPostgres> embedded;
+  private final PrimaryConnections connections;
+  private final WriteProbe probe;
+  private final ServerChanges serverChanges = new ServerChanges();
   private final HikariDataSource pool;
+  private final HikariDataSource journalPool;
   private final HikariDataSource migrationPool;
   private final Optional<Path> contentKey;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -58,7 +66,11 @@ final class NodeDatabase implements AutoCloseable {
     this.configuredAddress = configuredAddress;
     this.address = configuredAddress.withSessionTimeouts();
     this.embedded = embedded;
-    this.pool = ConnectionPools.open(address, settings);
+    this.connections = new PrimaryConnections(address);
+    this.probe = new WriteProbe(connections);
+    this.pool = ConnectionPools.open("signalbox", connections, settings.poolSize(), settings);
+    this.journalPool =
+        ConnectionPools.open("journal", connections, settings.journalConnections(), settings);
     this.migrationPool = ConnectionPools.open(address.withoutStatementTimeout(), settings);
   }
 
@@ -131,11 +143,28 @@ final class NodeDatabase implements AutoCloseable {
 
   /** Opens a connection outside the pool. */
   Connection open() throws SQLException {
-    return DriverManager.getConnection(address.url(), address.user(), address.password());
+    return connections.open();
+  }
+
+  WriteProbe probe() {
+    return probe;
+  }
+
+  /** Returns the journal's pool in the form that the actor system takes. */
+  JournalDatabaseProvider.JournalPool journalPool() {
+    return new JournalDatabaseProvider.JournalPool(journalPool, journalPool.getMaximumPoolSize());
+  }
+
+  /** Starts to look for lost commits whenever the server changes. The schema must be migrated. */
+  void followFailovers(ActorSystem<?> system) throws SQLException {
+    String node = Cluster.get(system).selfMember().address().toString();
+    FailoverHandler.install(
+        system, connections, database(), node, () -> ClusterFormation.members(system));
+    probe.startWriting(node);
   }
 
   Database database() {
-    return new Database(pool, threads);
+    return new Database(pool, threads, serverChanges);
   }
 
   /**
@@ -150,17 +179,13 @@ final class NodeDatabase implements AutoCloseable {
   }
 
   /**
-   * Adds the journal's connection settings to the configuration. For the embedded database it also
-   * adds a master key in the data folder. With an external database, the operator supplies that
-   * key.
+   * Makes the journal use this node's pool. For the embedded database it also adds a master key in
+   * the data folder. With an external database, the operator supplies that key.
    */
   Config withJournalConfig(Config config) throws IOException {
     Map<String, Object> overrides = new HashMap<>();
-    overrides.put(JOURNAL + "url", address.with("reWriteBatchedInserts", true).url());
-    if (!address.user().isEmpty()) {
-      overrides.put(JOURNAL + "user", address.user());
-      overrides.put(JOURNAL + "password", address.password());
-    }
+    overrides.put(
+        "pekko-persistence-jdbc.database-provider-fqcn", JournalDatabaseProvider.class.getName());
     String keyFile = config.getString(EntityKeyExchange.KEY_FILE);
     if (keyFile.equals(NO_KEY)) {
       overrides.put(EntityKeyExchange.KEY_FILE, "");
@@ -177,6 +202,8 @@ final class NodeDatabase implements AutoCloseable {
   void abortStartup() {
     migrationPool.close();
     pool.close();
+    journalPool.close();
+    probe.close();
     threads.shutdown();
     embedded.filter(RunningPostgres::wasAdopted).ifPresent(RunningPostgres::release);
     embedded.filter(running -> !running.wasAdopted()).ifPresent(RunningPostgres::close);
@@ -186,6 +213,8 @@ final class NodeDatabase implements AutoCloseable {
   public void close() {
     migrationPool.close();
     pool.close();
+    journalPool.close();
+    probe.close();
     threads.shutdown();
     embedded.ifPresent(RunningPostgres::close);
   }

@@ -1,10 +1,10 @@
 package io.signalbox.boot;
 
+import io.signalbox.boot.database.JournalLatency;
+import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.http.HealthCheck;
 import io.signalbox.protocol.view.ViewQuery;
-import io.signalbox.runtime.storage.Database;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ final class ReadinessMonitor implements AutoCloseable {
   private static final Duration INTERVAL_WHILE_UP = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
-  private final Database database;
+  private final WriteProbe probe;
   private final CompletableFuture<List<HealthCheck>> ready = new CompletableFuture<>();
   private final AtomicReference<Optional<ActorRef<ViewQuery>>> views =
       new AtomicReference<>(Optional.empty());
@@ -44,9 +44,9 @@ final class ReadinessMonitor implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("health").factory());
 
-  ReadinessMonitor(ActorSystem<?> system, Database database) {
+  ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
     this.system = system;
-    this.database = database;
+    this.probe = probe;
     scheduleNext(Duration.ZERO);
   }
 
@@ -80,7 +80,15 @@ final class ReadinessMonitor implements AutoCloseable {
   }
 
   private Duration runChecks() {
-    List<HealthCheck> checks = List.of(checkDatabase(), checkCluster(), checkViews());
+    HealthCheck database = checkDatabase();
+    // Waiting for the views of a database that is away would only delay the report.
+    List<HealthCheck> checks =
+        List.of(
+            database,
+            checkCluster(),
+            database.up()
+                ? checkViews()
+                : new HealthCheck("views", false, "wait for the database"));
     checks.forEach(check -> NodeMetrics.recordReadiness(check.name(), check.up()));
     boolean up = checks.stream().allMatch(HealthCheck::up);
     boolean wasUp = latest.getAndSet(checks).stream().allMatch(HealthCheck::up);
@@ -104,13 +112,7 @@ final class ReadinessMonitor implements AutoCloseable {
   }
 
   private HealthCheck checkDatabase() {
-    try {
-      boolean valid = database.callBlocking(connection -> connection.isValid(2));
-      return new HealthCheck("database", valid, valid ? "answers" : "does not answer");
-    } catch (SQLException e) {
-      log.debug("The database is unavailable.", e);
-      return new HealthCheck("database", false, "cannot be reached");
-    }
+    return probe.check(JournalLatency.of(system).takeDiskFull());
   }
 
   private HealthCheck checkCluster() {
@@ -143,6 +145,8 @@ final class ReadinessMonitor implements AutoCloseable {
             ViewQuery.Reply.Summary _,
             ViewQuery.Reply.Diagnosed _,
             ViewQuery.Reply.Changed _,
+            ViewQuery.Reply.AffectedRuns _,
+            ViewQuery.Reply.Dismissed _,
             ViewQuery.Reply.Spans _ ->
             new HealthCheck("views", false, "returned an unexpected reply");
       };

@@ -597,6 +597,53 @@ paths:
                 properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/affected-runs:
+    get:
+      operationId: listAffectedRuns
+      summary: List the runs that a database failover affected
+      description: >-
+        Lists the tenant's runs that lost journal rows in a database failover, newest first, each with the calls that may be
+        repeated. An entry is open until its run is resumed or cancelled, or until it is dismissed. Only administrators may call it.
+      tags: [runs]
+      parameters:
+        - {name: status, in: query, description: "`all` includes closed entries, which are kept for 90 days.", schema: {enum: [open, all], default: open}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: A page of affected runs.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items: {type: array, items: {$ref: "#/components/schemas/AffectedRun"}}
+                  nextCursor: {type: [string, "null"]}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/affected-runs/dismiss:
+    post:
+      operationId: dismissAffectedRuns
+      summary: Dismiss affected runs
+      description: >-
+        Closes the entries of runs that cannot be resumed or cancelled, because they were lost entirely, have ended or have a gap.
+        A run that is started under a dismissed ID no longer begins suspended. Send either `runs` or `all`. Only administrators may call it.
+      tags: [runs]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                runs: {type: array, maxItems: 1000, items: {type: string}}
+                all: {type: boolean}
+      responses:
+        "200":
+          description: The number of entries that were closed.
+          content: {application/json: {schema: {type: object, required: [dismissed], properties: {dismissed: {type: integer}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/dead-letters:
     get:
       operationId: listDeadLetters
@@ -3119,6 +3166,29 @@ components:
         reason: {type: string, description: The error of the last attempt.}
         run: {type: string, description: The run that the delivery was for.}
         body: {description: The payload that was not delivered.}
+    AffectedRun:
+      type: object
+      required: [run, cause, foundAt, storedRows, lostRows, calls, complete]
+      properties:
+        run: {type: string}
+        cause: {enum: [lost-commits, gap], description: "`gap` means that an earlier version wrote behind the lost rows."}
+        foundAt: {type: string, format: date-time}
+        storedRows: {type: integer, description: The number of rows before the lost ones. It is 0 if the whole run was lost.}
+        lostRows: {type: integer}
+        calls:
+          type: array
+          description: The calls that the lost rows dispatched, which may be repeated.
+          items:
+            type: object
+            required: [key, task, kind, target, at]
+            properties:
+              key: {type: string, description: The idempotency key with which the call was sent.}
+              task: {type: string}
+              kind: {type: string}
+              target: {type: string}
+              at: {type: string, format: date-time}
+        complete: {type: boolean, description: False if the run may have made further calls in the lost rows.}
+        closedAt: {type: string, format: date-time}
     DeadLetterPage:
       type: object
       required: [items]

@@ -298,6 +298,10 @@ final class Fakes {
                                     new ViewQuery.Change("agent", "ada", "idle", Optional.empty()))
                                 : List.of(),
                             "1-2"));
+            case ViewQuery.ListAffectedRuns it ->
+                it.replyTo().tell(new ViewQuery.Reply.AffectedRuns(List.of(), Optional.empty()));
+            case ViewQuery.DismissAffectedRuns it ->
+                it.replyTo().tell(new ViewQuery.Reply.Dismissed(0));
             case ViewQuery.Trace it ->
                 it.replyTo().tell(new ViewQuery.Reply.Spans(Json.object().put("name", "run")));
             case ViewQuery.ListSessions it ->

@@ -36,6 +36,7 @@ import io.signalbox.runtime.erasure.ContentEraser;
 import io.signalbox.runtime.erasure.JournalRemover;
 import io.signalbox.runtime.event.EventRouter;
 import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.runtime.failover.AffectedRunMonitor;
 import io.signalbox.runtime.guardrail.PostgresPseudonymStore;
 import io.signalbox.runtime.lifecycle.LifecyclePublisher;
 import io.signalbox.runtime.notify.ApprovalNotifier;
@@ -210,6 +211,7 @@ public final class RuntimeModule {
                 .withStopMessage(AuditLogEntity.stop())
                 .withRole(NodeRole.RUNTIME.text())
                 .withSettings(withoutAutoPassivation(system)));
+    AffectedRunMonitor.start(system, database);
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
       startBackgroundWork(system, database, settings, clock);
     }

@@ -2,8 +2,12 @@ package io.signalbox.boot.database;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.failover.LostCommitDetector;
+import io.signalbox.runtime.failover.RecentWrites;
+import io.signalbox.runtime.failover.RowSummary;
 import io.signalbox.runtime.storage.StatementBatcher;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.jdbc.config.JournalConfig;
 import org.apache.pekko.persistence.jdbc.journal.dao.DefaultJournalDao;
@@ -53,13 +58,29 @@ public final class BatchingJournalDao extends DefaultJournalDao {
           + " select k.id, ?, k.wrapped from unnest(?::text[], ?::bytea[]) k(id, wrapped)) ";
 
   /**
-   * The sequence number of an archived row is free again in the live partition. A writer that uses
-   * it no longer owns its run. If a later row exists, this expression yields null, which the table
-   * rejects.
+   * An entity's first row in a statement must directly follow its last stored row. Otherwise the
+   * entity is ahead of the database, as after a failover, or no longer owns its journal, and this
+   * expression yields null, which the table rejects. The last row is never archived or purged.
    */
-  private static final String NUMBER_IF_LAST =
-      "case when not exists (select 1 from event_journal_live j"
-          + " where j.persistence_id = id and j.sequence_number > number) then number end";
+  private static final String NUMBER_IF_NEXT =
+      "case when not leading_row or number - 1 = coalesce((select j.sequence_number from"
+          + " event_journal_live j where j.persistence_id = id order by j.sequence_number desc"
+          + " limit 1), 0) then number end";
+
+  static final String INSERT =
+      "insert into event_journal_live (persistence_id, sequence_number, writer,"
+          + " write_timestamp, adapter_manifest, event_ser_id, event_ser_manifest, event_payload)"
+          + " select id, "
+          + NUMBER_IF_NEXT
+          + ", writer, at, adapter, serializer, manifest, payload"
+          + " from unnest(?::text[], ?::bigint[], ?::text[], ?::bigint[], ?::text[], ?::int[],"
+          + " ?::text[], ?::bytea[], ?::boolean[])"
+          + " r(id, number, writer, at, adapter, serializer, manifest, payload, leading_row)";
+
+  private static final String NOT_NULL_VIOLATION = "23502";
+
+  /** Carries the summaries of rows past the plugin, which passes on only their bytes. */
+  private static final ScopedValue<List<RecentWrites.Write>> WRITES = ScopedValue.newInstance();
 
   private static final String HIGHEST =
       "select coalesce((select sequence_number from event_journal_live j where j.persistence_id ="
@@ -68,7 +89,9 @@ public final class BatchingJournalDao extends DefaultJournalDao {
 
   /** The rows of one entity, with its key if they are its first rows. */
   private record EntityRows(
-      List<JournalPekkoSerializationRow> rows, Optional<ContentCipher> cipher) {}
+      List<JournalPekkoSerializationRow> rows,
+      Optional<ContentCipher> cipher,
+      List<RecentWrites.Write> summaries) {}
 
   private final StatementBatcher<EntityRows, Optional<SQLException>> writes;
   private final StatementBatcher<String, Long> highest;
@@ -77,7 +100,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
   private final ContentKeyStore keys;
   private final JournalLatency latency;
   private final DefaultJournalDao live;
-  private final String insert;
+  private final LostCommitDetector detector;
 
   /** The plugin calls this constructor through the setting {@code jdbc-journal.dao}. */
   public BatchingJournalDao(
@@ -95,14 +118,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     this.live =
         new DefaultJournalDao(
             database, profile, liveConfig(serialization), serialization, threads, materializer);
-    this.insert =
-        insert(
-            !serialization
-                .system()
-                .settings()
-                .config()
-                .getString("signalbox.runtime.retention.archive-after")
-                .equals("never"));
+    this.detector = LostCommitDetector.of(serialization.system());
     StatementBatcher.Connections connections = () -> database.source().createConnection();
     StatementBatcher.Limits bounds =
         new StatementBatcher.Limits(LANES, MAX_BATCH_SIZE, settings.daoConfig().bufferSize());
@@ -119,6 +135,21 @@ public final class BatchingJournalDao extends DefaultJournalDao {
             StatementBatcher.threads("highest", LANES),
             bounds,
             (connection, ids) -> BatchLookup.numbers(connection, HIGHEST, ids));
+  }
+
+  @Override
+  public Future<Seq<Try<BoxedUnit>>> asyncWriteMessages(Seq<AtomicWrite> messages) {
+    List<RecentWrites.Write> summaries = new ArrayList<>(1);
+    for (AtomicWrite message : CollectionConverters.asJava(messages)) {
+      for (PersistentRepr row : CollectionConverters.asJava(message.payload())) {
+        RowSummary summary =
+            row.payload() instanceof JournalRow<?> it ? RowSummary.of(it.batch()) : RowSummary.NONE;
+        summaries.add(
+            new RecentWrites.Write(
+                row.persistenceId(), row.sequenceNr(), row.writerUuid(), summary));
+      }
+    }
+    return ScopedValue.where(WRITES, summaries).call(() -> super.asyncWriteMessages(messages));
   }
 
   @Override
@@ -139,7 +170,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     long startedAt = latency.begin();
     return FutureConverters.asScala(
         writes
-            .submit(new EntityRows(untagged, cipher))
+            .submit(new EntityRows(untagged, cipher, WRITES.get()))
             .whenComplete((_, _) -> latency.end(startedAt))
             .thenApply(
                 rejection -> {
@@ -149,21 +180,6 @@ public final class BatchingJournalDao extends DefaultJournalDao {
                       });
                   return BoxedUnit.UNIT;
                 }));
-  }
-
-  /**
-   * Returns the insert statement. The check for a later row costs a tenth of a write, so it is
-   * included only if rows are archived.
-   */
-  static String insert(boolean archives) {
-    return "insert into event_journal_live (persistence_id, sequence_number, writer,"
-        + " write_timestamp, adapter_manifest, event_ser_id, event_ser_manifest, event_payload)"
-        + " select id, "
-        + (archives ? NUMBER_IF_LAST : "number")
-        + ", writer, at, adapter, serializer, manifest, payload"
-        + " from unnest(?::text[], ?::bigint[], ?::text[], ?::bigint[], ?::text[], ?::int[],"
-        + " ?::text[], ?::bytea[])"
-        + " r(id, number, writer, at, adapter, serializer, manifest, payload)";
   }
 
   private static JournalConfig liveConfig(Serialization serialization) {
@@ -202,13 +218,17 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       throws SQLException {
     try {
       insert(connection, groups);
+      remember(connection, groups);
       return Collections.nCopies(groups.size(), Optional.empty());
     } catch (SQLException e) {
+      if (WriteProbe.isDiskFull(e)) {
+        latency.recordDiskFull();
+      }
       if (!isRejection(e)) {
         throw e;
       }
       if (groups.size() == 1) {
-        return List.of(Optional.of(e));
+        return List.of(Optional.of(onRejected(connection, groups.getFirst(), e)));
       }
     }
     List<Optional<SQLException>> results = new ArrayList<>(groups.size());
@@ -216,6 +236,29 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       results.addAll(write(connection, List.of(group)));
     }
     return results;
+  }
+
+  private void remember(Connection connection, List<EntityRows> groups) throws SQLException {
+    groups.forEach(group -> detector.writes().addAll(group.summaries()));
+    // Connections are aborted before the recent writes are compared with a new server. These rows
+    // are therefore either part of that comparison or not acknowledged.
+    if (connection.unwrap(Connection.class).isClosed()) {
+      throw new SQLException("The database server changed during the write.", "08007");
+    }
+  }
+
+  private SQLException onRejected(Connection connection, EntityRows group, SQLException rejection)
+      throws SQLException {
+    if (!NOT_NULL_VIOLATION.equals(rejection.getSQLState())) {
+      return rejection;
+    }
+    JournalPekkoSerializationRow first = group.rows().getFirst();
+    detector.compare(connection, first.persistenceId());
+    // The database's own message would quote the row.
+    return new SQLException(
+        "Row %d of %s does not follow the last stored row. The entity recovers from its journal."
+            .formatted(first.sequenceNumber(), first.persistenceId()),
+        NOT_NULL_VIOLATION);
   }
 
   private void insert(Connection connection, List<EntityRows> groups) throws SQLException {
@@ -232,6 +275,13 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     Integer[] serializers = new Integer[n];
     String[] manifests = new String[n];
     byte[][] payloads = new byte[n][];
+    Boolean[] leading = new Boolean[n];
+    int position = 0;
+    for (EntityRows group : groups) {
+      for (int i = 0; i < group.rows().size(); i++) {
+        leading[position++] = i == 0;
+      }
+    }
     for (int i = 0; i < n; i++) {
       JournalPekkoSerializationRow row = rows.get(i);
       ids[i] = row.persistenceId();
@@ -244,7 +294,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       payloads[i] = row.eventPayload();
     }
     try (PreparedStatement statement =
-        connection.prepareStatement(withKeys.isEmpty() ? insert : WITH_KEYS + insert)) {
+        connection.prepareStatement(withKeys.isEmpty() ? INSERT : WITH_KEYS + INSERT)) {
       int index = 1;
       if (!withKeys.isEmpty()) {
         statement.setString(index++, keys.currentMasterId());
@@ -268,7 +318,8 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       statement.setArray(index++, connection.createArrayOf("text", adapters));
       statement.setArray(index++, connection.createArrayOf("int4", serializers));
       statement.setArray(index++, connection.createArrayOf("text", manifests));
-      statement.setArray(index, connection.createArrayOf("bytea", payloads));
+      statement.setArray(index++, connection.createArrayOf("bytea", payloads));
+      statement.setArray(index, connection.createArrayOf("bool", leading));
       statement.executeUpdate();
     }
   }

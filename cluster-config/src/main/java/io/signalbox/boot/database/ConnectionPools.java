@@ -4,7 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.config.DatabaseSettings;
 
-/** Creates the connection pool for everything except the journal, which has its own. */
+/** Creates connection pools. */
 public final class ConnectionPools {
   private ConnectionPools() {}
 
@@ -17,7 +17,20 @@ public final class ConnectionPools {
       config.setUsername(address.user());
       config.setPassword(address.password());
     }
-    config.setMaximumPoolSize(settings.poolSize());
+    return open(config, settings.poolSize(), settings);
+  }
+
+  /** Opens a pool of connections to the primary, which follows a failover. */
+  public static HikariDataSource open(
+      String name, PrimaryConnections connections, int size, DatabaseSettings settings) {
+    HikariConfig config = new HikariConfig();
+    config.setPoolName(name);
+    config.setDataSource(connections.dataSource());
+    return open(config, size, settings);
+  }
+
+  private static HikariDataSource open(HikariConfig config, int size, DatabaseSettings settings) {
+    config.setMaximumPoolSize(size);
     config.setMinimumIdle(1);
     config.setConnectionTimeout(settings.connectionTimeout().toMillis());
     config.setValidationTimeout(Math.min(2_000, settings.connectionTimeout().toMillis()));

@@ -22,7 +22,7 @@ class StaleWriterTest {
   private int write(long row) throws SQLException {
     return database.callBlocking(
         connection -> {
-          try (PreparedStatement s = connection.prepareStatement(BatchingJournalDao.insert(true))) {
+          try (PreparedStatement s = connection.prepareStatement(BatchingJournalDao.INSERT)) {
             int at = 1;
             s.setArray(at++, connection.createArrayOf("text", new String[] {"run|t|r"}));
             s.setArray(at++, connection.createArrayOf("int8", new Long[] {row}));
@@ -31,7 +31,8 @@ class StaleWriterTest {
             s.setArray(at++, connection.createArrayOf("text", new String[] {""}));
             s.setArray(at++, connection.createArrayOf("int4", new Integer[] {7001}));
             s.setArray(at++, connection.createArrayOf("text", new String[] {"turn"}));
-            s.setArray(at, connection.createArrayOf("bytea", new byte[][] {{1}}));
+            s.setArray(at++, connection.createArrayOf("bytea", new byte[][] {{1}}));
+            s.setArray(at, connection.createArrayOf("bool", new Boolean[] {true}));
             return s.executeUpdate();
           }
         });
@@ -58,5 +59,14 @@ class StaleWriterTest {
     execute("update event_journal set live = null, ended = '2024-02-01' where sequence_number < 3");
     assertThatThrownBy(() -> write(2)).matches(BatchingJournalDao::isRejection);
     assertThat(write(4)).isEqualTo(1);
+
+    // A writer that is ahead of the database can store neither a row nor a snapshot.
+    assertThatThrownBy(() -> write(6)).matches(BatchingJournalDao::isRejection);
+    String snapshot = "insert into snapshot values ('run|t|r', %d, 0, 1, '', '')";
+    assertThatThrownBy(() -> execute(snapshot.formatted(5)))
+        .hasMessageContaining("ahead of its journal");
+    execute(snapshot.formatted(4));
+    execute("delete from event_journal");
+    assertThatThrownBy(() -> write(5)).matches(BatchingJournalDao::isRejection);
   }
 }

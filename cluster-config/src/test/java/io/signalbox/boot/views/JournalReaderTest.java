@@ -3,12 +3,14 @@ package io.signalbox.boot.views;
 import static io.signalbox.boot.views.TestJournalWriter.begin;
 import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.storage.Database;
@@ -137,29 +139,36 @@ class JournalReaderTest {
   }
 
   @Test
-  void aMissingRowStopsTheViewsAndIsReportedUntilItIsRestored() throws Exception {
+  void aRunWithAMissingRowIsListedAsAffectedAndStopsNoView() throws Exception {
     views.reader();
     try (Connection connection = open()) {
       TestJournalWriter.write(connection, "t|a", 1, begin());
       TestJournalWriter.write(
           connection, "t|a", 3, turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x")));
+      TestJournalWriter.write(connection, "u|b", 1, begin());
       connection.commit();
     }
-    eventually(
-        () ->
-            assertThat(views.ask(ViewQuery.GetLag::new))
-                .isInstanceOfSatisfying(
-                    Reply.Refused.class,
-                    refused ->
-                        assertThat(refused.refusal())
-                            .isInstanceOf(Refusal.TooBusy.class)
-                            .extracting(Refusal::detail)
-                            .asString()
-                            .contains("run|t|a goes from row 1 to row 3")));
-    assertThat(views.ids("t")).isEmpty();
-    sql("delete from event_journal where sequence_number = 3");
     views.caughtUp();
+
+    assertThat(views.ask(ViewQuery.GetLag::new)).isInstanceOf(Reply.Backlog.class);
     assertThat(views.ids("t")).containsExactly("a");
+    assertThat(views.ids("u")).containsExactly("b");
+    assertThat(affected("t"))
+        .extracting(
+            AffectedRun::run, AffectedRun::cause, AffectedRun::storedRows, AffectedRun::lostRows)
+        .containsExactly(tuple("a", "gap", 1L, 1L));
+    assertThat(affected("u")).isEmpty();
+    assertThat(views.ask(to -> new ViewQuery.DismissAffectedRuns("u", true, List.of(), to)))
+        .isEqualTo(new Reply.Dismissed(0));
+    assertThat(views.ask(to -> new ViewQuery.DismissAffectedRuns("t", false, List.of("a"), to)))
+        .isEqualTo(new Reply.Dismissed(1));
+    assertThat(affected("t")).isEmpty();
+  }
+
+  private List<AffectedRun> affected(String tenant) {
+    Reply reply =
+        views.ask(to -> new ViewQuery.ListAffectedRuns(tenant, false, Long.MAX_VALUE, 10, to));
+    return ((Reply.AffectedRuns) reply).items();
   }
 
   @Test

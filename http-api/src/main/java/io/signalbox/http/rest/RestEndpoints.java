@@ -24,6 +24,7 @@ import io.signalbox.http.rest.governance.AuditRoutes;
 import io.signalbox.http.rest.governance.FreezeRoutes;
 import io.signalbox.http.rest.governance.JournalDeletionRoutes;
 import io.signalbox.http.rest.governance.PolicyRoutes;
+import io.signalbox.http.rest.ops.AffectedRunRoutes;
 import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
 import io.signalbox.http.rest.ops.ConnectorRoutes;
@@ -106,6 +107,7 @@ public record RestEndpoints(
             new SavedSearchRoutes(modules).endpoints(),
             new ExpressionRoutes(modules, clock).endpoints(),
             new ClusterRoutes(system, timeouts.askTimeout()).endpoints(),
+            new AffectedRunRoutes(modules).endpoints(),
             new ConnectorRoutes(system, timeouts.askTimeout()).endpoints(),
             new WorkflowRoutes(modules).endpoints(),
             new RunRoutes(modules, starter, modelRuns, timeouts.maxWait()).endpoints(),

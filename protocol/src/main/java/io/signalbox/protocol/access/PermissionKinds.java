@@ -15,8 +15,8 @@ public record PermissionKinds(Set<String> names) {
   public static final PermissionKinds BUILT_IN =
       new PermissionKinds(
           Set.of(
-              ("act-for agent approval audit blob budget change channel cluster connector"
-                      + " dead-letter event freeze grant guardrail key mailboxe mcp mcp-server"
+              ("act-for affected-run agent approval audit blob budget change channel cluster"
+                      + " connector dead-letter event freeze grant guardrail key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route policy provider-tool"
                       + " revocation role run schedule searche summary taint-rule thread tool"
                       + " usage workflow")

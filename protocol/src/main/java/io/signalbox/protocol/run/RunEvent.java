@@ -157,8 +157,26 @@ public sealed interface RunEvent {
     }
   }
 
-  record RunSuspended(String by, @ErasableContent.Elements Optional<String> reason)
-      implements RunEvent {}
+  record RunSuspended(
+      String by, @ErasableContent.Elements Optional<String> reason, Optional<Integer> skipped)
+      implements RunEvent {
+    @JsonCreator
+    public RunSuspended {}
+
+    /** Creates a suspension that skips no history numbers. */
+    public RunSuspended(String by, Optional<String> reason) {
+      this(by, reason, Optional.empty());
+    }
+
+    /**
+     * After a failover, the numbers of the lost events are skipped. Call keys derive from these
+     * numbers, and a new call must not get the key of a lost one.
+     */
+    @Override
+    public int sequenceCount() {
+      return 1 + skipped.orElse(0);
+    }
+  }
 
   /**
    * The run was resumed.

@@ -111,6 +111,23 @@ public sealed interface ViewQuery {
     }
   }
 
+  /**
+   * Lists the runs that lost rows in a database failover, newest first.
+   *
+   * @param before the cursor of the page
+   */
+  record ListAffectedRuns(
+      String tenant, boolean includeClosed, long before, int limit, ActorRef<Reply> replyTo)
+      implements ViewQuery {}
+
+  /** Closes the entries of all or the given affected runs that cannot be resumed or cancelled. */
+  record DismissAffectedRuns(String tenant, boolean all, List<String> runs, ActorRef<Reply> replyTo)
+      implements ViewQuery {
+    public DismissAffectedRuns {
+      runs = List.copyOf(runs);
+    }
+  }
+
   /** Requests the lag of the views, for the readiness check. */
   record GetLag(ActorRef<Reply> replyTo) implements ViewQuery {}
 
@@ -179,6 +196,16 @@ public sealed interface ViewQuery {
     }
 
     record Diagnosed(RunDiagnosis diagnosis) implements Reply {}
+
+    /** A page of the runs that a database failover affected. */
+    record AffectedRuns(List<AffectedRun> items, Optional<String> nextCursor) implements Reply {
+      public AffectedRuns {
+        items = List.copyOf(items);
+      }
+    }
+
+    /** The number of entries that were closed. */
+    record Dismissed(int count) implements Reply {}
 
     /**
      * The current state of each changed item, listed once.

@@ -509,10 +509,15 @@ public final class AccessActor {
   private void revoke(AccessCommand.RevokeKey it) {
     submit(
         it.replyTo(),
-        connection ->
-            ApiKeyTable.revoke(connection, it.tenant(), it.id())
-                ? new Reply.Done()
-                : keyNotFound(it.id()),
+        connection -> {
+          if (!ApiKeyTable.revoke(connection, it.tenant(), it.id())) {
+            return keyNotFound(it.id());
+          }
+          database
+              .serverChanges()
+              .repeatAfterChange(again -> ApiKeyTable.revoke(again, it.tenant(), it.id()));
+          return new Reply.Done();
+        },
         true);
   }
 
@@ -574,6 +579,13 @@ public final class AccessActor {
         replyTo,
         connection -> {
           TokenRevocationTable.insert(connection, tenant, revocation, expires);
+          database
+              .serverChanges()
+              .repeatAfterChange(
+                  again -> {
+                    TokenRevocationTable.insert(again, tenant, revocation, expires);
+                    return true;
+                  });
           return new Reply.Revocations(List.of(revocation));
         },
         true);

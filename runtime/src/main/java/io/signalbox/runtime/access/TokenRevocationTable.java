@@ -47,7 +47,7 @@ final class TokenRevocationTable {
             "insert into token_revocation (tenant, subject, revoked_at, revoked_by, reason,"
                 + " ends_at) values (?, ?, ?, ?, ?, ?) on conflict (tenant, subject) do update set"
                 + " revoked_at = excluded.revoked_at, revoked_by = excluded.revoked_by, reason ="
-                + " excluded.reason")) {
+                + " excluded.reason where excluded.revoked_at >= token_revocation.revoked_at")) {
       statement.setString(1, tenant);
       statement.setString(2, revocation.id());
       statement.setTimestamp(3, Timestamp.from(revocation.revokedAt()));

@@ -25,6 +25,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ import org.slf4j.LoggerFactory;
 final class TenantCatalogCache {
   private static final Logger log = LoggerFactory.getLogger(TenantCatalogCache.class);
 
+  private static final Comparator<Snapshot> RECENCY =
+      Comparator.comparingLong(Snapshot::server).thenComparingLong(Snapshot::version);
+
   private final Database database;
   private final DefinitionReader reader;
   private final Map<String, ToolDefinition> builtins;
@@ -50,8 +54,12 @@ final class TenantCatalogCache {
   private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Snapshot>> pendingReads = new ConcurrentHashMap<>();
 
-  /** A tenant's catalog at one revision. The revision is -1 before the first load. */
-  record Snapshot(TenantRules rules, List<WorkflowDefinition> scheduled) {
+  /**
+   * A tenant's catalog at one revision. The revision is -1 before the first load.
+   *
+   * @param server the count of server changes when it was read; after a failover, revisions repeat
+   */
+  record Snapshot(TenantRules rules, List<WorkflowDefinition> scheduled, long server) {
     Snapshot {
       scheduled = List.copyOf(scheduled);
     }
@@ -75,7 +83,7 @@ final class TenantCatalogCache {
    */
   Snapshot current(String tenant) {
     return snapshots.computeIfAbsent(
-        tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of()));
+        tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of(), 0));
   }
 
   /** Returns the catalogs that this node has loaded, by tenant. */
@@ -92,7 +100,7 @@ final class TenantCatalogCache {
   /** Returns the cached catalog, unless it is older than the given revision. */
   CompletionStage<Snapshot> load(String tenant, long minRevision) {
     Snapshot current = current(tenant);
-    return current.version() >= Math.max(0, minRevision)
+    return current.version() >= Math.max(0, minRevision) && isOfThisServer(current)
         ? CompletableFuture.completedStage(current)
         : readCoalesced(tenant)
             .thenCompose(
@@ -142,13 +150,20 @@ final class TenantCatalogCache {
                 CompletableFuture.allOf(
                     snapshots.entrySet().stream()
                         .filter(
-                            it -> it.getValue().version() < versions.getOrDefault(it.getKey(), 0L))
+                            it ->
+                                !isOfThisServer(it.getValue())
+                                    || it.getValue().version()
+                                        < versions.getOrDefault(it.getKey(), 0L))
                         .map(it -> read(it.getKey()).toCompletableFuture())
                         .toArray(CompletableFuture[]::new)));
   }
 
   private Snapshot cache(String tenant, Snapshot fresh) {
-    return snapshots.merge(tenant, fresh, (old, it) -> old.version() > it.version() ? old : it);
+    return snapshots.merge(tenant, fresh, (old, it) -> RECENCY.compare(old, it) > 0 ? old : it);
+  }
+
+  private boolean isOfThisServer(Snapshot snapshot) {
+    return snapshot.server() == database.serverChanges().count();
   }
 
   static Map<String, Long> versions(Connection connection, List<String> tenants)
@@ -171,6 +186,7 @@ final class TenantCatalogCache {
     // Read the revision first, so that a change that commits in between is read again instead of
     // missed.
     long version = versions(connection, List.of(tenant)).getOrDefault(tenant, 0L);
+    long server = database.serverChanges().count();
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
     List<Budget> budgets = new ArrayList<>();
@@ -241,7 +257,8 @@ final class TenantCatalogCache {
             accessRules,
             guardrails,
             routes),
-        scheduled);
+        scheduled,
+        server);
   }
 
   private static <T> void put(Map<String, T> byName, T value, Function<T, String> name) {

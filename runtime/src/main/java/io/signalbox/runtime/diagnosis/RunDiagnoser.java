@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.RunDiagnosis;
 import io.signalbox.protocol.view.RunDiagnosis.Alike;
 import io.signalbox.protocol.view.RunDiagnosis.Cause;
@@ -62,6 +63,25 @@ public final class RunDiagnoser {
         causes.getFirst().kind() == Kind.CHILD_RUN && !stuck
             ? "No action is needed. The run continues once the child run has ended."
             : DiagnosisMessages.remedy(causes.getFirst().kind()));
+  }
+
+  /** Returns the diagnosis of a run that lost rows in a database failover. */
+  public static RunDiagnosis diagnoseLoss(AffectedRun run) {
+    List<Cause> causes = List.of(new Cause("", 0, Kind.LOST_DATABASE, run.explanation()));
+    String next =
+        run.cause().equals("gap")
+            ? "The run cannot continue, because its journal has a gap. Start a new run if needed."
+            : run.storedRows() == 0
+                ? "The whole run was lost. If it is started again under this ID, it begins suspended."
+                : "Resume or cancel the run if it is suspended.";
+    return new RunDiagnosis(
+        State.STUCK,
+        causes,
+        chain(causes),
+        List.of(),
+        Alike.NONE,
+        "Check in the external systems which calls took effect. `signalbox affected` lists them. "
+            + next);
   }
 
   private static RunDiagnosis healthy(DiagnosisHistory history) {

@@ -58,6 +58,7 @@ public final class PostgresMemoryStore implements MemoryService {
   private static final class CachedIndex {
     MemorySearchIndex index = new MemorySearchIndex();
     volatile long id;
+    volatile long server;
     volatile long appliedChanges = -1;
     volatile long bytes;
   }
@@ -197,7 +198,9 @@ public final class PostgresMemoryStore implements MemoryService {
       return found;
     }
     MemoryScopeRows rows = found.get();
-    if (rows.id() != cached.id || cached.index.needsRebuild()) {
+    long server = database.serverChanges().count();
+    if (rows.id() != cached.id || server != cached.server || cached.index.needsRebuild()) {
+      cached.server = server;
       cached.index = new MemorySearchIndex();
       cached.id = rows.id();
       cached.appliedChanges = -1;

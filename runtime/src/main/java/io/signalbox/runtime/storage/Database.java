@@ -15,7 +15,12 @@ import org.slf4j.LoggerFactory;
  * Runs blocking database work on virtual threads, each unit in one transaction. The pool limits
  * concurrency and the wait for a connection.
  */
-public record Database(DataSource pool, Executor threads) {
+public record Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
+  /** Creates a database whose server never changes. */
+  public Database(DataSource pool, Executor threads) {
+    this(pool, threads, new ServerChanges());
+  }
+
   /** A unit of work on one connection, inside one transaction. */
   @FunctionalInterface
   public interface Work<T> {

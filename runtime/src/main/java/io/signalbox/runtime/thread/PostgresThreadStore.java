@@ -60,6 +60,7 @@ public final class PostgresThreadStore implements ThreadStore {
     this.database = database;
     this.keys = keys;
     this.writer = new ThreadWriter(database, keys);
+    database.serverChanges().subscribe(cache::discard);
   }
 
   /** Forgets the keys of idle threads. */

@@ -2,6 +2,9 @@ package io.signalbox.runtime.thread;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +67,23 @@ final class ThreadCache {
       }
     }
     return StoredPrefix.NONE;
+  }
+
+  /**
+   * Forgets everything, because a new database server may lack it. The threads get a new
+   * generation, so that the database rejects a write that was prepared from this cache.
+   */
+  int discard(Connection connection) throws SQLException {
+    List<UUID> known = List.copyOf(threads.asMap().keySet());
+    int changed =
+        Sql.update(
+            connection,
+            "update model_thread set generation = cast(random() * 9e18 as bigint)"
+                + " where id = any (cast(? as uuid[]))",
+            Sql.textArray(connection, known, UUID::toString));
+    threads.invalidateAll();
+    segments.invalidateAll();
+    return changed;
   }
 
   /** Drops the keys of idle threads, which would otherwise stay in memory on an idle node. */

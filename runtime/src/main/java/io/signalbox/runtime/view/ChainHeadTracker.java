@@ -1,9 +1,10 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainHead;
-import io.signalbox.runtime.audit.ChainLink;
+import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -16,17 +17,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the last row read of each entity. A gap in the sequence numbers stops the views. A row
- * that lacks the previous row's hash is reported, because the journal was then modified outside the
- * gateway.
+ * Tracks the last row read of each entity. A run's rows behind a gap in its sequence numbers are
+ * not read, and the run is listed as affected. Other entities continue behind a gap, because a
+ * tenant's budgets and audit log must keep working. A row that lacks the previous row's hash is
+ * reported, because the journal was then modified outside the gateway.
  */
 final class ChainHeadTracker {
   /** An entity's head and, for a run, the principal that started it. */
   private record TrackedHead(ChainHead head, String startedBy) {}
 
+  /** A run whose journal lacks the rows between two numbers. */
+  record Gap(RunId run, long before, long after) {}
+
   private final Map<String, TrackedHead> heads;
   private final Map<String, TrackedHead> changed = new HashMap<>();
   private final List<String> brokenLinks = new ArrayList<>();
+  private final List<Gap> gaps = new ArrayList<>();
   private long entities;
 
   private ChainHeadTracker(Map<String, TrackedHead> heads, long entities) {
@@ -64,28 +70,23 @@ final class ChainHeadTracker {
   List<StoredJournalRow> unreadRows(List<StoredJournalRow> rows) {
     Map<String, Long> numbers = new HashMap<>();
     heads.forEach((id, tracked) -> numbers.put(id, tracked.head().seq()));
-    return selectUnread(rows, numbers);
+    return selectUnread(rows, numbers, gaps);
   }
 
-  /** Returns the rows that follow the given heads, and advances those heads. */
-  static List<StoredJournalRow> selectUnread(List<StoredJournalRow> rows, Map<String, Long> heads) {
+  /**
+   * Returns the rows that follow the given heads, advances those heads, and adds the gaps that it
+   * finds.
+   */
+  static List<StoredJournalRow> selectUnread(
+      List<StoredJournalRow> rows, Map<String, Long> heads, List<Gap> gaps) {
     List<StoredJournalRow> unread = new ArrayList<>();
     for (StoredJournalRow row : rows) {
       long head = heads.getOrDefault(row.persistenceId(), 0L);
-      if (head == 0 && row.sequenceNumber() > 1 && isDeletion(row)) {
-        head = row.sequenceNumber() - 1; // The earlier rows were deleted on purpose.
-      }
-      if (row.sequenceNumber() > head + 1) {
-        throw new ViewConsistencyException(
-            "journal rows are missing: %s goes from row %d to row %d (ordering %d, xid %s)"
-                .formatted(
-                    row.persistenceId(),
-                    head,
-                    row.sequenceNumber(),
-                    row.ordering(),
-                    row.transactionId()));
-      }
-      if (row.sequenceNumber() == head + 1) {
+      if (row.sequenceNumber() > head + 1
+          && row.manifest().equals(ViewSlice.RUN)
+          && !isDeletion(row)) {
+        gaps.add(new Gap(RunId.parse(row.entityId()), head, row.sequenceNumber()));
+      } else if (row.sequenceNumber() > head) {
         heads.put(row.persistenceId(), row.sequenceNumber());
         unread.add(row);
       }
@@ -93,12 +94,11 @@ final class ChainHeadTracker {
     return unread;
   }
 
+  /** The rows before a deletion are removed on purpose. */
   private static boolean isDeletion(StoredJournalRow row) {
     try {
-      return row.manifest().equals("turn")
-          ? row.parse(RunEventBatch.class).batch().facts().stream()
-              .anyMatch(RunEvent.RunDeleted.class::isInstance)
-          : ChainLink.of(row.payload()).deletesEarlierRows();
+      return row.parse(RunEventBatch.class).batch().facts().stream()
+          .anyMatch(RunEvent.RunDeleted.class::isInstance);
     } catch (ViewConsistencyException unreadable) {
       return false; // The missing rows are the more important error to report.
     }
@@ -145,8 +145,14 @@ final class ChainHeadTracker {
     return List.copyOf(brokenLinks);
   }
 
-  /** Writes the changed heads and returns their positions in the Merkle tree. */
+  /**
+   * Writes the gaps and the changed heads, and returns the positions of those heads in the Merkle
+   * tree.
+   */
   List<Long> store(Connection connection) throws SQLException {
+    for (Gap gap : gaps) {
+      AffectedRunTable.insertGap(connection, gap.run(), gap.before(), gap.after());
+    }
     BulkRows rows = new BulkRows(5);
     List<Long> positions = new ArrayList<>();
     for (TrackedHead tracked : changed.values()) {

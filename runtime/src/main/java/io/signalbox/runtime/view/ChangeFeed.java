@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import io.signalbox.protocol.view.ViewQuery.Change;
 import io.signalbox.protocol.view.ViewQuery.ListChanges;
 import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ final class ChangeFeed {
 
   private static final String CURRENT_POSITION =
       "select cast(xid as text) || '-' || ordering from view_offset where name = 'views'";
+  private static final String AHEAD =
+      "select true from view_offset where name = 'views' and (xid, ordering) < (cast(? as xid8), ?)";
+
   private static final String SINCE =
       """
       select cast(j.xid as text) || '-' || j.ordering, j.persistence_id
@@ -54,6 +58,12 @@ final class ChangeFeed {
     Matcher position = POSITION.matcher(query.after().get());
     if (!position.matches()) {
       throw InvalidQueryException.of("/after", "is not a position in this stream");
+    }
+    if (!Sql.query(
+            connection, AHEAD, _ -> true, position.group(1), Long.parseLong(position.group(2)))
+        .isEmpty()) {
+      // A failover has lost this position, so every change up to it would be skipped.
+      return since(connection, new ListChanges(query.tenant(), Optional.empty(), query.replyTo()));
     }
     String[] last = {query.after().get()};
     Set<String> runs = new LinkedHashSet<>();

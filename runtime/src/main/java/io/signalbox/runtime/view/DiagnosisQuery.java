@@ -8,6 +8,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.RunDiagnosis;
 import io.signalbox.protocol.view.RunDiagnosis.Difference;
 import io.signalbox.protocol.view.RunDiagnosis.State;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.diagnosis.DiagnosisHistory;
 import io.signalbox.runtime.diagnosis.RunDiagnoser;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -79,6 +81,13 @@ final class DiagnosisQuery {
 
   /** Returns the diagnosis, or nothing if the run is unknown. */
   Optional<Reply> diagnose(Diagnose query) throws SQLException {
+    Optional<AffectedRun> affected = AffectedRunTable.findOpen(connection, query.run());
+    return affected.isPresent()
+        ? Optional.of(new Reply.Diagnosed(RunDiagnoser.diagnoseLoss(affected.get())))
+        : diagnoseJournal(query);
+  }
+
+  private Optional<Reply> diagnoseJournal(Diagnose query) throws SQLException {
     RunId run = query.run();
     RunHistoryQuery journal = new RunHistoryQuery(connection, keys, run);
     DiagnosisHistory history = new DiagnosisHistory();

@@ -10,6 +10,7 @@ import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -113,6 +114,11 @@ public final class ViewActor {
           enqueue(it.tenant(), it.replyTo(), connection -> ChangeFeed.since(connection, it));
       case ViewQuery.Trace it ->
           enqueue(it.run().tenant(), it.replyTo(), connection -> trace(connection, it.run()));
+      case ViewQuery.ListAffectedRuns it ->
+          enqueue(it.tenant(), it.replyTo(), connection -> AffectedRunTable.page(connection, it));
+      case ViewQuery.DismissAffectedRuns it ->
+          enqueue(
+              it.tenant(), it.replyTo(), connection -> AffectedRunTable.dismiss(connection, it));
       // Readiness must not depend on how many queries are running.
       case ViewQuery.GetLag it -> execute(it.replyTo(), ViewActor::lag, () -> {});
     }

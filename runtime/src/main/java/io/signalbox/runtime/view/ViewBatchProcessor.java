@@ -50,7 +50,7 @@ final class ViewBatchProcessor {
   }
 
   /** The rows after a full batch, which are fetched while that batch is processed. */
-  record Prefetch(Position after, CompletableFuture<List<StoredJournalRow>> rows) {}
+  record Prefetch(Position after, long server, CompletableFuture<List<StoredJournalRow>> rows) {}
 
   /**
    * The result of a batch. It is also empty while another node is reading.
@@ -68,11 +68,14 @@ final class ViewBatchProcessor {
 
   Result apply(Connection connection, Optional<Prefetch> prefetch) throws SQLException {
     ViewOffsetTable journal = new ViewOffsetTable(connection, settings);
+    long server = database.serverChanges().count();
     Optional<Offset> offset = journal.hasPendingWork() ? journal.tryLock() : Optional.empty();
     if (offset.isEmpty()) {
       return Result.NOTHING;
     }
-    List<StoredJournalRow> rows = nextRows(journal, offset.get().position(), prefetch);
+    // Rows that were fetched from an earlier server may not exist on this one.
+    List<StoredJournalRow> rows =
+        nextRows(journal, offset.get().position(), prefetch.filter(it -> it.server() == server));
     if (rows.isEmpty()) {
       journal.clearFault();
       return Result.NOTHING;
@@ -87,7 +90,7 @@ final class ViewBatchProcessor {
                     database.call(
                         separate ->
                             new ViewOffsetTable(separate, settings).withTimeouts().readAfter(last)))
-            .map(pending -> new Prefetch(last, pending.toCompletableFuture()));
+            .map(pending -> new Prefetch(last, server, pending.toCompletableFuture()));
     ChainHeadTracker heads = project(connection, rows, offset.get(), full ? settings.readers() : 1);
     journal.saveOffset(last, heads.entities());
     return new Result(next, heads.brokenLinks());

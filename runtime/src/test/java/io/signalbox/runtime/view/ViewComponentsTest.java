@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +31,20 @@ class ViewComponentsTest {
     Map<String, Long> heads = new HashMap<>(Map.of("run|t|a", 2L));
     List<StoredJournalRow> rows =
         List.of(row("run|t|a", 2), row("run|t|b", 1), row("run|t|a", 3), row("run|t|a", 4));
-    assertThat(ChainHeadTracker.selectUnread(rows, heads))
+    assertThat(ChainHeadTracker.selectUnread(rows, heads, new ArrayList<>()))
         .containsExactlyElementsOf(rows.subList(1, 4));
     assertThat(heads).containsEntry("run|t|a", 4L).containsEntry("run|t|b", 1L);
   }
 
   @Test
-  void aMissingRowStopsTheViews() {
-    assertThatThrownBy(
-            () -> ChainHeadTracker.selectUnread(List.of(row("run|t|a", 2)), new HashMap<>()))
-        .isInstanceOf(ViewConsistencyException.class)
-        .hasMessageContaining("run|t|a goes from row 0 to row 2");
+  void aGapSetsAsideOnlyItsRunAndNeverAnAuditLog() {
+    StoredJournalRow log = new StoredJournalRow("7", 9, "gate|t|0", 5, "gate-turn", new byte[0]);
+    List<ChainHeadTracker.Gap> gaps = new ArrayList<>();
+    List<StoredJournalRow> rows = List.of(row("run|t|a", 2), row("run|t|b", 1), log);
+
+    assertThat(ChainHeadTracker.selectUnread(rows, new HashMap<>(), gaps))
+        .containsExactlyElementsOf(rows.subList(1, 3));
+    assertThat(gaps).containsExactly(new ChainHeadTracker.Gap(new RunId("t", "a"), 0, 2));
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.signalbox.protocol.support.cluster.UnjournalledCalls;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.failover.LostCommitDetector;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
@@ -127,6 +128,7 @@ public final class RunEntity
   private final Runnable sendPassivate;
   private final UnjournalledCalls.RunCalls unjournalled;
   private final RunInputQueue queue;
+  private final FailoverSuspender suspender;
   private final RunWakeUpTimer wakeUpTimer;
   private final RunPassivation passivation;
   private final PendingEffectRepeater effectRepeater;
@@ -217,6 +219,11 @@ public final class RunEntity
     this.queue =
         new RunInputQueue(
             dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));
+    this.suspender =
+        new FailoverSuspender(
+            run,
+            LostCommitDetector.of(Adapter.toClassic(context.getSystem())).suspensions(),
+            queue);
     this.wakeUpTimer = new RunWakeUpTimer(dependencies.clock(), timers);
     this.passivation = new RunPassivation(dependencies.settings().idle(), timers, sendPassivate);
     this.effectRepeater = new PendingEffectRepeater(run, dispatcher, timers);
@@ -243,6 +250,7 @@ public final class RunEntity
 
   private PersistedRun apply(PersistedRun persisted, JournalRow<RunEventBatch> stored) {
     JournalRow<RunEventBatch> row = cipher.decrypt(stored, RunEventBatch.class);
+    FailoverSuspender.requireNoGap(run, persisted.state(), row.batch());
     return new PersistedRun(
         phase.stateAfter(row).orElseGet(() -> persisted.state().after(row.batch())),
         row.digest(),
@@ -283,6 +291,7 @@ public final class RunEntity
                 return;
               }
               passivation.startIdleTimer();
+              suspender.onRecovered();
               // This also counts an ended run that is only being read.
               memoryMonitor.measure(persisted.state());
               if (isActive(persisted.state())) {
@@ -610,6 +619,7 @@ public final class RunEntity
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> wake(RunState state, long seenAt) {
+    suspender.onWake(state);
     boolean stale = lastSequenceNumber(context) > seenAt;
     if (!stale && isActive(state)) {
       definition.ifPresent(_ -> effectRepeater.repeatAll(currentRules(), state));
@@ -796,6 +806,7 @@ public final class RunEntity
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> decideBatch(
       PersistedRun persisted, WorkflowDefinition pinned) {
+    suspender.apply(persisted.state());
     List<RunInput> inputs = queue.inputs();
     int max = blobCache.batchSize(inputs);
     Set<BlobReference> missing = blobCache.missing(persisted, inputs.subList(0, max));
@@ -986,7 +997,7 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> fork(
       PersistedRun persisted, RunCommand.Fork request, Supplier<RunForker.Step> nextStep) {
     responder.onReadEnded(request.replyTo());
-    if (persisted.state().begun().isPresent() || !queue.isEmpty()) {
+    if (persisted.state().begun().isPresent() || !queue.isEmpty() || suspender.isPending()) {
       return refuse(request.replyTo(), RunForker.idConflict());
     }
     return switch (nextStep.get()) {
@@ -1075,6 +1086,9 @@ public final class RunEntity
       TenantRules rules,
       List<RunEvent> events,
       List<RunResponder.PendingReply> replies) {
+    if (!suspender.onBatchEnded(events, persisted.state(), lastSequenceNumber(context))) {
+      passivation.request();
+    }
     effectRepeater.repeatIfRecovered(rules, persisted.state());
     responder.replyToBatch(replies, before.state(), events, persisted.state());
     followers.notifyOf(persisted.state());

@@ -127,6 +127,25 @@ final class RunInputQueue {
                 : pending);
   }
 
+  /**
+   * Makes the suspension the first input or, for a run that has not begun, a part of its start. No
+   * batch may be in progress.
+   */
+  void suspendFirst(RunInput.RowsLost lost, boolean begun) {
+    if (begun) {
+      queue.removeIf(pending -> pending.input() instanceof RunInput.RowsLost);
+      queue.addFirst(new PendingInput(lost, Optional.empty()));
+      return;
+    }
+    queue.replaceAll(
+        pending ->
+            pending.input() instanceof RunInput.Start start
+                ? new PendingInput(
+                    new RunInput.Start(start.command(), start.tag(), Optional.of(lost)),
+                    pending.replyTo())
+                : pending);
+  }
+
   boolean hasWaitingCallers() {
     return queue.stream().anyMatch(pending -> pending.replyTo().isPresent());
   }

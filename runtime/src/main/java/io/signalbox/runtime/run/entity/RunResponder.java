@@ -109,7 +109,10 @@ final class RunResponder {
       case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
       case RunInput.JobRequested requested -> jobCallReply(requested.ticket(), events, state);
       case RunInput.Forked _, RunInput.GuardrailFindings _ -> viewReply(state);
-      case RunInput.ChildFound _, RunInput.ChildStopped _, RunInput.MemoryExceeded _ ->
+      case RunInput.ChildFound _,
+          RunInput.ChildStopped _,
+          RunInput.MemoryExceeded _,
+          RunInput.RowsLost _ ->
           viewReply(state);
     };
   }

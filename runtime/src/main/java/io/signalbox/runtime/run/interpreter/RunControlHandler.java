@@ -84,6 +84,17 @@ final class RunControlHandler {
     return context.runScheduled();
   }
 
+  /** Suspends a run that lost rows in a database failover, unless it has ended. */
+  static void suspendAfterLoss(DecisionContext context, RunInput.RowsLost lost) {
+    if (!RunViews.status(context.state()).ended()) {
+      int skipped =
+          Math.clamp(lost.nextSeq() - context.state().nextSeq(), 0, Integer.MAX_VALUE - 1);
+      context.record(
+          new RunEvent.RunSuspended(
+              "system:failover", Optional.of(lost.reason()), Optional.of(skipped)));
+    }
+  }
+
   /** Returns whether the run has ended and has no child runs left to cancel. */
   private static boolean isFinished(RunState state) {
     return RunViews.status(state).ended()

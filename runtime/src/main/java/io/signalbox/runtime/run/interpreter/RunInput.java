@@ -27,7 +27,12 @@ public sealed interface RunInput {
    *
    * @param tag the random tag of the run's secret markers
    */
-  record Start(StartRun command, String tag) implements RunInput {
+  record Start(StartRun command, String tag, Optional<RowsLost> lost) implements RunInput {
+    /** Starts a run whose id no run that was lost in a failover had. */
+    public Start(StartRun command, String tag) {
+      this(command, tag, Optional.empty());
+    }
+
     /** Starts a run without a tag. If its definition had secrets, none would be sent. */
     public Start(StartRun request) {
       this(request, "");
@@ -184,4 +189,11 @@ public sealed interface RunInput {
       this(Set.of());
     }
   }
+
+  /**
+   * A database failover has lost rows of the run, so it must wait for an operator.
+   *
+   * @param nextSeq the first history number that the lost rows did not use
+   */
+  record RowsLost(String reason, long nextSeq) implements RunInput {}
 }

@@ -5,7 +5,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -155,7 +154,11 @@ public final class RunInterpreter {
         new DecisionContext(run, definition, rules, bounds, secretExists, state, now, shouldYield);
     FreezeRules.applyFreezes(context);
     return switch (input) {
-      case RunInput.Start start -> start(context, start.command(), start.tag());
+      case RunInput.Start start -> start(context, start);
+      case RunInput.RowsLost lost -> {
+        RunControlHandler.suspendAfterLoss(context, lost);
+        yield context.runScheduled();
+      }
       case RunInput.Control control -> RunControlHandler.decide(context, control);
       case RunInput.Performed performed -> context.calls.onOutcome(performed);
       case RunInput.GuardrailFindings findings -> context.guards.onFindings(findings);
@@ -175,13 +178,14 @@ public final class RunInterpreter {
     };
   }
 
-  private static Decision start(DecisionContext context, StartRun request, String tag) {
+  private static Decision start(DecisionContext context, RunInput.Start start) {
     if (!(context.state().phase() instanceof RunPhase.Unstarted)) {
       return Decision.refused(
           new Refusal.Conflict("A run with this id was started before.")
               .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
-    context.begin(request, tag);
+    context.begin(start.command(), start.tag());
+    start.lost().ifPresent(lost -> RunControlHandler.suspendAfterLoss(context, lost));
     FreezeRules.applyFreezes(context);
     return context.runScheduled();
   }

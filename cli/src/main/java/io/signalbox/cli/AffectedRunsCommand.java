@@ -1,0 +1,71 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The {@code affected} command, which lists the runs that lost rows in a database failover. */
+@CommandLine.Command(
+    name = "affected",
+    description =
+        "List the runs that a database failover affected, with the calls that may be repeated.")
+final class AffectedRunsCommand extends ServerCommand {
+  @Option(names = "--all", description = "Include the runs that an operator has dealt with.")
+  private boolean all;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
+  private Optional<String> limit = Optional.empty();
+
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
+  private Optional<String> cursor = Optional.empty();
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    QueryString query =
+        QueryString.empty()
+            .with("status", Optional.of(all ? "all" : "open"))
+            .with("limit", limit)
+            .with("cursor", cursor);
+    JsonNode page = client.get("/v1/affected-runs" + query.text());
+    if (isJsonOutput()) {
+      printJson(page);
+      return 0;
+    }
+    if (page.path("items").isEmpty()) {
+      out.println("No affected runs were found.");
+      return 0;
+    }
+    page.path("items").forEach(this::print);
+    if (page.hasNonNull("nextCursor")) {
+      out.println(AnsiStyle.DIM.apply("Next page: --cursor " + page.path("nextCursor").asText()));
+    }
+    return 0;
+  }
+
+  private void print(JsonNode run) {
+    out.println(
+        AnsiStyle.BOLD.apply(run.path("run").asText()),
+        "  lost %d row(s) and kept %d, found %s%s"
+            .formatted(
+                run.path("lostRows").asLong(),
+                run.path("storedRows").asLong(),
+                DisplayFormat.dateTime(run.path("foundAt").asText()),
+                run.hasNonNull("closedAt") ? ", closed" : ""));
+    for (JsonNode call : run.path("calls")) {
+      out.println(
+          "  may be repeated: %s %s at %s, key %s"
+              .formatted(
+                  call.path("kind").asText(),
+                  call.path("target").asText(),
+                  call.path("task").asText(),
+                  call.path("key").asText()));
+    }
+    if (!run.path("complete").asBoolean()) {
+      out.println("  Further calls may have been sent that are not known.");
+    }
+  }
+}

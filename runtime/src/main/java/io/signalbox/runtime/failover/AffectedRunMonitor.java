@@ -1,0 +1,136 @@
+package io.signalbox.runtime.failover;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.runtime.storage.Database;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import kamon.Kamon;
+import kamon.metric.Gauge;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the list of affected runs on each node. It wakes the runs so that they suspend
+ * themselves, writes their audit entries, and closes the entries of runs that have continued.
+ */
+public final class AffectedRunMonitor {
+  private static final Logger log = LoggerFactory.getLogger(AffectedRunMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration AUDIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final int AUDIT_BATCH = 200;
+  private static final int MAX_WAKE_UPS = 1_000;
+  private static final int POLLS_PER_CLEANUP = 3_600;
+
+  private static final Gauge OPEN =
+      Kamon.gauge(
+              "signalbox.runs.affected",
+              "Runs that lost journal rows in a database failover and wait for an operator")
+          .withoutTags();
+
+  private final ActorSystem<?> system;
+  private final Database database;
+  private final LostCommitDetector detector;
+  private final AtomicBoolean polling = new AtomicBoolean();
+  private String loadedVersion = "";
+  private long polls;
+
+  private AffectedRunMonitor(ActorSystem<?> system, Database database) {
+    this.system = system;
+    this.database = database;
+    this.detector = LostCommitDetector.of(system.classicSystem());
+  }
+
+  /** Starts the monitor of this node. The sharded entities must be initialized. */
+  public static void start(ActorSystem<?> system, Database database) {
+    AffectedRunMonitor monitor = new AffectedRunMonitor(system, database);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            INTERVAL,
+            INTERVAL,
+            () -> Thread.startVirtualThread(monitor::poll),
+            system.executionContext());
+  }
+
+  private void poll() {
+    if (!polling.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      followTable();
+      writeAuditEntries();
+      if (++polls % POLLS_PER_CLEANUP == 0) {
+        database.callBlocking(AffectedRunTable::deleteExpired);
+      }
+    } catch (SQLException | CompletionException e) {
+      log.debug("The affected runs could not be updated and will be retried: {}", e.toString());
+    } finally {
+      polling.set(false);
+    }
+  }
+
+  private void followTable() throws SQLException {
+    PendingSuspensions suspensions = detector.suspensions();
+    AffectedRunTable.Totals totals = database.callBlocking(AffectedRunTable::totals);
+    var _ = OPEN.update((double) totals.open());
+    if (suspensions.hasUnsavedChanges() || !totals.pendingVersion().equals(loadedVersion)) {
+      database.callBlocking(suspensions::refresh);
+      loadedVersion = totals.pendingVersion();
+    }
+    List<RunId> runs = new ArrayList<>(suspensions.existingRuns());
+    Collections.shuffle(runs); // A run that cannot recover must not keep others waiting.
+    for (RunId run : runs.subList(0, Math.min(runs.size(), MAX_WAKE_UPS))) {
+      // The row number 0 makes the wake-up stale, so that it does not repeat any effect.
+      ClusterSharding.get(system)
+          .entityRefFor(RunCommand.KEY, run.text())
+          .tell(new RunCommand.Wake(0));
+    }
+    if (totals.open() > 0) {
+      database.callBlocking(AffectedRunTable::closeContinued);
+    }
+  }
+
+  private void writeAuditEntries() throws SQLException {
+    List<AuditNote> notes = detector.notes().stream().limit(AUDIT_BATCH).toList();
+    record(notes);
+    notes.forEach(_ -> detector.notes().remove());
+    List<RunLoss> losses =
+        database.callBlocking(
+            connection -> AffectedRunTable.claimUnaudited(connection, AUDIT_BATCH));
+    if (!losses.isEmpty()) {
+      record(losses.stream().map(AffectedRunMonitor::note).toList());
+      database.callBlocking(connection -> AffectedRunTable.markAudited(connection, losses));
+    }
+  }
+
+  /** Returns once all entries are stored, and throws otherwise. */
+  private void record(List<AuditNote> notes) {
+    AuditTrail trail = AuditTrail.of(system);
+    CompletableFuture.allOf(
+            notes.stream()
+                .map(it -> trail.recordAndConfirm(it, AUDIT_TIMEOUT).toCompletableFuture())
+                .toArray(CompletableFuture[]::new))
+        .join();
+  }
+
+  private static AuditNote note(RunLoss loss) {
+    return AuditNote.failed(
+            loss.run().tenant(),
+            LostCommitDetector.ACTOR,
+            "database.run-affected",
+            "run:" + loss.run().id(),
+            loss.details().explanation())
+        .withRun(loss.run().id());
+  }
+}

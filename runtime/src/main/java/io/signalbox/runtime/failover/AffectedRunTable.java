@@ -1,0 +1,217 @@
+package io.signalbox.runtime.failover;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.view.AffectedRun;
+import io.signalbox.protocol.view.AffectedRun.LostCall;
+import io.signalbox.protocol.view.ViewQuery;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The table {@code affected_run}. An entry is open until an operator has dealt with its run. */
+public final class AffectedRunTable {
+  private static final String COLUMNS =
+      " id, tenant, run, cause, found_at, stored_rows, lost_rows, calls, complete, closed_at,"
+          + " next_seq, number ";
+
+  private static final String INSERT =
+      """
+      insert into affected_run (id, tenant, run, cause, stored_rows, lost_rows, next_seq, calls,
+                                complete, pending)
+      values (?, ?, ?, ?, ?, ?, ?, cast(? as jsonb), ?, ?) on conflict (id) do nothing
+      """;
+
+  /** The views must have read the suspension, or the run would still appear to be running. */
+  private static final String CLOSE_CONTINUED =
+      """
+      update affected_run a set closed_at = now()
+      where a.closed_at is null
+        and (select h.seq_nr from entity_head h
+             where h.persistence_id = 'run|' || a.tenant || '|' || a.run) >= a.suspended_row
+        and not exists (select 1 from run_view r
+                        where r.tenant = a.tenant and r.id = a.run and r.status = 'suspended')
+      """;
+
+  /** A run that is suspended, or about to be, has to be resumed or cancelled instead. */
+  private static final String DISMISS =
+      """
+      update affected_run a set closed_at = now(), pending = false
+      where tenant = ? and closed_at is null and (? or run = any (?))
+        and suspended_row is null
+        and (not pending or stored_rows = 0 or exists (
+          select 1 from unreadable_entity u where u.persistence_id = 'run|' || a.tenant || '|' || a.run))
+      """;
+
+  private AffectedRunTable() {}
+
+  /** Returns a page of the tenant's entries, newest first. */
+  public static ViewQuery.Reply page(Connection connection, ViewQuery.ListAffectedRuns query)
+      throws SQLException {
+    List<Map.Entry<Long, AffectedRun>> rows =
+        Sql.query(
+            connection,
+            "select"
+                + COLUMNS
+                + "from affected_run where tenant = ? and number < ? and (? or closed_at is null)"
+                + " order by number desc limit ?",
+            row -> Map.entry(row.getLong("number"), read(row).details()),
+            query.tenant(),
+            query.before(),
+            query.includeClosed(),
+            query.limit() + 1);
+    return new ViewQuery.Reply.AffectedRuns(
+        rows.stream().limit(query.limit()).map(Map.Entry::getValue).toList(),
+        rows.size() > query.limit()
+            ? Optional.of(rows.get(query.limit() - 1).getKey().toString())
+            : Optional.empty());
+  }
+
+  /** Closes the entries of runs that cannot be resumed or cancelled. */
+  public static ViewQuery.Reply dismiss(Connection connection, ViewQuery.DismissAffectedRuns query)
+      throws SQLException {
+    return new ViewQuery.Reply.Dismissed(
+        Sql.update(
+            connection,
+            DISMISS,
+            query.tenant(),
+            query.all(),
+            Sql.textArray(connection, query.runs(), it -> it)));
+  }
+
+  /** Returns the latest open entry of a run. */
+  public static Optional<AffectedRun> findOpen(Connection connection, RunId run)
+      throws SQLException {
+    return select(
+            connection,
+            "tenant = ? and run = ? and closed_at is null order by number desc limit 1",
+            run.tenant(),
+            run.id())
+        .stream()
+        .findFirst()
+        .map(RunLoss::details);
+  }
+
+  /** Lists a run whose journal lacks the rows between the two numbers, unless it is listed. */
+  public static void insertGap(Connection connection, RunId run, long before, long after)
+      throws SQLException {
+    Sql.update(
+        connection,
+        INSERT,
+        "gap|" + run.text() + "|" + before,
+        run.tenant(),
+        run.id(),
+        "gap",
+        before,
+        after - before - 1,
+        0,
+        "[]",
+        false,
+        false);
+  }
+
+  static void insert(Connection connection, Collection<RunLoss> losses) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+      for (RunLoss loss : losses) {
+        AffectedRun details = loss.details();
+        Sql.bind(
+            statement,
+            loss.id(),
+            loss.run().tenant(),
+            loss.run().id(),
+            details.cause(),
+            details.storedRows(),
+            details.lostRows(),
+            loss.nextSeq(),
+            Json.tree(details.calls()).toString(),
+            details.complete(),
+            true);
+        statement.addBatch();
+      }
+      statement.executeBatch();
+    }
+  }
+
+  static List<RunLoss> pending(Connection connection) throws SQLException {
+    return select(connection, "closed_at is null and pending order by number");
+  }
+
+  /** The number of open entries, and a value that changes with the set of pending ones. */
+  record Totals(long open, String pendingVersion) {}
+
+  static Totals totals(Connection connection) throws SQLException {
+    return Sql.query(
+            connection,
+            "select count(*), concat(count(*) filter (where pending), '-', sum(number) filter"
+                + " (where pending)) from affected_run where closed_at is null",
+            row -> new Totals(row.getLong(1), row.getString(2)))
+        .getFirst();
+  }
+
+  /** Records the row that suspended the run, or 0 if the run had already ended. */
+  static void markHandled(Connection connection, String id, long row) throws SQLException {
+    Sql.update(
+        connection,
+        "update affected_run set pending = false, suspended_row = nullif(?, 0) where id = ?",
+        row,
+        id);
+  }
+
+  static int closeContinued(Connection connection) throws SQLException {
+    return Sql.update(connection, CLOSE_CONTINUED);
+  }
+
+  /** Claims entries whose audit entry is due. The claim lapses if the node fails to write it. */
+  static List<RunLoss> claimUnaudited(Connection connection, int limit) throws SQLException {
+    return Sql.query(
+        connection,
+        "update affected_run set audit_at = now() + interval '30 s' where id in (select id from"
+            + " affected_run where audit_at <= now() limit ? for update skip locked) returning"
+            + COLUMNS,
+        AffectedRunTable::read,
+        limit);
+  }
+
+  static int markAudited(Connection connection, List<RunLoss> losses) throws SQLException {
+    return Sql.update(
+        connection,
+        "update affected_run set audit_at = null where id = any (?)",
+        Sql.textArray(connection, losses, RunLoss::id));
+  }
+
+  static int deleteExpired(Connection connection) throws SQLException {
+    return Sql.update(
+        connection, "delete from affected_run where closed_at < now() - interval '90 days'");
+  }
+
+  private static List<RunLoss> select(Connection connection, String condition, Object... parameters)
+      throws SQLException {
+    return Sql.query(
+        connection,
+        "select" + COLUMNS + "from affected_run where " + condition,
+        AffectedRunTable::read,
+        parameters);
+  }
+
+  private static RunLoss read(ResultSet row) throws SQLException {
+    return new RunLoss(
+        row.getString("id"),
+        new RunId(row.getString("tenant"), row.getString("run")),
+        new AffectedRun(
+            row.getString("run"),
+            row.getString("cause"),
+            row.getTimestamp("found_at").toInstant(),
+            row.getLong("stored_rows"),
+            row.getLong("lost_rows"),
+            List.of(Sql.parseJson(row.getString("calls"), LostCall[].class)),
+            row.getBoolean("complete"),
+            Sql.optionalInstant(row, "closed_at")),
+        row.getLong("next_seq"));
+  }
+}

@@ -1,0 +1,121 @@
+package io.signalbox.runtime.failover;
+
+import io.signalbox.protocol.RunId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/**
+ * This node's copy of the affected runs that have not journalled their suspension yet. A run looks
+ * here before every decision, which needs no database access.
+ */
+public final class PendingSuspensions {
+  private volatile Map<RunId, Suspension> byRun = Map.of();
+
+  /** Handled entries that the table does not show as handled yet, with their row numbers. */
+  private final Map<String, Long> handled = new ConcurrentHashMap<>();
+
+  private final ReentrantLock refreshLock = new ReentrantLock();
+
+  /**
+   * The order to suspend one run.
+   *
+   * @param entries the ids of the table's entries for the run
+   * @param nextSeq the first history number that the lost rows did not use
+   * @param vanished whether the run has no rows left
+   * @param knownSince the {@link System#nanoTime} at which this node learned of it
+   */
+  public record Suspension(
+      List<String> entries, String reason, long nextSeq, boolean vanished, long knownSince) {
+    public Suspension {
+      entries = List.copyOf(entries);
+    }
+
+    private Suspension and(Suspension later) {
+      return new Suspension(
+          Stream.concat(entries.stream(), later.entries.stream()).toList(),
+          later.reason,
+          Math.max(nextSeq, later.nextSeq),
+          vanished && later.vanished,
+          later.knownSince);
+    }
+  }
+
+  PendingSuspensions() {}
+
+  /** Returns the order to suspend this run, if there is one. */
+  public Optional<Suspension> find(RunId run) {
+    return Optional.ofNullable(byRun.get(run))
+        .filter(it -> !handled.keySet().containsAll(it.entries()));
+  }
+
+  /** Records that the run was suspended by this row, or with 0 that it had already ended. */
+  public void markHandled(Suspension suspension, long row) {
+    suspension.entries().forEach(id -> handled.put(id, row));
+  }
+
+  boolean hasUnsavedChanges() {
+    return !handled.isEmpty();
+  }
+
+  /** Returns the runs that exist and still have to suspend themselves. */
+  List<RunId> existingRuns() {
+    return byRun.keySet().stream()
+        .filter(run -> find(run).filter(it -> !it.vanished()).isPresent())
+        .toList();
+  }
+
+  /** Saves what was handled here, commits, and loads the pending entries of all nodes. */
+  boolean refresh(Connection connection) throws SQLException {
+    refreshLock.lock();
+    try {
+      Map<String, Long> saved = Map.copyOf(handled);
+      for (Map.Entry<String, Long> entry : saved.entrySet()) {
+        AffectedRunTable.markHandled(connection, entry.getKey(), entry.getValue());
+      }
+      List<RunLoss> pending = AffectedRunTable.pending(connection);
+      if (!connection.getAutoCommit()) {
+        connection.commit();
+      }
+      replace(pending);
+      handled.keySet().removeAll(saved.keySet());
+      return true;
+    } finally {
+      refreshLock.unlock();
+    }
+  }
+
+  /** Forgets what was handled, because the rows that suspended the runs may have been lost. */
+  void forgetHandled(Collection<RunLoss> lostAgain) {
+    lostAgain.forEach(
+        loss ->
+            Optional.ofNullable(byRun.get(loss.run()))
+                .ifPresent(it -> it.entries().forEach(handled::remove)));
+  }
+
+  private void replace(List<RunLoss> pending) {
+    Map<RunId, Suspension> next = new HashMap<>();
+    for (RunLoss loss : pending) {
+      Suspension known = byRun.get(loss.run());
+      next.merge(
+          loss.run(),
+          new Suspension(
+              List.of(loss.id()),
+              loss.details().explanation(),
+              loss.nextSeq(),
+              loss.details().storedRows() == 0,
+              known != null && known.entries().contains(loss.id())
+                  ? known.knownSince()
+                  : System.nanoTime()),
+          Suspension::and);
+    }
+    byRun = next;
+  }
+}
