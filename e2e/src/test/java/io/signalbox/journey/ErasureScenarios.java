@@ -27,8 +27,8 @@ record ErasureScenarios(LiveGateway gateway) {
         "leaf",
         """
         do:
-          - alone: {call: agent, with: {agent: parrot, message: hi}}
           - together: {call: agent, with: {agent: parrot, message: hi, conversation: floor}}
+          - alone: {call: agent, with: {agent: parrot, message: hi}}
           - tell: {emit: {event: {with: {type: journey.told, source: 'https://example.com/leaf', data: '${ . }'}}}}
         """);
     client.deploy("branch", "do: [{down: " + child.formatted("leaf") + "}]");
@@ -83,7 +83,10 @@ record ErasureScenarios(LiveGateway gateway) {
     for (var request : requests.entrySet()) {
       Client.Reply again =
           client.post(request.getKey(), request.getValue(), "Idempotency-Key", request.getKey());
-      assertThat(again.status()).as(request.getKey()).isIn(201, 410);
+      int refusal = request.getKey().startsWith("/jobs") ? 409 : 410;
+      assertThat(again.status())
+          .as(request.getKey())
+          .isEqualTo(request.getKey().startsWith("/v1/runs") ? 201 : refusal);
       assertThat(again.response().body()).doesNotContain(MARKER);
     }
     for (String run : erased) {
