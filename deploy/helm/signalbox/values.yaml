@@ -88,14 +88,17 @@ service:
   port: 80
   annotations: {}
 
-# Publishes the API and the console at the root of each host name. If you restrict networkPolicy.clients, include the
-# ingress controller.
+# Publishes the API and the console on each host name. If you restrict networkPolicy.clients, include the ingress
+# controller.
 ingress:
   enabled: false
   # The IngressClass. If empty, the cluster's default class is used.
   className: ""
   # At least one host name is required.
   hosts: []
+  # The path under which the gateway is published, such as /gw. Any path other than / must also be the path of
+  # signalbox.runtime.notifications.public-url in `config`.
+  path: /
   # A Secret with the certificate for all hosts (tls.crt, tls.key). Leave it empty only if TLS is configured elsewhere.
   tlsSecret: ""
   # For ingress-nginx and the F5 NGINX Ingress Controller, the chart turns off response buffering, allows 600 seconds of

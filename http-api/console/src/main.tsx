@@ -6,6 +6,7 @@ import { createRootRoute, createRoute, createRouter, lazyRouteComponent, Outlet,
 import { StrictMode, type ReactNode } from 'react'
 import { RouterProvider as AriaRouter } from 'react-aria-components'
 import { createRoot } from 'react-dom/client'
+import { isUnder, PREFIX } from './api/prefix'
 import { queries } from './api/queries'
 import { PAGES } from './routes'
 import { ErrorPage, NotFoundPage, LoadingPage } from './ui/Fallbacks'
@@ -14,10 +15,14 @@ import { Shell } from './ui/Shell'
 const wanted = new URLSearchParams(location.search).get('theme') ?? localStorage.getItem('theme')
 document.documentElement.dataset.theme = wanted ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light')
 
+// A node also serves the page at its root, but the router and the session cookie need the prefix.
+if (!isUnder(location.pathname)) history.replaceState(null, '', PREFIX + location.pathname + location.search + location.hash)
+
 const root = createRootRoute({ component: () => <Links><Outlet /></Links> })
 const shell = createRoute({ getParentRoute: () => root, id: 'shell', component: Shell })
 
 const router = createRouter({
+  basepath: PREFIX || '/',
   defaultPreload: 'intent',
   defaultErrorComponent: ErrorPage,
   defaultNotFoundComponent: NotFoundPage,
@@ -32,7 +37,7 @@ const router = createRouter({
 /** Routes react-aria links through the router. */
 function Links({ children }: { children: ReactNode }) {
   const { navigate } = useRouter()
-  return <AriaRouter navigate={(href) => void navigate({ to: href })}>{children}</AriaRouter>
+  return <AriaRouter navigate={(href) => void navigate({ to: href })} useHref={(href) => (href.startsWith('/') ? PREFIX + href : href)}>{children}</AriaRouter>
 }
 
 createRoot(document.getElementById('root')!).render(

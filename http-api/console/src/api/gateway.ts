@@ -1,5 +1,6 @@
 import { queryOptions } from '@tanstack/react-query'
 import createClient from 'openapi-fetch'
+import { PREFIX } from './prefix'
 import type { components, paths } from './schema'
 
 export type Schemas = components['schemas']
@@ -13,7 +14,7 @@ export class ApiError extends Error {
 }
 
 /** The typed API client. Pages query with `read` and send changes with `unwrap(gateway.POST(…))`. */
-export const gateway = createClient<paths>({ baseUrl: location.origin })
+export const gateway = createClient<paths>({ baseUrl: location.origin + PREFIX })
 
 gateway.use({
   onRequest({ request }) {
@@ -28,7 +29,7 @@ gateway.use({
 
 /** Redirects to the sign-in page, which returns to the current page. The reload discards all cached data. */
 export function signIn() {
-  if (location.pathname !== '/signin') location.replace(`/signin?to=${encodeURIComponent(location.pathname + location.search)}`)
+  if (location.pathname !== `${PREFIX}/signin`) location.replace(`${PREFIX}/signin?to=${encodeURIComponent(location.pathname + location.search)}`)
 }
 
 /** Returns the response body, or throws if the gateway responded with an error. */

@@ -1,5 +1,6 @@
 import { parseEvents, type ServerSentEvent } from './sse'
 import { signIn } from './gateway'
+import { PREFIX } from './prefix'
 
 const RETRY_DELAYS_MS = [250, 500, 1_000, 2_000, 4_000]
 /** The gateway sends a heartbeat every 15 s. A connection that is silent for this long is considered dead. */
@@ -13,7 +14,7 @@ export async function follow(path: string, { last = '', signal, onEvents, onConn
     const quiet = new AbortController()
     let timer = setTimeout(() => quiet.abort(), IDLE_TIMEOUT_MS)
     try {
-      const answer = await fetch(path, { headers: { Accept: 'text/event-stream', ...(last && { 'Last-Event-ID': last }) }, signal: AbortSignal.any([signal, quiet.signal]) })
+      const answer = await fetch(PREFIX + path, { headers: { Accept: 'text/event-stream', ...(last && { 'Last-Event-ID': last }) }, signal: AbortSignal.any([signal, quiet.signal]) })
       if (answer.status === 401) return signIn()
       if (answer.status === 403 || answer.status === 404) return
       if (answer.ok && answer.body) {

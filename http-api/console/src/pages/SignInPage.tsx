@@ -1,26 +1,27 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState, type FormEvent } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
+import { isUnder, PREFIX } from '../api/prefix'
 import { ExternalLink, Button } from '../ui/Button'
 import { Logo } from '../ui/Logo'
 import css from './SignInPage.module.css'
 
 interface SignInMethods { key: boolean; oidc: { name: string; label: string; start: string }[] }
 
-/** Returns the page to open after sign-in. Other origins are ignored to prevent an open redirect. */
+/** Returns the page to open after sign-in. Addresses outside the console are ignored to prevent an open redirect. */
 const target = () => {
   const to = new URLSearchParams(location.search).get('to') ?? '/'
   const url = new URL(to, location.origin)
-  return url.origin === location.origin ? url.pathname + url.search : '/'
+  return url.origin === location.origin && isUnder(url.pathname) && !url.pathname.startsWith('//') ? url.pathname + url.search : `${PREFIX}/`
 }
 
 export default function SignInPage() {
-  const { data: ways } = useQuery({ queryKey: ['/v1/session/ways'], queryFn: async () => (await fetch('/v1/session/ways')).json() as Promise<SignInMethods> })
+  const { data: ways } = useQuery({ queryKey: ['/v1/session/ways'], queryFn: async () => (await fetch(`${PREFIX}/v1/session/ways`)).json() as Promise<SignInMethods> })
   const [key, setKey] = useState('')
   const [fault, setFault] = useState('')
   async function enter(event: FormEvent) {
     event.preventDefault()
-    const answer = await fetch('/v1/session', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ key: key.trim() }) }).catch(() => null)
+    const answer = await fetch(`${PREFIX}/v1/session`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ key: key.trim() }) }).catch(() => null)
     if (answer?.ok) return location.replace(target())
     setFault(!answer ? 'The gateway is not responding. Try again.' : answer.status === 401 ? 'This API key is not valid.' : `Sign-in failed with HTTP status ${answer.status}.`)
   }

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link, Outlet } from '@tanstack/react-router'
 import { useEffect, useState, type ReactNode } from 'react'
+import { PREFIX } from '../api/prefix'
 import { useLive } from '../api/live'
 import { me, myApprovals } from '../api/reads'
 import { Button } from './Button'
@@ -67,8 +68,8 @@ export function Shell() {
 }
 
 async function signOut() {
-  await fetch('/v1/session', { method: 'DELETE' }).catch(() => null)
-  location.assign('/signin')
+  await fetch(`${PREFIX}/v1/session`, { method: 'DELETE' }).catch(() => null)
+  location.assign(`${PREFIX}/signin`)
 }
 
 export function Theme() {

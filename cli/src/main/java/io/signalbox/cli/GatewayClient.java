@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,17 +22,19 @@ public final class GatewayClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String JSON = "application/json";
 
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .build();
+  private final HttpClient http;
   private final URI baseUri;
   private final Optional<String> key;
 
   public GatewayClient(URI baseUri, Optional<String> key) {
     this.baseUri = baseUri;
     this.key = key;
+    HttpClient.Builder client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(5));
+    GatewayProxy.find(baseUri, System.getenv()).map(ProxySelector::of).ifPresent(client::proxy);
+    this.http = client.build();
   }
 
   public JsonNode get(String path) throws CliException {
@@ -85,9 +88,7 @@ public final class GatewayClient implements AutoCloseable {
   /** Returns whether the server's readiness check succeeds. */
   public boolean isReady() {
     HttpRequest request =
-        HttpRequest.newBuilder(baseUri.resolve("/health/ready"))
-            .timeout(Duration.ofSeconds(2))
-            .build();
+        HttpRequest.newBuilder(resolve("/health/ready")).timeout(Duration.ofSeconds(2)).build();
     try {
       return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
     } catch (IOException unreachable) {
@@ -98,8 +99,13 @@ public final class GatewayClient implements AutoCloseable {
     }
   }
 
+  /** Appends the path to the base URL, which may have a path of its own. */
+  URI resolve(String path) {
+    return baseUri.resolve(baseUri.getRawPath().replaceAll("/+$", "") + path);
+  }
+
   private HttpRequest.Builder newRequest(String path) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(baseUri.resolve(path));
+    HttpRequest.Builder request = HttpRequest.newBuilder(resolve(path));
     key.ifPresent(bearer -> request.header("Authorization", "Bearer " + bearer));
     return request;
   }

@@ -42,7 +42,22 @@ final class ConsoleAssets {
    * @param gzip the gzip-compressed content, if available
    * @param etag an entity tag that changes with the content
    */
-  record Asset(ContentType contentType, ByteString plain, Optional<ByteString> gzip, String etag) {}
+  record Asset(ContentType contentType, ByteString plain, Optional<ByteString> gzip, String etag) {
+    /** Returns the file as it is served under the path prefix. Only HTML has absolute links. */
+    Asset under(String prefix) {
+      if (prefix.isEmpty() || !contentType.equals(ContentTypes.TEXT_HTML_UTF8)) {
+        return this;
+      }
+      ByteString page = ByteString.fromString(prefixLinks(plain.utf8String(), prefix));
+      return new Asset(contentType, page, Optional.empty(), etag + prefix);
+    }
+  }
+
+  /** Adds the path prefix to the links of one of the gateway's own pages. */
+  static String prefixLinks(String html, String prefix) {
+    return html.replace(" href=\"/", " href=\"" + prefix + "/")
+        .replace(" src=\"/", " src=\"" + prefix + "/");
+  }
 
   private ConsoleAssets(Map<String, Asset> files) {
     this.files = Map.copyOf(files);

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.signalbox.http.ConsoleAssets.Asset;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.PathPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +25,7 @@ final class ConsoleRoute {
    * The first path segments that belong to the API. An unknown path below them returns an error
    * instead of the console.
    */
-  static final Set<String> API_PATH_PREFIXES =
-      Set.of(
-          "v1", "v1beta", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
+  static final Set<String> API_PATH_PREFIXES = PathPrefix.API_SEGMENTS;
 
   private static final String PATTERN = "/{console}";
 
@@ -89,7 +88,8 @@ final class ConsoleRoute {
         .unauthenticated();
   }
 
-  private static HttpResponse respond(HttpRequest request, Asset file, boolean immutable) {
+  private static HttpResponse respond(HttpRequest request, Asset asset, boolean immutable) {
+    Asset file = asset.under(PathPrefix.of(request));
     boolean useGzip = file.gzip().isPresent() && headerContains(request, "Accept-Encoding", "gzip");
     String etag = "\"" + file.etag() + (useGzip ? "-gzip" : "") + "\"";
     List<HttpHeader> headers = new ArrayList<>(SECURITY_HEADERS);

@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import io.signalbox.http.core.PathPrefix;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -38,10 +40,13 @@ record ConsoleSessionCookie(Optional<String> site) {
 
   /** Returns the Set-Cookie value that keeps the session until the browser is closed. */
   String setCookieValue(HttpRequest request, String session) {
+    String prefix = PathPrefix.of(request);
     return name(request)
         + "="
         + session
-        + "; Path=/; HttpOnly; SameSite=Strict"
+        + "; Path="
+        + (prefix.isEmpty() ? "/" : prefix)
+        + "; HttpOnly; SameSite=Strict"
         + secureAttribute(request);
   }
 
@@ -56,8 +61,10 @@ record ConsoleSessionCookie(Optional<String> site) {
 
   /** Returns the gateway's URL as it is registered with an OIDC issuer. */
   String publicUrl(HttpRequest request) {
+    String prefix = PathPrefix.of(request);
     return site.filter(it -> it.startsWith("https:"))
-        .orElseGet(() -> (isSecure(request) ? "https://" : "http://") + host(request));
+        .map(it -> URI.create(it).getRawPath().isEmpty() ? it + prefix : it)
+        .orElseGet(() -> (isSecure(request) ? "https://" : "http://") + host(request) + prefix);
   }
 
   /** Returns whether the browser uses TLS, either to this server or to a proxy in front of it. */

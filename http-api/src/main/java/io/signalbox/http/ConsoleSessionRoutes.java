@@ -8,6 +8,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
@@ -43,20 +44,20 @@ final class ConsoleSessionRoutes {
 
   List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.get("/v1/session/ways", _ -> listSignInMethods()).unauthenticated(),
+        HttpEndpoint.get("/v1/session/ways", this::listSignInMethods).unauthenticated(),
         HttpEndpoint.get("/v1/session/start", this::startOidcSignIn).unauthenticated(),
         HttpEndpoint.get("/v1/session/return", this::completeOidcSignIn).unauthenticated(),
         HttpEndpoint.post("/v1/session", this::signIn).unauthenticated(),
         HttpEndpoint.delete("/v1/session", this::signOut).unauthenticated());
   }
 
-  private CompletionStage<ApiResponse> listSignInMethods() {
+  private CompletionStage<ApiResponse> listSignInMethods(ApiCall call) {
     return access
         .ask(Reply.SignInOptions.class, AccessCommand.ListSignInOptions::new)
-        .thenApply(ConsoleSessionRoutes::toResponse);
+        .thenApply(options -> toResponse(options, PathPrefix.of(call.request())));
   }
 
-  private static ApiResponse toResponse(Reply.SignInOptions target) {
+  private static ApiResponse toResponse(Reply.SignInOptions target, String prefix) {
     ObjectNode methods = Json.object().put("key", true);
     ArrayNode issuers = methods.putArray("oidc");
     new TreeMap<>(target.issuers())
@@ -68,7 +69,8 @@ final class ConsoleSessionRoutes {
                     .put("label", label)
                     .put(
                         "start",
-                        "/v1/session/start?issuer="
+                        prefix
+                            + "/v1/session/start?issuer="
                             + URLEncoder.encode(name, StandardCharsets.UTF_8)));
     return ApiResponse.ok(methods);
   }
@@ -99,6 +101,7 @@ final class ConsoleSessionRoutes {
         + "="
         + signInState
         + "; Path="
+        + PathPrefix.of(call.request())
         + CALLBACK_PATH
         + "; HttpOnly; SameSite=Lax"
         + cookie.secureAttribute(call.request());

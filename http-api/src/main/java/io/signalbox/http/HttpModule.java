@@ -160,10 +160,11 @@ public final class HttpModule {
   }
 
   private CompletionStage<ServerBinding> bind(HttpSettings settings) {
+    PathPrefixFilter prefixFilter = PathPrefixFilter.forPublicUrl(settings.publicUrl());
     return Http.get(system)
         .newServerAt(settings.host(), settings.port())
         .withSettings(serverSettings(system, settings))
-        .bind(this::handle)
+        .bind((HttpRequest request) -> prefixFilter.handle(request, this::handle))
         .thenApply(binding -> binding.addToCoordinatedShutdown(SHUTDOWN_GRACE, system));
   }
 

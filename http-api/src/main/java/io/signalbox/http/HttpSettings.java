@@ -120,6 +120,10 @@ public record HttpSettings(
     require(
         credentials.equals("local") || credentials.equals("configured"),
         "credentials must be local or configured");
+    Optional<String> publicUrl =
+        root.hasPath(PUBLIC_URL_KEY)
+            ? Optional.of(root.getString(PUBLIC_URL_KEY).replaceAll("/+$", ""))
+            : Optional.empty();
     return new HttpSettings(
         config.getString("host"),
         config.getInt("port"),
@@ -141,13 +145,11 @@ public record HttpSettings(
         config.getDuration("max-poll-interval"),
         config.getBytes("max-inline-bytes"),
         WebhookSettings.readAll(config.getConfig("hooks")),
-        McpHttpSettings.from(config.getConfig("mcp")),
+        McpHttpSettings.from(config.getConfig("mcp"), publicUrl),
         ConnectorEndpointSettings.from(config.getConfig("connectors")),
         AdmissionSettings.from(config.getConfig("admission")),
         HomeClusters.from(config.getConfig("home-clusters")),
-        root.hasPath(PUBLIC_URL_KEY)
-            ? Optional.of(root.getString(PUBLIC_URL_KEY).replaceAll("/+$", ""))
-            : Optional.empty());
+        publicUrl);
   }
 
   /** Returns the longest time that a request can take before this module responds by itself. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResponseRenderer;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class SiteRoutes {
   private final Supplier<String> prometheus;
   private final boolean openMetrics;
   private final byte[] openApiDocument;
-  private final byte[] frontPage;
+  private final String frontPage;
   private final ConsoleRoute console;
 
   SiteRoutes(Supplier<String> prometheus, boolean openMetrics, ConsoleRoute console) {
@@ -50,10 +51,19 @@ final class SiteRoutes {
     HttpEndpoint metrics = HttpEndpoint.get("/metrics", this::metrics);
     return List.of(
         openMetrics ? metrics.unauthenticated() : metrics,
-        HttpEndpoint.get(
-                "/openapi.json", _ -> bytes(ContentTypes.APPLICATION_JSON, openApiDocument))
-            .unauthenticated(),
+        HttpEndpoint.get("/openapi.json", this::openApi).unauthenticated(),
         HttpEndpoint.get("/", this::frontPage).unauthenticated());
+  }
+
+  /** Adds {@code servers} under a path prefix. The document is too large to parse per request. */
+  private CompletionStage<ApiResponse> openApi(ApiCall call) {
+    String prefix = PathPrefix.of(call.request());
+    if (prefix.isEmpty()) {
+      return bytes(ContentTypes.APPLICATION_JSON, openApiDocument);
+    }
+    String members = new String(openApiDocument, StandardCharsets.UTF_8).substring(1);
+    return text(
+        ContentTypes.APPLICATION_JSON, "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members);
   }
 
   private CompletionStage<ApiResponse> frontPage(ApiCall call) {
@@ -61,22 +71,25 @@ final class SiteRoutes {
         .indexForBrowser(call.request())
         .<CompletionStage<ApiResponse>>map(
             page -> completedStage(new ApiResponse.RawResponse(page)))
-        .orElseGet(() -> bytes(ContentTypes.TEXT_HTML_UTF8, frontPage));
+        .orElseGet(
+            () ->
+                text(
+                    ContentTypes.TEXT_HTML_UTF8,
+                    ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request()))));
   }
 
   /**
    * Builds the front page. Programs always receive it, and browsers receive it if the console is
    * not bundled.
    */
-  private static byte[] frontPage(boolean hasConsole) {
+  private static String frontPage(boolean hasConsole) {
     String consoleNote =
         hasConsole
             ? "Open this address in a browser for its console."
             : "It was built without its console, which needs Node.js 20 or newer; everything can be"
                 + " done through its HTTP API.";
     return new String(resource("/io/signalbox/http/front.html"), StandardCharsets.UTF_8)
-        .replace("{{console}}", consoleNote)
-        .getBytes(StandardCharsets.UTF_8);
+        .replace("{{console}}", consoleNote);
   }
 
   /**

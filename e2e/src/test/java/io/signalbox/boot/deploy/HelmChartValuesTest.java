@@ -30,6 +30,7 @@ class HelmChartValuesTest {
               enabled: true
               className: nginx
               hosts: [gateway.example.com]
+              path: /gw
               tlsSecret: gateway-tls
               annotations: { nginx.org/proxy-read-timeout: 900s }
             defaults:
@@ -51,6 +52,7 @@ class HelmChartValuesTest {
             "\"nginx.ingress.kubernetes.io/proxy-buffering\":\"off\"",
             "\"nginx.ingress.kubernetes.io/proxy-read-timeout\":\"600\"",
             "\"nginx.org/proxy-read-timeout\":\"900s\"");
+    assertThat(ingress.at("/spec/rules/0/http/paths/0/path").asText()).isEqualTo("/gw");
     assertThat(ingress.at("/spec/tls/0/hosts/0").asText()).isEqualTo("gateway.example.com");
     assertThat(ingress.at("/spec/rules/0/http/paths/0/backend/service/name").asText())
         .isEqualTo("signalbox");

@@ -3,6 +3,7 @@ package io.signalbox.http.homecluster;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import java.security.NoSuchAlgorithmException;
@@ -46,7 +47,7 @@ public final class HomeClusterProxy {
   private static final Logger LOG = LoggerFactory.getLogger(HomeClusterProxy.class);
 
   /** The header that names the cluster that forwarded a request. */
-  static final String FORWARDED_HEADER = "Signalbox-Passed-On";
+  public static final String FORWARDED_HEADER = "Signalbox-Passed-On";
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
@@ -145,7 +146,11 @@ public final class HomeClusterProxy {
 
   private HttpRequest forwardedRequest(HttpRequest request, HomeCluster home) {
     Uri target = Uri.create(home.url());
-    return withoutHopByHopHeaders(request)
+    HttpRequest forwarded = withoutHopByHopHeaders(request).removeHeader(PathPrefix.HEADER);
+    String prefix = PathPrefix.of(request);
+    return (prefix.isEmpty()
+            ? forwarded
+            : forwarded.addHeader(RawHeader.create(PathPrefix.HEADER, prefix)))
         .withUri(
             request
                 .getUri()

@@ -1,8 +1,10 @@
 package io.signalbox.http.mcp;
 
 import com.typesafe.config.Config;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,6 +12,7 @@ import java.util.Set;
  * The settings of {@code /mcp}. reference.conf describes each key.
  *
  * @param hosts the additional host names under which the gateway may be called
+ * @param publicHost the host name of the gateway's public URL, which is always allowed
  * @param origins the web origins that may call it
  * @param resource the URL that identifies {@code /mcp} to clients, if it differs from the one they
  *     call
@@ -20,6 +23,7 @@ import java.util.Set;
  */
 public record McpHttpSettings(
     List<String> hosts,
+    Optional<String> publicHost,
     List<String> origins,
     Optional<String> resource,
     List<String> authorizationServers,
@@ -60,12 +64,13 @@ public record McpHttpSettings(
   }
 
   /** Reads the settings from the {@code signalbox.http.mcp} section. */
-  public static McpHttpSettings from(Config config) {
+  public static McpHttpSettings from(Config config, Optional<String> publicUrl) {
     for (String key : config.root().keySet()) {
       require(KEYS.contains(key), "unknown key " + key);
     }
     return new McpHttpSettings(
         config.getStringList("hosts"),
+        publicUrl.map(it -> URI.create(it).getHost()).map(it -> it.toLowerCase(Locale.ROOT)),
         config.getStringList("origins"),
         Optional.of(config.getString("resource")).filter(it -> !it.isBlank()),
         config.getStringList("authorization-servers"),

@@ -3,6 +3,7 @@ package io.signalbox.http.mcp;
 import static java.util.Locale.ROOT;
 
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.PathPrefix;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param host the address that the gateway listens on
  */
 public record McpOriginPolicy(String host, McpHttpSettings settings) {
+  /** The well-known path of the protected resource metadata (RFC 9728). */
+  public static final String METADATA_PATH = "/.well-known/oauth-protected-resource";
+
   private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
   /** Returns the reason for rejecting the request, if there is one. */
@@ -35,6 +39,9 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
   }
 
   private boolean isAllowedHost(String requestedHost) {
+    if (settings.publicHost().filter(requestedHost::equals).isPresent()) {
+      return true;
+    }
     if (LOOPBACK_NAMES.contains(host) || host.equals("::1")) {
       return LOOPBACK_NAMES.contains(requestedHost) || settings.hosts().contains(requestedHost);
     }
@@ -65,17 +72,21 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
                 header(request, "X-Forwarded-Proto").filter("https"::equals).orElse("http")
                     + "://"
                     + header(request, "Host").orElse(host)
+                    + PathPrefix.of(request)
                     + "/mcp");
   }
 
-  /** Returns the URL of the metadata that names the authorization servers. */
+  /**
+   * Returns the URL of the metadata that names the authorization servers. It is under the path
+   * prefix, because a proxy may send nothing else to the gateway.
+   */
   public String metadataUrl(HttpRequest request) {
     URI resource = URI.create(resourceUrl(request));
-    return resource.getScheme()
-        + "://"
-        + resource.getRawAuthority()
-        + "/.well-known/oauth-protected-resource"
-        + resource.getRawPath();
+    String origin = resource.getScheme() + "://" + resource.getRawAuthority();
+    String prefix = PathPrefix.of(request);
+    return resource.getRawPath().equals(prefix + "/mcp")
+        ? origin + prefix + METADATA_PATH + "/mcp"
+        : origin + METADATA_PATH + resource.getRawPath();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.signalbox.http.runs;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint.Handler;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
@@ -40,12 +41,16 @@ public record BlobInliner(BlobStore blobs, long maxBytes, CpuScheduler executor)
                 response ->
                     response instanceof ApiResponse.JsonResponse document
                             && call.principal().isPresent()
-                        ? this.<ApiResponse>inline(call.tenant(), document)
+                        ? this.<ApiResponse>inline(
+                            call.tenant(), PathPrefix.of(call.request()), document)
                         : CompletableFuture.completedStage((ApiResponse) response));
   }
 
-  /** Returns a copy in which blob references are replaced with values or links. */
-  public <T> CompletionStage<T> inline(String tenant, T value) {
+  /**
+   * Returns a copy in which blob references are replaced with values, or with links that begin with
+   * the path prefix.
+   */
+  public <T> CompletionStage<T> inline(String tenant, String prefix, T value) {
     Set<BlobReference> references = new HashSet<>();
     long[] bytes = {0};
     BlobExternalizer.resolve(
@@ -60,11 +65,11 @@ public record BlobInliner(BlobStore blobs, long maxBytes, CpuScheduler executor)
     if (bytes[0] <= SMALL_RESPONSE_BYTES) {
       return references.isEmpty() && BlobExternalizer.findReferences(value).isEmpty()
           ? CompletableFuture.completedStage(value)
-          : fetch(tenant, references).thenApply(values -> substitute(value, values));
+          : fetch(tenant, references).thenApply(values -> substitute(value, values, prefix));
     }
     // Dependent stages write the response on that executor before it starts the next one.
     return CompletableFuture.supplyAsync(
-        () -> substitute(value, fetch(tenant, references).join()),
+        () -> substitute(value, fetch(tenant, references).join(), prefix),
         work -> executor.execute(tenant, work));
   }
 
@@ -83,23 +88,23 @@ public record BlobInliner(BlobStore blobs, long maxBytes, CpuScheduler executor)
             });
   }
 
-  private <T> T substitute(T value, Map<BlobReference, JsonNode> values) {
+  private <T> T substitute(T value, Map<BlobReference, JsonNode> values, String prefix) {
     long[] remaining = {maxBytes};
     return BlobExternalizer.resolve(
         value,
         reference -> {
           JsonNode content = values.get(reference);
           if (content == null || reference.bytes() > remaining[0]) {
-            return link(reference);
+            return link(reference, prefix);
           }
           remaining[0] -= reference.bytes();
           return content;
         });
   }
 
-  private static JsonNode link(BlobReference reference) {
+  private static JsonNode link(BlobReference reference, String prefix) {
     return Json.object()
-        .put("$large", "/v1/blobs/" + reference.digest())
+        .put("$large", prefix + "/v1/blobs/" + reference.digest())
         .put("bytes", reference.bytes());
   }
 }

@@ -46,10 +46,10 @@ class BlobInlinerTest {
     }
     JsonNode shown =
         new BlobInliner(new One(LARGE), 120_000, new CpuScheduler(1))
-            .<JsonNode>inline("t", often)
+            .<JsonNode>inline("t", "/gw", often)
             .toCompletableFuture()
             .join();
     assertThat(shown).filteredOn(JsonNode::isTextual).hasSize(2);
-    assertThat(shown.get(2).path("$large").asText()).startsWith("/v1/blobs/");
+    assertThat(shown.get(2).path("$large").asText()).startsWith("/gw/v1/blobs/");
   }
 }

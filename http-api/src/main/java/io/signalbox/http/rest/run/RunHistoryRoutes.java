@@ -4,6 +4,7 @@ import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
@@ -47,7 +48,7 @@ public final class RunHistoryRoutes {
     // The run's entity is the authority on whether the run exists.
     return streamed
         ? streamLimiter.withStream(
-            call.tenant(), () -> modules.runs().get(run).thenApply(_ -> stream(run, after)))
+            call.tenant(), () -> modules.runs().get(run).thenApply(_ -> stream(call, run, after)))
         : modules.runs().get(run).thenCompose(_ -> page(run, after, limit));
   }
 
@@ -88,10 +89,11 @@ public final class RunHistoryRoutes {
             });
   }
 
-  private ApiResponse stream(RunId run, long after) {
+  private ApiResponse stream(ApiCall call, RunId run, long after) {
     var entity =
         HttpEntities.createChunked(
-            MediaTypes.TEXT_EVENT_STREAM.toContentType(), stream.source(run, after));
+            MediaTypes.TEXT_EVENT_STREAM.toContentType(),
+            stream.source(run, after, PathPrefix.of(call.request())));
     return new ApiResponse.RawResponse(HttpResponse.create().withEntity(entity));
   }
 }

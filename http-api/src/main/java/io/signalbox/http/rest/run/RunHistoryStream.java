@@ -54,10 +54,10 @@ public final class RunHistoryStream {
     this.timeouts = timeouts;
   }
 
-  Source<ByteString, NotUsed> source(RunId run, long after) {
+  Source<ByteString, NotUsed> source(RunId run, long after, String prefix) {
     StreamPosition start = new StreamPosition(after, timeouts.pollInterval(), false, 0);
     return Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
-            start, position -> next(run, position))
+            start, position -> next(run, position, prefix))
         .<List<HistoryEvent>>mapConcat(
             batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
         .<ByteString>map(
@@ -71,7 +71,7 @@ public final class RunHistoryStream {
   }
 
   private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> next(
-      RunId run, StreamPosition position) {
+      RunId run, StreamPosition position, String prefix) {
     if (position.ended()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -80,16 +80,16 @@ public final class RunHistoryStream {
         .ask(
             ViewQuery.Reply.Events.class,
             replyTo -> new ViewQuery.History(run, position.after(), BATCH_SIZE, replyTo))
-        .thenCompose(events -> loadBlobs(run, events))
+        .thenCompose(events -> loadBlobs(run, events, prefix))
         .thenCompose(events -> advance(position, events))
         .exceptionallyCompose(failure -> retry(position, failure));
   }
 
   private CompletionStage<ViewQuery.Reply.Events> loadBlobs(
-      RunId run, ViewQuery.Reply.Events events) {
+      RunId run, ViewQuery.Reply.Events events, String prefix) {
     return modules
         .blobInliner()
-        .inline(run.tenant(), events)
+        .inline(run.tenant(), prefix, events)
         .thenCompose(it -> modelContent.inline(run, it));
   }
 
