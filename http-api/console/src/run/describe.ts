@@ -92,7 +92,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'tool.probed': return say('checked whether the call took effect')
     case 'tool.resolved': return say(`resolved the outcome as ${text('outcome')}${because(text('reason'))}`, who(text('by')))
     case 'job.opened': return say('opened the job')
-    case 'job.asked': return null
+    case 'job.asked': case 'job.delivered': return null
     case 'job.recalled': return say(`replayed the call to ${text('target')} from the journal`)
     case 'job.ended': return say('ended the job')
     case 'model.called': return say(`called the model ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)

@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
@@ -64,7 +65,7 @@ final class ApiEndpoints {
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(
             dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
-    JobService jobs = new JobService(modules, starter);
+    JobService jobs = new JobService(modules, starter, ClientConnections.of(system));
     return Stream.of(
             rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
             mcp.endpoints(modules, starter, decisions, streamLimiter),

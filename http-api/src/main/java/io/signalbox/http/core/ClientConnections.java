@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -57,6 +59,8 @@ public final class ClientConnections implements Extension {
 
   private final Map<SocketChannel, Watch> watches = new ConcurrentHashMap<>();
 
+  private final ConcurrentMap<SocketChannel, String> ids = new MapMaker().weakKeys().makeMap();
+
   private ClientConnections(ActorSystem<?> system) {
     var _ =
         system
@@ -91,16 +95,25 @@ public final class ClientConnections implements Extension {
    */
   public void watch(
       HttpRequest request, BooleanSupplier isSilent, Runnable onClosed, CompletionStage<?> end) {
-    request
-        .getAttribute(AttributeKeys.remoteAddress)
-        .flatMap(it -> it.getAddress().map(host -> new InetSocketAddress(host, it.getPort())))
-        .map(byClient::get)
+    channelOf(request)
         .ifPresent(
             channel -> {
               Watch watch = new Watch(isSilent, onClosed);
               watches.put(channel, watch);
               var _ = end.whenComplete((_, _) -> watches.remove(channel, watch));
             });
+  }
+
+  /** Returns an id of the request's connection that no other connection has, even on its port. */
+  public Optional<String> identify(HttpRequest request) {
+    return channelOf(request).map(it -> ids.computeIfAbsent(it, _ -> UUID.randomUUID().toString()));
+  }
+
+  private Optional<SocketChannel> channelOf(HttpRequest request) {
+    return request
+        .getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(it -> it.getAddress().map(host -> new InetSocketAddress(host, it.getPort())))
+        .map(byClient::get);
   }
 
   private void check() {

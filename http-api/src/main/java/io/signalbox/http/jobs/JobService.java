@@ -2,6 +2,7 @@ package io.signalbox.http.jobs;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
@@ -24,12 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
 
 /**
  * Opens and ends jobs, and submits requests to them. Methods block, so call them on a virtual
  * thread.
  */
-public record JobService(ModuleClients modules, RunStarter starter) {
+public record JobService(ModuleClients modules, RunStarter starter, ClientConnections connections) {
   /** The path prefix of a job's endpoints. */
   public static final String PATH = "/jobs/{job}";
 
@@ -43,6 +45,11 @@ public record JobService(ModuleClients modules, RunStarter starter) {
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
 
   private static final int MAX_NAME_LENGTH = 200;
+
+  /** A proxy keeps its connection when the agent restarts, so that connection proves nothing. */
+  private static final Pattern PROXY_HEADER =
+      Pattern.compile(
+          "forwarded|via|x-forwarded-.*|x-real-ip|x-envoy-.*|l5d-.*|signalbox-passed-on");
 
   /**
    * Names that appear unchanged in the run ID. They are short and cannot be confused with the IDs
@@ -147,10 +154,15 @@ public record JobService(ModuleClients modules, RunStarter starter) {
    * job is unreachable within the timeout, for example while it moves away from a failed node.
    */
   public RunReply.IsCall submit(ApiCall call, JobRequest request, Duration timeout) {
+    return submit(call, request, UUID.randomUUID().toString(), timeout);
+  }
+
+  /** Submits a request under a ticket, by which the job recognizes it if it arrives twice. */
+  public RunReply.IsCall submit(ApiCall call, JobRequest request, String ticket, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     JobRequest stored =
-        Blocking.await(modules.blobInliner().blobs().externalize(call.tenant(), request));
-    String ticket = UUID.randomUUID().toString();
+        Blocking.await(
+            modules.blobInliner().blobs().externalize(call.tenant(), request.sentBy(sender(call))));
     do {
       try {
         Optional<RunReply.IsCall> accepted =
@@ -182,6 +194,15 @@ public record JobService(ModuleClients modules, RunStarter starter) {
     } while (System.nanoTime() < deadline);
     throw ProblemException.notReady(
         "The job is temporarily unreachable. Retry in a moment.", Duration.ofSeconds(1));
+  }
+
+  private JobRequest.Sender sender(ApiCall call) {
+    boolean isProxied =
+        StreamSupport.stream(call.request().getHeaders().spliterator(), false)
+            .anyMatch(it -> PROXY_HEADER.matcher(it.lowercaseName()).matches());
+    return new JobRequest.Sender(
+        isProxied ? Optional.empty() : connections.identify(call.request()),
+        call.header("X-Stainless-Retry-Count").filter(it -> !it.equals("0")).isPresent());
   }
 
   private static Optional<String> processId(ApiCall call) {

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.job.ResultExcerpt;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientRequests;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -34,7 +36,10 @@ import java.util.stream.Collectors;
  * @param recentCalls the most recent tool calls in the request
  */
 public record ModelRequestFingerprint(
-    String digest, Optional<String> formerDigest, List<JobRequest.TranscriptCall> recentCalls) {
+    String digest, Optional<String> formerDigest,
+    List<JobRequest.TranscriptCall> recentCalls,
+    JobRequest.Conversation conversation) {
+  private static final int EXCERPT_LENGTH = 600;
   private static final int MAX_RECENT_CALLS = 256;
   private static final int PREFIX_LENGTH = 300;
   private static final List<String> IGNORED_FIELDS =
@@ -49,7 +54,7 @@ public record ModelRequestFingerprint(
 
   /**
    * Matches the phrases with which the gateway and agent frameworks report a call that produced no
-   * result.
+   * result. The job uses this only for a text that is not a recorded result.
    */
   private static final Pattern FAILURE =
       Pattern.compile(
@@ -72,7 +77,8 @@ public record ModelRequestFingerprint(
     } catch (RefusalException _) {
       // Only a provider of the same API understands this request, so it is taken as it is.
       ObjectNode whole = request.body().tree().remove(IGNORED_FIELDS).put("model", request.model());
-      return withNormalizedResults(whole, whole.path("input"), "output", List.of());
+      JobRequest.Conversation conversation = ConversationFingerprint.ofOpaque(whole.path(request.api().messagesField()));
+return withNormalizedResults(whole, whole.path("input"), "output", List.of(), conversation);
     }
   }
 
@@ -85,6 +91,8 @@ public record ModelRequestFingerprint(
     Map<String, Deque<ObjectNode>> awaited = new HashMap<>();
     JsonNode lastPrompt = NullNode.getInstance();
     boolean repeating = false;
+    List<ModelToolCall> lastRound = List.of();
+    Map<String, String> lastResults = Map.of();
     for (int i = 0; i < messages.size(); i++) {
       JsonNode message = messages.get(i);
       List<ModelToolCall> toolCalls = ModelToolCall.fromMessage(message);
@@ -107,23 +115,43 @@ public record ModelRequestFingerprint(
                       (first, _) -> first));
       int before = lines.size();
       recentCalls.addAll(addToolRound(toolCalls, results, lines, awaited));
+      lastRound = toolCalls;
+      lastResults = results;
       repeating = lines.size() == before;
       if (!repeating) {
         lines.add(ChatFormat.text(message.path("content")));
       }
     }
-    return withNormalizedResults(
-        normalized,
-        lines,
-        "result",
-        recentCalls.subList(
-            Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()));
+    addExcerpts(recentCalls, lastRound, lastResults);
+    return withNormalizedResults(normalized, lines, "result",
+        recentCalls.subList(Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()),
+        ConversationFingerprint.of(messages, now));
+  }
+
+  /** The job compares the results of the last round with those that it has recorded. */
+  private static void addExcerpts(
+      List<JobRequest.TranscriptCall> calls,
+      List<ModelToolCall> lastRound,
+      Map<String, String> results) {
+    int first = calls.size() - lastRound.size();
+    for (int i = 0; i < lastRound.size(); i++) {
+      JobRequest.TranscriptCall call = calls.get(first + i);
+      calls.set(
+          first + i,
+          new JobRequest.TranscriptCall(
+              call.id(),
+              call.print(),
+              call.shows(),
+              Optional.ofNullable(results.get(lastRound.get(i).id()))
+                  .map(
+                      it ->
+                          ResultExcerpt.of(it.replace(JobDelivery.REPEATED, ""), EXCERPT_LENGTH))));
+    }
   }
 
   /** Normalizes the tool results in a field of the request's items, and computes the digest. */
   private static ModelRequestFingerprint withNormalizedResults(
-      ObjectNode request, JsonNode items, String field, List<JobRequest.TranscriptCall> calls) {
-    Optional<String> former = Optional.empty();
+      ObjectNode request, JsonNode items, String field, List<JobRequest.TranscriptCall> calls, JobRequest.Conversation conversation) { Optional<String> former = Optional.empty();
     for (JsonNode item : items) {
       String result = item.path(field).textValue();
       String normalized = result == null ? null : ToolResultNormalizer.normalize(result);
@@ -132,7 +160,7 @@ public record ModelRequestFingerprint(
         ((ObjectNode) item).put(field, normalized);
       }
     }
-    return new ModelRequestFingerprint(JsonDigest.of(request), former, calls);
+    return new ModelRequestFingerprint(JsonDigest.of(request), former, calls, conversation);
   }
 
   /** Adds one round of tool calls. A late result is placed where its call was first made. */
@@ -160,7 +188,8 @@ public record ModelRequestFingerprint(
           new JobRequest.TranscriptCall(
               toolCall.id().substring(0, Math.min(toolCall.id().length(), PREFIX_LENGTH)),
               digest,
-              resultKind));
+              resultKind,
+              Optional.empty()));
     }
     pending.forEach(
         it -> awaited.computeIfAbsent(it.path("call").asText(), _ -> new ArrayDeque<>()).add(it));

@@ -13,11 +13,13 @@ import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,12 @@ record JobToolEndpoint(
   private static final Duration HOLD_WITH_PROGRESS = Duration.ofSeconds(25);
   private static final Duration MAX_HOLD = Duration.ofHours(1);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+  /** The fields of {@code _meta} in which clients pass on the id that the model gave a call. */
+  private static final List<String> CALL_ID_FIELDS =
+      List.of("io.signalbox/callId", "claudecode/toolUseId");
+
+  private static final int MAX_CALL_ID_LENGTH = 300;
 
   List<HttpEndpoint> endpoints() {
     return List.of(
@@ -117,7 +125,7 @@ record JobToolEndpoint(
                 call,
                 toRpcResult.apply(
                     Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode())));
-        case "tools/call" -> callTool(call, message.path("params"), toRpcResult);
+        case "tools/call" -> callTool(call, id, message.path("params"), toRpcResult);
         default ->
             throw new McpRequestException(
                 McpJsonRpc.METHOD_NOT_FOUND, "There is no method " + method + ".");
@@ -146,12 +154,24 @@ record JobToolEndpoint(
         Json.object().set("tools", tools));
   }
 
-  private ApiResponse callTool(ApiCall call, JsonNode params, UnaryOperator<JsonNode> toRpcResult) {
+  private static Optional<String> callId(JsonNode params) {
+    return CALL_ID_FIELDS.stream()
+        .map(it -> params.path("_meta").path(it).asText(""))
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .map(it -> it.length() > MAX_CALL_ID_LENGTH ? HexDigests.sha256(it) : it);
+  }
+
+  private ApiResponse callTool(
+      ApiCall call, JsonNode id, JsonNode params, UnaryOperator<JsonNode> toRpcResult) {
     JsonNode token = params.at("/_meta/progressToken");
     Duration hold =
         JobService.durationParameter(call, "hold", MAX_HOLD)
             .orElse(token.isMissingNode() ? HOLD : HOLD_WITH_PROGRESS);
     long deadline = System.nanoTime() + hold.toNanos();
+    JobRequest.ToolClient client =
+        new JobRequest.ToolClient(
+            callId(params), JsonDigest.of(id), Instant.now().plus(hold), Optional.empty());
     String name =
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     JsonNode arguments =
@@ -164,14 +184,16 @@ record JobToolEndpoint(
     boolean isDirectToolCall =
         startRequest.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             && startRequest.name().equals("call-tool");
-    JobRequest request =
+    JobRequest.Tool request =
         new JobRequest.Tool(
             name,
             params.path("name").asText(),
             arguments,
             isDirectToolCall ? Optional.empty() : Optional.of(startRequest.toChildWorkflowJson()),
             Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
-                .map(HexDigests::sha256));
+                .map(HexDigests::sha256),
+            Optional.of(client),
+            Optional.empty());
     PendingJobToolCall pending =
         new PendingJobToolCall(
             jobs, call, request, McpTasks.isRaw(startRequest.labels()), deadline);

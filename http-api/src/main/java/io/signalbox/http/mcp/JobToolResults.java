@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobToolCallView;
 import io.signalbox.protocol.run.Outcome;
 import java.util.Optional;
@@ -42,6 +43,22 @@ public final class JobToolResults {
               "It may have taken effect: " + it.detail(), it.errorCode().id());
       case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
     };
+  }
+
+  /** Returns the result with the notice that it belongs to an earlier request. */
+  static JsonNode withNotice(JsonNode result, JobDelivery.Notice notice) {
+    ObjectNode noted = result.deepCopy();
+    ArrayNode content = noted.withArrayProperty("content");
+    if (notice == JobDelivery.Notice.LEADING
+        && content.path(0) instanceof ObjectNode first
+        && first.has("text")) {
+      first.put("text", JobDelivery.REPEATED + "\n" + first.path("text").asText());
+    } else {
+      content.addObject().put("type", "text").put("text", JobDelivery.REPEATED);
+    }
+    (noted.get("_meta") instanceof ObjectNode own ? own : noted.putObject("_meta"))
+        .put("io.signalbox/repeated", true);
+    return noted;
   }
 
   /** The note is a block of its own, so the tool's blocks and structured content stay the same. */

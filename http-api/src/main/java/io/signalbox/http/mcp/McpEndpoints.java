@@ -1,6 +1,7 @@
 package io.signalbox.http.mcp;
 
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ApprovalDecisionService;
@@ -62,7 +63,7 @@ public record McpEndpoints(
             new JobToolEndpoint(
                     new McpOriginPolicy(host, settings),
                     catalog,
-                    new JobService(modules, starter),
+                    new JobService(modules, starter, ClientConnections.of(system)),
                     streamLimiter)
                 .endpoints().stream())
         .toList();

@@ -9,6 +9,7 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -16,19 +17,28 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A job's tool request, held open until the call ends or the client would time out. Only one thread
  * may use an instance at a time.
  */
 final class PendingJobToolCall {
+  private static final Logger LOG = LoggerFactory.getLogger(PendingJobToolCall.class);
+  private static final Duration COLLECT_TIMEOUT = Duration.ofSeconds(2);
+
   private final JobService jobs;
   private final ApiCall call;
-  private final JobRequest request;
+  private final JobRequest.Tool request;
   private final boolean raw;
   private final long deadline;
   private Optional<RunReply.IsCall> callState = Optional.empty();
   private String statusMessage = "It is still running.";
+  private final String ticket = UUID.randomUUID().toString();
+  private Optional<Long> confirmSince = Optional.empty();
+  private Optional<JobDelivery.Notice> notice = Optional.empty();
   private boolean finished;
 
   /**
@@ -36,7 +46,7 @@ final class PendingJobToolCall {
    * deadline} is a {@link System#nanoTime} value.
    */
   PendingJobToolCall(
-      JobService jobs, ApiCall call, JobRequest request, boolean raw, long deadline) {
+      JobService jobs, ApiCall call, JobRequest.Tool request, boolean raw, long deadline) {
     this.jobs = jobs;
     this.call = call;
     this.request = request;
@@ -57,6 +67,7 @@ final class PendingJobToolCall {
     long pollDeadline = Math.min(deadline, System.nanoTime() + timeout.toNanos());
     do {
       poll(Duration.ofNanos(Math.max(1_000_000, pollDeadline - System.nanoTime())));
+      collect();
     } while (outcome().isEmpty() && System.nanoTime() < pollDeadline);
     finished = outcome().isPresent() || pollDeadline == deadline;
     return finished
@@ -66,6 +77,38 @@ final class PendingJobToolCall {
 
   private Optional<Outcome> outcome() {
     return callState.flatMap(RunReply.IsCall::outcome);
+  }
+
+  private void accept(RunReply.IsCall current) {
+    callState = Optional.of(current);
+    current
+        .delivery()
+        .ifPresent(
+            it -> {
+              confirmSince = it.confirmSince();
+              notice = it.notice().or(() -> notice);
+            });
+  }
+
+  /** Tells the job that the result is handed over. The job may answer with another call instead. */
+  private void collect() {
+    while (outcome().isPresent() && confirmSince.isPresent()) {
+      JobRequest.Collection collection =
+          new JobRequest.Collection(callState.orElseThrow().call(), confirmSince.get());
+      confirmSince = Optional.empty();
+      try {
+        RunReply.IsCall answer =
+            jobs.submit(call, request.collecting(collection), ticket, COLLECT_TIMEOUT);
+        // A node of an earlier version does not know this request, and its answer is ignored.
+        if (answer.delivery().isPresent()) {
+          accept(answer);
+        }
+      } catch (ProblemException | RefusalException e) {
+        // The job may have recorded the delivery, so withholding the result could repeat the call.
+        LOG.info(
+            "The delivery of call {} may not be recorded: {}", collection.call(), e.getMessage());
+      }
+    }
   }
 
   private void poll(Duration remaining) {
@@ -83,8 +126,8 @@ final class PendingJobToolCall {
                                   new RunCommand.Follow(
                                       previous.call(), 0, previous.waitsFor().isPresent(), replyTo))
                           .orElse(previous))
-              .orElseGet(() -> jobs.submit(call, request, remaining));
-      callState = Optional.of(current);
+              .orElseGet(() -> jobs.submit(call, request, ticket, remaining));
+      accept(current);
       current
           .waitsFor()
           .ifPresent(
@@ -120,6 +163,8 @@ final class PendingJobToolCall {
   }
 
   private JsonNode toResult(Outcome outcome) {
-    return JobToolResults.format(outcome, callState.flatMap(RunReply.IsCall::toolCall), raw);
+    JsonNode result =
+        JobToolResults.format(outcome, callState.flatMap(RunReply.IsCall::toolCall), raw);
+    return notice.map(it -> JobToolResults.withNotice(result, it)).orElse(result);
   }
 }

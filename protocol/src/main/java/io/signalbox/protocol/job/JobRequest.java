@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,17 +50,71 @@ public sealed interface JobRequest {
       String print,
       JsonNode with,
       List<TranscriptCall> shown,
-      Optional<String> formerPrint)
+Optional<String> formerPrint,
+      Optional<Conversation> conversation,
+      Optional<Sender> sender)
       implements JobRequest {
-    @JsonCreator
     public Model {
       shown = List.copyOf(shown);
     }
+  }
 
-    /** Creates a request whose fingerprint is the same in all releases. */
-    public Model(String model, String print, JsonNode with, List<TranscriptCall> shown) {
-      this(model, print, with, shown, Optional.empty());
-    }
+  /**
+   * Digests of the prompts of a model request, which leave out the model's and the tools' messages.
+   *
+   * @param opening covers the messages before the model's first one exactly
+   * @param task covers all prompts, without timestamps and without ids in the instructions
+   * @param shape covers all prompts, without timestamps and without any ids
+   * @param waiting whether the request may contain the answer to a tool call, in whatever form
+   */
+  record Conversation(String opening, String task, String shape, boolean waiting) {}
+
+  /**
+   * The transport's facts about a request.
+   *
+   * @param connection identifies the client's connection, unless a proxy may share it
+   * @param retry whether the client declares that it has sent the request before
+   */
+  record Sender(Optional<String> connection, boolean retry) {}
+
+  /**
+   * The MCP client's facts about a tool request.
+   *
+   * @param callId the id that the model or the client gave the call
+   * @param requestId the JSON-RPC id
+   * @param heldUntil the time at which the request is answered with {@link JobRequest#NOT_YET}
+   * @param collects present if the request was matched before and now takes the result
+   */
+  record ToolClient(
+      Optional<String> callId,
+      String requestId,
+      Instant heldUntil,
+      Optional<Collection> collects) {}
+
+  /** Takes the result of a call, to which the request was matched at this history position. */
+  record Collection(long call, long since) {}
+
+  /** Returns the same request with its sender. */
+  default JobRequest sentBy(Sender sender) {
+    return switch (this) {
+      case Model it ->
+          new Model(
+              it.model(),
+              it.print(),
+              it.with(),
+              it.shown(), it.formerPrint(), it.conversation(),
+              Optional.of(sender));
+      case Tool it ->
+          new Tool(
+              it.tool(),
+              it.called(),
+              it.arguments(),
+              it.child(),
+              it.key(),
+              it.client(),
+              Optional.of(sender));
+      case End it -> it;
+    };
   }
 
   /**
@@ -76,8 +131,26 @@ public sealed interface JobRequest {
       String called,
       JsonNode arguments,
       Optional<JsonNode> child,
-      Optional<String> key)
-      implements JobRequest {}
+      Optional<String> key,
+      Optional<ToolClient> client,
+      Optional<Sender> sender)
+      implements JobRequest {
+
+    /** Returns the request that takes the result of the call to which this one was matched. */
+    public Tool collecting(Collection collection) {
+      return new Tool(
+          tool,
+          called,
+          arguments,
+          child,
+          key,
+          client.map(
+              it ->
+                  new ToolClient(
+                      it.callId(), it.requestId(), it.heldUntil(), Optional.of(collection))),
+          sender);
+    }
+  }
 
   /** Ends the job. */
   record End() implements JobRequest {}
@@ -87,9 +160,11 @@ public sealed interface JobRequest {
    *
    * @param id the id that the transcript gives the call
    * @param print the call's fingerprint, which is {@link ModelToolCall#digest}
-   * @param shows the kind of result that the transcript holds for the call
+   * @param shows the kind of result that the wording suggests
+   * @param excerpt the {@link ResultExcerpt} of the result, for the calls of the last round
    */
-  record TranscriptCall(String id, String print, TranscriptResult shows) {}
+  record TranscriptCall(
+      String id, String print, TranscriptResult shows, Optional<String> excerpt) {}
 
   /** The kind of content that a transcript holds as a call's result. */
   enum TranscriptResult {

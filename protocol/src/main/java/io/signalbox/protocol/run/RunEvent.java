@@ -16,6 +16,7 @@ import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -873,9 +874,14 @@ public sealed interface RunEvent {
     /** The rule that holds a call of unknown outcome which cannot be sent again yet. */
     public static final String UNKNOWN_OUTCOME_RULE = "unknown-outcome";
 
+    /** The prefix of the rules that hold a job's call which may repeat an earlier one. */
+    public static final String JOB_RULE_PREFIX = "job-awaits-";
+
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
-      return rule.equals(UNKNOWN_OUTCOME_RULE) ? "timer" : until.isPresent() ? "quota" : "freeze";
+      return rule.equals(UNKNOWN_OUTCOME_RULE) || rule.startsWith(JOB_RULE_PREFIX)
+          ? "timer"
+          : until.isPresent() ? "quota" : "freeze";
     }
   }
 
@@ -897,13 +903,25 @@ public sealed interface RunEvent {
       Optional<String> process,
       String call,
       String target,
-      JsonNode about)
+      JsonNode about,
+      Optional<JobRequestFacts> facts)
       implements RunEvent {}
 
   /**
    * A job received a request that repeats its call {@code id}. The request gets that call's result,
-   * and nothing is sent again.
+   * and nothing is sent again. The event also records that a result was handed to a client.
    */
-  record JobRecalled(long id, String task, String ticket, Optional<String> process, String target)
-      implements RunEvent {}
+  record JobRecalled(
+      long id,
+      String task,
+      String ticket,
+      Optional<String> process,
+      String target,
+      Optional<JobRequestFacts> facts)
+      implements RunEvent {
+    /** Returns whether the event only records that the result was handed to a client. */
+    public boolean recordsDelivery() {
+      return facts.flatMap(JobRequestFacts::deliveredTo).isPresent();
+    }
+  }
 }

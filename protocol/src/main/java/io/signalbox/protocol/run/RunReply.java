@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobToolCallView;
 import java.util.Optional;
 
@@ -41,7 +42,8 @@ public sealed interface RunReply extends Sent {
       String words,
       Optional<Outcome> outcome,
       Optional<RunView.WaitingFor> waitsFor,
-      Optional<JobToolCallView> toolCall)
+      Optional<JobToolCallView> toolCall,
+      Optional<JobDelivery> delivery)
       implements RunReply {
     @JsonCreator
     public IsCall {}
@@ -53,7 +55,12 @@ public sealed interface RunReply extends Sent {
         String words,
         Optional<Outcome> outcome,
         Optional<RunView.WaitingFor> waitsFor) {
-      this(call, recalled, words, outcome, waitsFor, Optional.empty());
+      this(call, recalled, words, outcome, waitsFor, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the same status with the instructions for handing over the result. */
+    public IsCall withDelivery(Optional<JobDelivery> instructions) {
+      return new IsCall(call, recalled, words, outcome, waitsFor, toolCall, instructions);
     }
   }
 }

@@ -116,6 +116,9 @@ final class WaitAnalyzer {
 
   private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
     String rule = held.event().rule();
+    if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)) {
+      return waiting(it.task, held.seq(), Kind.TIMER, held.event().why(), held.at());
+    }
     return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
       case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
       case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());

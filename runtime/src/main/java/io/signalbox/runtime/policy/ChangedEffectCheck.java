@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Requires approval when a restarted agent repeats an earlier side effect with different arguments,
- * unless a policy rule applies specifically because of that change.
+ * Requires approval when a job's call may repeat an earlier side effect, as after a restart, unless
+ * a policy rule applies specifically because of that.
  */
 public final class ChangedEffectCheck implements PolicyCheck {
   public static final String RULE = "job-changed-effect";
@@ -62,7 +62,7 @@ public final class ChangedEffectCheck implements PolicyCheck {
   private static PolicyCheckResult.RequireApproval approvalRequest(
       PolicyRequest request, ToolDefinition tool) {
     String reason =
-        "before this restart the job called %s with %s; call it with %s too?"
+        "the job called %s with %s before this restart or retry; call it with %s too?"
             .formatted(
                 tool.name(),
                 abbreviate(request.earlierCalls().getFirst()),

@@ -133,7 +133,7 @@ public final class HistoryEventMapper {
       case RunEvent.RunFrozen _ -> "workflow.frozen";
       case RunEvent.RunThawed _ -> "workflow.thawed";
       case RunEvent.JobAsked _ -> "job.asked";
-      case RunEvent.JobRecalled _ -> "job.recalled";
+      case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";
       case RunEvent.CallHeld _ -> "tool.held";
       case RunEvent.RunMigrated _ -> "workflow.migrated";
       case RunEvent.RunForked _ -> "workflow.forked";

@@ -133,6 +133,7 @@ final class RunTraceBuilder {
               new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
         }
       }
+      case RunEvent.JobRecalled it when it.recordsDelivery() -> {}
       case RunEvent.JobRecalled it ->
           increment(
               calls.getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id())), "recalled");

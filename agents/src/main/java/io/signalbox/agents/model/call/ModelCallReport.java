@@ -163,6 +163,11 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
             .put("arguments", it.arguments());
       }
     }
+    if (withToolCalls && reply.finish().reason() == ModelReply.FinishReason.LENGTH) {
+      ArrayNode choices = summary.withArrayProperty("choices");
+      (choices.isEmpty() ? choices.addObject() : (ObjectNode) choices.get(0))
+          .put("finish_reason", "length");
+    }
     return summary;
   }
 

@@ -210,7 +210,9 @@ public record ModelExchangeService(
                 fingerprint.digest(),
                 admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
                 fingerprint.recentCalls(),
-                fingerprint.formerDigest()),
+fingerprint.formerDigest(),
+                Optional.of(fingerprint.conversation()),
+                Optional.empty()),
             JobService.FAILOVER_TIMEOUT);
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
     return new Concluded(

@@ -87,7 +87,8 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
           .ifPresent(
               replyTo ->
                   replies.add(
-                      new RunResponder.PendingReply(replyTo, pending.input(), decision.refusal())));
+                      new RunResponder.PendingReply(
+                          replyTo, pending.input(), decision.refusal(), decision.jobAnswer())));
       bytes = weight.add(decision.events());
       if (timeExceeded.getAsBoolean()
           || events.size() >= bounds.eventsPerBatch()

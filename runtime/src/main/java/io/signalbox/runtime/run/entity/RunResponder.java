@@ -6,8 +6,8 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.JobAnswer;
 import io.signalbox.runtime.run.interpreter.RunInput;
-import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
@@ -39,7 +39,11 @@ final class RunResponder {
   }
 
   /** A reply to send once the event batch is stored. */
-  record PendingReply(ActorRef<RunReply> replyTo, RunInput input, Optional<Refusal> refusal) {}
+  record PendingReply(
+      ActorRef<RunReply> replyTo,
+      RunInput input,
+      Optional<Refusal> refusal,
+      Optional<JobAnswer> jobAnswer) {}
 
   /** Returns the current view of the run as a reply. */
   RunReply viewReply(RunState state) {
@@ -78,6 +82,7 @@ final class RunResponder {
                 pending
                     .refusal()
                     .<RunReply>map(RunReply.Refused::new)
+                    .or(() -> pending.jobAnswer().map(it -> it.toReply(run, state)))
                     .orElseGet(() -> replyFor(pending.input(), before, events, state)));
       }
     }
@@ -107,7 +112,7 @@ final class RunResponder {
       case RunInput.Start _, RunInput.Control _, RunInput.Resolved _, RunInput.Performed _ ->
           viewReply(state);
       case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
-      case RunInput.JobRequested requested -> jobCallReply(requested.ticket(), events, state);
+      case RunInput.JobRequested _ -> viewReply(state);
       case RunInput.Forked _, RunInput.GuardrailFindings _ -> viewReply(state);
       case RunInput.ChildFound _,
           RunInput.ChildStopped _,
@@ -115,18 +120,6 @@ final class RunResponder {
           RunInput.RowsLost _ ->
           viewReply(state);
     };
-  }
-
-  private RunReply jobCallReply(String ticket, List<RunEvent> events, RunState state) {
-    for (RunEvent event : events) {
-      if (event instanceof RunEvent.JobAsked it && it.ticket().equals(ticket)) {
-        return JobEventApplier.callStatus(run, state, it.id(), false);
-      }
-      if (event instanceof RunEvent.JobRecalled it && it.ticket().equals(ticket)) {
-        return JobEventApplier.callStatus(run, state, it.id(), true);
-      }
-    }
-    return viewReply(state);
   }
 
   /** Defers the reply to the run's starter until the run has settled. */

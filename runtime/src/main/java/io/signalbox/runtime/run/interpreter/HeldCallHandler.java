@@ -199,6 +199,10 @@ final class HeldCallHandler {
 
   /** Sends the call if nothing holds it any more and the current rules allow it. */
   void releaseIfPossible(TaskExecution execution, TaskState.Held call) {
+    if (JobToolCallHandler.awaitsEvidence(execution)) {
+      context.jobs.toolCalls().review(execution);
+      return;
+    }
     boolean early = call.until().map(at -> at.isAfter(context.now)).orElse(false);
     String agent = FreezeRules.requestingAgent(execution);
     if (early) {

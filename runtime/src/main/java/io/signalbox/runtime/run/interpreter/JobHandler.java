@@ -1,13 +1,14 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
@@ -15,9 +16,15 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.runtime.policy.PolicyEngine;
-import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.job.JobCall;
+import io.signalbox.runtime.run.job.JobCallMatch;
+import io.signalbox.runtime.run.job.JobCallMatcher;
+import io.signalbox.runtime.run.job.JobHistory;
+import io.signalbox.runtime.run.job.JobModelCallMatcher;
+import io.signalbox.runtime.run.job.JobRestartCheck;
+import io.signalbox.runtime.run.job.JobToolRequest;
+import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
@@ -26,22 +33,15 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Handles a run that an external agent drives. Repeated requests are replayed from the journal, and
  * new ones are checked and sent like any other call (decision 28).
- *
- * <p>Longer than 300 lines because it covers the whole life of a job, from opening to ending it.
  */
 public final class JobHandler {
-  private static final String EARLIER = "earlier";
-  private static final String CHILD = "child";
-
   /** The limit exists because all calls stay in the run's state. */
   private static final int MAX_CALLS = 2_000;
 
-  private static final int MAX_EARLIER_CALLS = 5;
   private final DecisionContext context;
 
   JobHandler(DecisionContext context) {
@@ -72,8 +72,15 @@ public final class JobHandler {
       return Decision.refused(refusal.get());
     }
     TaskExecution job = JobEventApplier.openJob(context.state()).orElseThrow();
-    JobCallMatcher calls = JobCallMatcher.of(context.state(), job);
-    if (calls.isCompetingProcess(it.process().orElse(""))) {
+    JobHistory history = new JobHistory(context.state(), job);
+    if (it.request() instanceof JobRequest.Tool tool) {
+      Optional<JobRequest.Collection> collection =
+          tool.client().flatMap(JobRequest.ToolClient::collects);
+      if (collection.isPresent()) {
+        return collect(it, job, history, tool, collection.get());
+      }
+    }
+    if (history.isCompetingProcess(it.process().orElse(""))) {
       return Decision.refused(
           new Refusal.Conflict(
                   "Another process started working in this job first. Stop this process, or give it"
@@ -85,36 +92,13 @@ public final class JobHandler {
         end(job, it.by());
         yield context.runScheduled();
       }
-      case JobRequest.Model request ->
-          replayOrStart(
-              it,
-              job,
-              calls
-                  .findByName(request.print())
-                  .or(() -> request.formerPrint().flatMap(calls::findByName))
-                  .filter(execution -> !JobCallMatcher.hasFailed(execution)),
-              () -> startModelCall(it, job, request, calls.transcriptPosition(request.shown())));
-      case JobRequest.Tool request -> {
-        boolean readOnly =
-            context
-                .rules
-                .tool(request.tool())
-                .filter(tool -> tool.risk() == ToolRisk.READ)
-                .isPresent();
-        String name = calls.resolveCallName(request, readOnly);
-        yield replayOrStart(
-            it,
-            job,
-            calls.findByName(name),
-            () ->
-                startToolCall(
-                    it,
-                    job,
-                    request,
-                    name,
-                    readOnly ? List.of() : calls.unseenCalls(request, it.process().orElse(""))));
-      }
+      case JobRequest.Model request -> onModelRequest(it, job, history, request);
+      case JobRequest.Tool request -> onToolRequest(it, job, history, request);
     };
+  }
+
+  JobToolCallHandler toolCalls() {
+    return new JobToolCallHandler(context);
   }
 
   private Optional<Refusal> checkRequest(RunInput.JobRequested it) {
@@ -157,130 +141,181 @@ public final class JobHandler {
         new Refusal.TooBusy(reason, Duration.ofSeconds(2)).withCode(ErrorCode.JOB_SUSPENDED));
   }
 
-  private Decision replayOrStart(
-      RunInput.JobRequested it,
+  private Decision onModelRequest(
+      RunInput.JobRequested input,
       TaskExecution job,
-      Optional<TaskExecution> existing,
-      Runnable startNew) {
-    if (existing.isPresent()) {
-      context.record(
-          new RunEvent.JobRecalled(
-              existing.get().id(),
-              job.task(),
-              it.ticket(),
-              it.process(),
-              existing.get().asked().orElseThrow().tool()));
-    } else if (job.children().size() < MAX_CALLS) {
-      startNew.run();
-    } else {
-      return Decision.refused(
-          new Refusal.Conflict("A job has at most " + MAX_CALLS + " calls. Continue in a new job.")
-              .withCode(ErrorCode.LIMIT_EXCEEDED));
+      JobHistory history,
+      JobRequest.Model request) {
+    JobCallRequests.Request sender = sender(input, request.sender());
+    JobModelCallMatcher matcher = new JobModelCallMatcher(history, request, sender);
+    Optional<JobCall> resent = history.findByTicket(input.ticket());
+    Optional<JobCall> recorded = resent.or(matcher::findRecorded);
+    if (resent.isPresent()
+        || recorded.filter(it -> it.isOpen() && isKnown(sender, it)).isPresent()) {
+      return answer(job, new JobAnswer(recorded.orElseThrow().id(), true, Optional.empty()));
     }
-    return context.runScheduled();
-  }
-
-  private void startModelCall(
-      RunInput.JobRequested it, TaskExecution job, JobRequest.Model request, JsonNode callDetails) {
+    JobModelCallMatcher.Position position = matcher.position();
+    JobRequestFacts facts =
+        new JobRequestFacts(sender.connection(), List.of(), position.shown(), Optional.empty());
+    if (recorded.isPresent()) {
+      recall(input, job, recorded.get(), facts);
+      return answer(job, new JobAnswer(recorded.get().id(), true, Optional.empty()));
+    }
+    if (job.children().size() >= MAX_CALLS) {
+      return tooManyCalls();
+    }
     long id = context.nextSeq();
     context.record(
         new RunEvent.JobAsked(
             id,
             job.id(),
             job.task(),
-            it.ticket(),
-            it.process(),
+            input.ticket(),
+            input.process(),
             request.print(),
             request.model(),
-            RunCallers.recordIn(context, it, (ObjectNode) callDetails)));
+            RunCallers.recordIn(context, input, position.details()),
+            Optional.of(facts)));
     if (request.with().has("input")) {
       context.children.begin(context.state().get(id), request.with());
     } else {
       ModelCallHandler.begin(context, context.state().get(id), request.with());
     }
+    return answer(job, new JobAnswer(id, false, Optional.empty()));
   }
 
-  private void startToolCall(
-      RunInput.JobRequested it,
-      TaskExecution job,
-      JobRequest.Tool request,
-      String name,
-      List<TaskExecution> unseen) {
-    ObjectNode callDetails = RunCallers.recordIn(context, it, Json.object());
-    unseen.reversed().stream()
-        .limit(MAX_EARLIER_CALLS)
-        .forEach(execution -> callDetails.withArrayProperty(EARLIER).add(execution.id()));
-    request.child().ifPresent(child -> callDetails.set(CHILD, child));
-    PolicyDecision decision = decide(request.tool(), request.arguments(), callDetails, Set.of());
-    long id = context.nextSeq();
-    context.record(
-        decision instanceof PolicyDecision.Refused refusal
-            ? new RunEvent.ToolRefused(
-                id,
-                job.id(),
-                job.task(),
-                JobEventApplier.NO_SESSION,
-                name,
-                request.tool(),
-                request.arguments(),
-                refusal.rule(),
-                refusal.reason())
-            : new RunEvent.ToolRequested(
-                id,
-                job.id(),
-                job.task(),
-                JobEventApplier.NO_SESSION,
-                name,
-                request.tool(),
-                request.arguments(),
-                decision.rule()));
-    context.record(
-        new RunEvent.JobAsked(
-            id,
-            job.id(),
-            job.task(),
-            it.ticket(),
-            it.process(),
-            name,
-            request.tool(),
-            callDetails));
-    if (!decision.notes().isEmpty()) {
-      context.policy.recordDecision(
-          context.state().get(id), "", request.tool(), request.arguments(), decision);
+  private Decision onToolRequest(
+      RunInput.JobRequested input, TaskExecution job, JobHistory history, JobRequest.Tool tool) {
+    JobToolRequest request = toolRequest(input, tool);
+    Optional<JobCall> resent = history.findByTicket(input.ticket());
+    if (resent.isPresent()) {
+      return answer(job, toolAnswer(tool, resent.get().id(), true, Optional.empty()));
     }
-    if (!(decision instanceof PolicyDecision.Refused)) {
-      context.calls.applyPolicy(context.state().get(id), decision, request.arguments());
-    }
+    return apply(input, job, history, request, new JobCallMatcher(history, request).match());
+  }
+
+  private Decision apply(RunInput.JobRequested input, TaskExecution job, JobHistory history, JobToolRequest request, JobCallMatch match) {
+    JobRequest.Tool tool = request.tool();
+    return switch (match) {
+      case JobCallMatch.Polled(JobCall call) -> {
+        if (!isKnown(request.sender(), call) || JobRestartCheck.isExplainedByPoll(history, call)) {
+          recall(input, job, call, facts(request, List.of()));
+        }
+        yield answer(job, toolAnswer(tool, call.id(), true, Optional.empty()));
+      }
+      case JobCallMatch.Replayed it -> {
+        recall(input, job, it.call(), facts(request, it.slots()));
+        yield answer(job, toolAnswer(tool, it.call().id(), true, it.notice()));
+      }
+      case JobCallMatch.Started _ when job.children().size() >= MAX_CALLS -> tooManyCalls();
+      case JobCallMatch.Started it -> {
+        long id = toolCalls().start(input, job, tool, it, facts(request, it.slots()));
+        yield answer(job, toolAnswer(tool, id, false, Optional.empty()));
+      }
+    };
   }
 
   /**
-   * Decides on a job's tool call. If the tool is an agent or a workflow, its own run checks the
-   * calls that it makes. Starting it then needs approval only if the job, before a restart, already
-   * started it with different arguments.
-   *
-   * @param callDetails the ids of such earlier calls, and the child run to start, if any
+   * Records that a result is handed over. Equal requests can wait for the same call, so one that
+   * comes second is sent on to an equal call whose result is still owed.
    */
-  PolicyDecision decide(
-      String tool, JsonNode arguments, JsonNode callDetails, Set<String> granted) {
-    PolicyRequest request =
-        context
-            .policy
-            .policyRequest("", tool, arguments, Optional.empty(), granted)
-            .withCaller(RunCallers.ofJobCall(context, callDetails))
-            .withEarlierCalls(
-                callDetails
-                    .path(EARLIER)
-                    .valueStream()
-                    .map(id -> context.state().get(id.asLong()).asked().orElseThrow().arguments())
-                    .toList());
-    return callDetails.has(CHILD)
-        ? ChangedEffectCheck.decideChildRun(request)
-        : PolicyEngine.decide(request);
+  private Decision collect(
+      RunInput.JobRequested input,
+      TaskExecution job,
+      JobHistory history,
+      JobRequest.Tool tool,
+      JobRequest.Collection collection) {
+    JobToolRequest request = toolRequest(input, tool);
+    JobCallMatcher matcher = new JobCallMatcher(history, request);
+    JobCall call = history.get(collection.call());
+    Optional<JobDelivery.Notice> notice = Optional.empty();
+    if (!call.wasDeliveredWith(input.ticket()) && !matcher.isOvertaken(call, collection.since())) {
+      if (call.isOwed() || call.received().tracking().isEmpty()) {
+        recall(
+            input,
+            job,
+            call,
+            new JobRequestFacts(
+                request.sender().connection(),
+                List.of(),
+                List.of(),
+                Optional.of(request.requestId())));
+      } else {
+        Optional<JobCallMatch> replacement = matcher.findReplacement(call);
+        if (replacement.isPresent()) {
+          return apply(input, job, history, request, replacement.get());
+        }
+        notice = Optional.of(JobDelivery.Notice.LEADING).filter(_ -> matcher.needsNotice(call));
+      }
+    }
+    return answer(
+        job,
+        new JobAnswer(call.id(), true, Optional.of(new JobDelivery(Optional.empty(), notice))));
+  }
+
+  /** A poll is journalled only if it is a named process's first, which may compete with another. */
+  private static boolean isKnown(JobCallRequests.Request sender, JobCall call) {
+    return !sender.isNamed() || call.received().includes(sender.process());
+  }
+
+  private JobCallRequests.Request sender(
+      RunInput.JobRequested input, Optional<JobRequest.Sender> sender) {
+    return new JobCallRequests.Request(
+        context.nextSeq(),
+        input.process().orElse(""),
+        sender.flatMap(JobRequest.Sender::connection),
+        Optional.of(input.ticket()));
+  }
+
+  private JobToolRequest toolRequest(RunInput.JobRequested input, JobRequest.Tool tool) {
+    boolean readOnly =
+        context.rules.tool(tool.tool()).filter(it -> it.risk() == ToolRisk.READ).isPresent();
+    return new JobToolRequest(tool, sender(input, tool.sender()), readOnly, context.now);
+  }
+
+  private static JobRequestFacts facts(JobToolRequest request, List<JobRequestFacts.Slot> slots) {
+    return new JobRequestFacts(request.sender().connection(), slots, List.of(), Optional.empty());
+  }
+
+  /** A key identifies its call by itself, so the delivery of such a call is not recorded. */
+  private JobAnswer toolAnswer(
+      JobRequest.Tool tool, long call, boolean recalled, Optional<JobDelivery.Notice> notice) {
+    return new JobAnswer(
+        call,
+        recalled,
+        Optional.of(
+            new JobDelivery(
+                Optional.of(context.nextSeq()).filter(_ -> tool.key().isEmpty()), notice)));
+  }
+
+  private void recall(
+      RunInput.JobRequested input, TaskExecution job, JobCall call, JobRequestFacts facts) {
+    context.record(
+        new RunEvent.JobRecalled(
+            call.id(),
+            job.task(),
+            input.ticket(),
+            input.process(),
+            call.target(),
+            Optional.of(facts)));
+  }
+
+  /** Every request may be the evidence that another call waits for. */
+  private Decision answer(TaskExecution job, JobAnswer answer) {
+    toolCalls().reviewAll(context.state().get(job.id()));
+    return context.runScheduled().answering(answer);
+  }
+
+  private static Decision tooManyCalls() {
+    return Decision.refused(
+        new Refusal.Conflict("A job has at most " + MAX_CALLS + " calls. Continue in a new job.")
+            .withCode(ErrorCode.LIMIT_EXCEEDED));
   }
 
   /** Starts the child run that a job's call stands for, and returns whether there is one. */
   boolean startsChild(TaskExecution execution, JsonNode arguments) {
-    Optional<JsonNode> child = JobEventApplier.delivery(execution).map(it -> it.about().get(CHILD));
+    Optional<JsonNode> child =
+        JobEventApplier.delivery(execution).map(it -> it.about().get(JobCall.CHILD));
     child.ifPresent(
         with -> {
           if (arguments.equals(execution.asked().orElseThrow().arguments())) {

@@ -91,9 +91,22 @@ public final class RunInterpreter {
   }
 
   /** The events to journal, and possibly a refusal for the caller. */
-  public record Decision(List<RunEvent> events, Optional<Refusal> refusal, boolean unfinished) {
+  public record Decision(
+      List<RunEvent> events,
+      Optional<Refusal> refusal,
+      boolean unfinished,
+      Optional<JobAnswer> jobAnswer) {
     public Decision {
       events = List.copyOf(events);
+    }
+
+    /** Creates a decision that answers no request to a job. */
+    public Decision(List<RunEvent> events, Optional<Refusal> refusal, boolean unfinished) {
+      this(events, refusal, unfinished, Optional.empty());
+    }
+
+    Decision answering(JobAnswer answer) {
+      return new Decision(events, refusal, unfinished, Optional.of(answer));
     }
 
     static Decision refused(Refusal refusal) {

@@ -81,7 +81,7 @@ final class ToolCallAuthorizer {
   PolicyDecision decideAgain(
       TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
     return JobEventApplier.delivery(execution)
-        .map(it -> context.jobs.decide(tool, arguments, it.about(), granted))
+        .map(_ -> context.jobs.toolCalls().decideAgain(execution, tool, arguments, granted))
         .orElseGet(
             () ->
                 PolicyEngine.decide(

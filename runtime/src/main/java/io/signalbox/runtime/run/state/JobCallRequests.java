@@ -1,16 +1,21 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.JobRequestFacts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The requests that a job received for one call.
  *
  * @param about the call's details, as in {@code RunEvent.JobAsked}
  * @param requests the first request and the latest of each of a few processes, oldest first
+ * @param tracking absent if only earlier versions have handled the call
  */
-public record JobCallRequests(JsonNode about, List<Request> requests) {
+public record JobCallRequests(JsonNode about, List<Request> requests, Optional<Tracking> tracking) {
   private static final int MAX_REQUESTS = 5;
 
   public JobCallRequests {
@@ -18,7 +23,67 @@ public record JobCallRequests(JsonNode about, List<Request> requests) {
   }
 
   /** One request and its history number. The process is empty if it is unknown. */
-  public record Request(long seq, String process) {}
+  public record Request(
+      long seq, String process, Optional<String> connection, Optional<String> ticket) {
+
+    /** Returns whether the process has a name of its own, and not only an MCP session. */
+    public boolean isNamed() {
+      return process.startsWith(JobRequest.PROCESS);
+    }
+
+    /** Returns whether both requests name their processes, and the names differ. */
+    public boolean isFromOtherProcess(Request other) {
+      return isNamed() && other.isNamed() && !process.equals(other.process);
+    }
+
+    /** Returns whether both requests have the same process name, MCP session or connection. */
+    public boolean isFromSameProcess(Request other) {
+      return (!process.isEmpty() && process.equals(other.process))
+          || (connection.isPresent()
+              && connection.equals(other.connection)
+              && !isFromOtherProcess(other));
+    }
+  }
+
+  /**
+   * The use that clients made of a call.
+   *
+   * @param claims the tool calls of model responses that this call answers
+   * @param delivery the latest time that a client received the result
+   * @param approvalAsked whether the call has waited for a person
+   */
+  public record Tracking(List<Claim> claims, Optional<Delivery> delivery, boolean approvalAsked) {
+    static final Tracking NONE = new Tracking(List.of(), Optional.empty(), false);
+
+    public Tracking {
+      claims = List.copyOf(claims);
+    }
+
+    Tracking claimedBy(Request request, List<JobRequestFacts.Slot> slots) {
+      List<Claim> all = new ArrayList<>(claims);
+      all.removeIf(it -> slots.contains(it.slot()));
+      slots.forEach(it -> all.add(new Claim(it, request)));
+      return new Tracking(all, delivery, approvalAsked);
+    }
+
+    Tracking delivered(Delivery latest) {
+      return new Tracking(claims, Optional.of(latest), approvalAsked);
+    }
+
+    Tracking withApprovalAsked() {
+      return new Tracking(claims, delivery, true);
+    }
+  }
+
+  /** The latest request that was matched to a tool call of a model response. */
+  public record Claim(JobRequestFacts.Slot slot, Request by) {}
+
+  /**
+   * The receipt of a result by a client.
+   *
+   * @param requestId the client's id for its request; absent if a transcript showed the result
+   */
+  public record Delivery(Request to, Optional<String> requestId) {}
 
   JobCallRequests plus(Request next) {
     List<Request> all = new ArrayList<>(requests);
@@ -27,7 +92,12 @@ public record JobCallRequests(JsonNode about, List<Request> requests) {
     if (all.size() > MAX_REQUESTS) {
       all.remove(1);
     }
-    return new JobCallRequests(about, all);
+    return new JobCallRequests(about, all, tracking);
+  }
+
+  JobCallRequests track(UnaryOperator<Tracking> change) {
+    return new JobCallRequests(
+        about, requests, Optional.of(change.apply(tracking.orElse(Tracking.NONE))));
   }
 
   public long lastSeq() {

@@ -4,6 +4,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Applies job events to the run state, and reports the status of a job's calls. All methods are
@@ -53,23 +55,61 @@ public final class JobEventApplier {
                     new TaskExecution.ToolCallOrigin(
                         NO_SESSION, event.call(), event.target(), Json.object()),
                     new TaskState.Fresh()));
-    JobCallRequests first =
-        new JobCallRequests(
-            event.about(),
-            List.of(new JobCallRequests.Request(state.nextSeq(), event.process().orElse(""))));
-    return resetIdleTimer(withCall.put(withCall.get(event.id()).withDelivery(first)), at);
+    JobCallRequests.Request request =
+        request(state, event.process(), event.ticket(), event.facts());
+    JobCallRequests first = new JobCallRequests(event.about(), List.of(request), Optional.empty());
+    RunState asked = withCall.put(withCall.get(event.id()).withDelivery(first));
+    return resetIdleTimer(track(asked, event.id(), request, event.facts()), at);
   }
 
   static RunState recalled(RunState state, RunEvent.JobRecalled event, Instant at) {
-    TaskExecution execution = state.get(event.id());
-    return resetIdleTimer(
-        state.put(
-            execution.withDelivery(
-                delivery(execution)
-                    .orElseThrow()
-                    .plus(
-                        new JobCallRequests.Request(state.nextSeq(), event.process().orElse(""))))),
-        at);
+    JobCallRequests.Request request =
+        request(state, event.process(), event.ticket(), event.facts());
+    if (event.recordsDelivery()) {
+      // The client of a held request may have been killed, so a delivery is no sign of life.
+      JobCallRequests.Delivery delivery =
+          new JobCallRequests.Delivery(
+              request, event.facts().flatMap(JobRequestFacts::deliveredTo));
+      return resetIdleTimer(
+          update(state, event.id(), it -> it.track(old -> old.delivered(delivery))), at);
+    }
+    RunState requested = update(state, event.id(), it -> it.plus(request));
+    return resetIdleTimer(track(requested, event.id(), request, event.facts()), at);
+  }
+
+  /** Notes that a job's call waits for a person. Other calls are unchanged. */
+  static RunState approvalAsked(RunState state, long id) {
+    return delivery(state.get(id)).flatMap(JobCallRequests::tracking).isPresent()
+        ? update(state, id, it -> it.track(JobCallRequests.Tracking::withApprovalAsked))
+        : state;
+  }
+
+  private static JobCallRequests.Request request(
+      RunState state, Optional<String> process, String ticket, Optional<JobRequestFacts> facts) {
+    return new JobCallRequests.Request(
+        state.nextSeq(),
+        process.orElse(""),
+        facts.flatMap(JobRequestFacts::connection),
+        facts.map(_ -> ticket));
+  }
+
+  private static RunState track(
+      RunState state, long id, JobCallRequests.Request request, Optional<JobRequestFacts> facts) {
+    if (facts.isEmpty()) {
+      return state;
+    }
+    RunState tracked =
+        update(state, id, it -> it.track(old -> old.claimedBy(request, facts.get().slots())));
+    JobCallRequests.Delivery shown = new JobCallRequests.Delivery(request, Optional.empty());
+    for (long call : facts.get().shown()) {
+      tracked = update(tracked, call, it -> it.track(old -> old.delivered(shown)));
+    }
+    return tracked;
+  }
+
+  private static RunState update(RunState state, long id, UnaryOperator<JobCallRequests> change) {
+    TaskExecution execution = state.get(id);
+    return state.put(execution.withDelivery(change.apply(delivery(execution).orElseThrow())));
   }
 
   /**
@@ -119,6 +159,7 @@ public final class JobEventApplier {
         "",
         outcome,
         Optional.ofNullable(execution).stream().flatMap(RunViews::waitsOf).findFirst(),
-        Optional.ofNullable(execution).flatMap(it -> JobToolCallViews.of(run, it)));
+        Optional.ofNullable(execution).flatMap(it -> JobToolCallViews.of(run, it)),
+        Optional.empty());
   }
 }

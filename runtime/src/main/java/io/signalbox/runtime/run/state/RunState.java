@@ -175,9 +175,10 @@ public record RunState(
       case RunEvent.CallResolved resolved -> CallEventApplier.resolved(this, resolved.id());
       case RunEvent.CallGuarded _ -> this;
       case RunEvent.ApprovalRequested requested ->
-          withTaskState(
-              requested.id(),
-              new TaskState.Approving(CallEventApplier.requestedApproval(requested, at)));
+          JobEventApplier.approvalAsked(this, requested.id())
+              .withTaskState(
+                  requested.id(),
+                  new TaskState.Approving(CallEventApplier.requestedApproval(requested, at)));
       case RunEvent.ApprovalEscalated escalated ->
           CallEventApplier.updateApproval(
               this,

@@ -122,7 +122,10 @@ class BatchPhaseTest {
   void callersOfABatchStillWaitWhileItsBlobsAreStored() {
     var reply =
         new RunResponder.PendingReply(
-            TestInbox.<RunReply>create().getRef(), new RunInput.Tick(), Optional.empty());
+            TestInbox.<RunReply>create().getRef(),
+            new RunInput.Tick(),
+            Optional.empty(),
+            Optional.empty());
 
     assertThat(IDLE.storeStarted(batch(List.of(reply))).hasPendingReplies()).isTrue();
     assertThat(IDLE.storeStarted(BATCH).hasPendingReplies()).isFalse();

@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class JobHandlerTest {
@@ -25,10 +26,17 @@ class JobHandlerTest {
 
   private static RunInput pay(String by, String key) {
     return new RunInput.JobRequested(
-        new JobRequest.Tool("pay", "pay", Json.object(), Optional.empty(), Optional.of(key)),
+        new JobRequest.Tool(
+            "pay",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            Optional.of(key),
+            Optional.empty(),
+            Optional.empty()),
         by,
         Optional.empty(),
-        "ticket");
+        UUID.randomUUID().toString());
   }
 
   @Test
@@ -36,7 +44,7 @@ class JobHandlerTest {
     job.give(pay("user:ada", "1")).give(pay("user:ada", "1"));
     job.succeed(job.lastSent().key(), 1, "{}").crash().give(pay("user:ada", "1"));
     assertThat(job.sent()).hasSize(1);
-    assertThat(job.facts(RunEvent.JobRecalled.class)).hasSize(2);
+    assertThat(job.facts(RunEvent.JobRecalled.class)).as("a poll is not journalled").hasSize(1);
     assertThat(job.give(pay("user:ada", "2")).sent()).hasSize(2);
   }
 

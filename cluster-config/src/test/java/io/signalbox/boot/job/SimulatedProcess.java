@@ -1,0 +1,310 @@
+package io.signalbox.boot.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.jobs.ModelRequestFingerprint;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobDelivery;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * One start of an agent, with the part that the HTTP endpoints play in its requests. It keeps
+ * nothing from earlier starts. A request that it leaves behind when it is killed stays held.
+ */
+final class SimulatedProcess {
+  private static final int HOLD_MILLIS = 4_000;
+
+  /**
+   * A result that a conversation received.
+   *
+   * @param noticed whether the result said that it belongs to an earlier call
+   * @param paidBefore the payments that had taken place when the conversation asked
+   */
+  record Received(int conversation, int amount, String text, boolean noticed, int paidBefore) {}
+
+  /** The answer to a tool request: a result, or else the call that is not done yet. */
+  private record Answer(long call, Optional<String> text, boolean noticed) {}
+
+  final List<Received> received = new ArrayList<>();
+  int finished;
+  int refusals;
+  boolean replayedOwnReply;
+ boolean reachedLastResponse;
+
+  private final SimulatedJob job;
+  private final AgentScenario scenario;
+  private final AgentScenario.Client client;
+  private final Random random;
+  private final int start;
+  private final List<Long> replies = new ArrayList<>();
+  private boolean killed;
+  private int requestId;
+
+  SimulatedProcess(SimulatedJob job, AgentScenario scenario, Random random, int start) {
+    this.job = job;
+    this.scenario = scenario;
+    this.client = scenario.client();
+    this.random = random;
+    this.start = start;
+    for (int i = 0; i < (scenario.parallel() ? scenario.work().size() : 1); i++) {
+      Conversation conversation = new Conversation(i);
+      later(random.nextBoolean() ? 20 : 3_000, conversation::think);
+    }
+  }
+
+  void kill() {
+    job.log("is killed");
+    killed = true;
+  }
+
+  private void later(int maxMillis, Runnable action) {
+    job.after(
+        1 + random.nextInt(maxMillis),
+        () -> {
+          if (!killed) {
+            action.run();
+          }
+        });
+  }
+
+  private Optional<String> process(boolean isTool) {
+    return switch (client.identity()) {
+      case PROCESS_HEADER -> Optional.of(JobRequest.PROCESS + start);
+      case SESSION -> Optional.of("session:" + start).filter(_ -> isTool);
+      case SESSION_PER_CALL -> Optional.of("session:" + job.newId()).filter(_ -> isTool);
+      case CONNECTION, NONE -> Optional.empty();
+    };
+  }
+
+  private JobRequest.Sender sender() {
+    boolean keepsConnection = client.identity() == AgentScenario.Identity.CONNECTION;
+    return new JobRequest.Sender(Optional.of(keepsConnection ? "of " + start : job.newId()), false);
+  }
+
+  /** One tool request, which is held until it has a result or its time is over. */
+  private final class HeldRequest {
+    private final String ticket = job.newId();
+    private final Optional<String> process = process(true);
+    private final JobRequest.Tool request;
+    private final Consumer<Answer> onAnswer;
+    private long call;
+    private boolean noticed;
+    private boolean answered;
+
+    HeldRequest(ModelToolCall wanted, Consumer<Answer> onAnswer) {
+      this.onAnswer = onAnswer;
+      int id = client.identity() == AgentScenario.Identity.SESSION_PER_CALL ? 1 : ++requestId;
+      request =
+          new JobRequest.Tool(
+              wanted.name(),
+              wanted.name(),
+              wanted.arguments(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.of(
+                  new JobRequest.ToolClient(
+                      Optional.of(wanted.id()).filter(_ -> client.callIds()),
+                      Integer.toString(id),
+                      job.now().plusMillis(HOLD_MILLIS),
+                      Optional.empty())),
+              Optional.of(sender()));
+    }
+
+    long send() {
+      submit(request);
+      job.after(HOLD_MILLIS, () -> answer(Optional.empty()));
+      return call;
+    }
+
+    private void submit(JobRequest.Tool next) {
+      Optional<RunReply.IsCall> reply = job.submit(next, process, ticket);
+      if (reply.isEmpty()) {
+        refusals++;
+        answered = true;
+        return;
+      }
+      call = reply.get().call();
+      JobDelivery delivery = reply.get().delivery().orElseThrow();
+      noticed |= delivery.notice().isPresent();
+      delivery
+          .confirmSince()
+          .ifPresentOrElse(
+              since ->
+                  job.whenSettled(
+                      call,
+                      _ -> {
+                        if (!answered) {
+                          submit(request.collecting(new JobRequest.Collection(call, since)));
+                        }
+                      }),
+              () -> answer(Optional.of(result(reply.get()).asText())));
+    }
+
+    private void answer(Optional<String> text) {
+      if (!answered) {
+        answered = true;
+        later(30, () -> onAnswer.accept(new Answer(call, text, noticed)));
+      }
+    }
+  }
+
+  private static JsonNode result(RunReply.IsCall call) {
+    return ((Outcome.Succeeded) call.outcome().orElseThrow()).result();
+  }
+
+  /** A conversation whose model asks for each round's calls until it has seen their results. */
+  private final class Conversation {
+    private final int number;
+    private final ArrayNode messages = Json.MAPPER.createArrayNode();
+    private final List<Integer> missing = new ArrayList<>();
+    private int round = -1;
+    private int paidBefore;
+
+    Conversation(int number) {
+      this.number = number;
+      String prompt =
+          switch (scenario.prompts()) {
+            case DISTINCT -> "Serve customer " + number;
+            case IDENTICAL -> "Serve the next customer";
+            case TIMESTAMPED -> "Serve customer %d. Started at 10:00:0%d".formatted(number, start);
+            case REWORDED_AT_EACH_START ->
+                "Serve customer %d, in wording %d".formatted(number, start);
+          };
+      messages.addObject().put("role", "user").put("content", prompt);
+    }
+
+    void think() {
+      List<List<Integer>> rounds = scenario.work().get(number);
+      if (missing.isEmpty() && ++round < rounds.size()) {
+        missing.addAll(rounds.get(round));
+        paidBefore =
+            (int)
+                received.stream()
+                    .filter(it -> it.conversation() == number && it.amount() > 0)
+                    .count();
+      }
+      reachedLastResponse |= missing.isEmpty();
+ ObjectNode response = Json.object();
+      ObjectNode message =
+          response.putArray("choices").addObject().putObject("message").put("role", "assistant");
+      for (int i = 0; i < missing.size(); i++) {
+        int amount = missing.get(i);
+        message
+            .withArrayProperty("tool_calls")
+            .addObject()
+            .put("id", "call_" + (client.repeatsIds() ? i : job.newId()))
+            .putObject("function")
+            .put("name", amount == 0 ? SimulatedJob.READ : SimulatedJob.WRITE)
+            .put("arguments", amount == 0 ? "{}" : "{\"amount\":" + amount + "}");
+      }
+      if (client.modelInJob()) {
+        ask(response);
+      } else {
+        later(client.callIds() ? 2_000 : 20, () -> act(message));
+      }
+    }
+
+    /** The simulated provider answers with the response that the call's arguments carry. */
+    private void ask(JsonNode response) {
+      ModelRequestFingerprint print =
+          ModelRequestFingerprint.of(
+              Json.object().put("model", "m").<ObjectNode>set("messages", messages), job.now());
+      JobRequest request =
+          new JobRequest.Model(
+              "m",
+              print.digest(),
+              Json.object().put("model", "m").set("request", response),
+              print.recentCalls(), print.formerDigest(),
+              Optional.of(print.conversation()),
+              Optional.of(sender()));
+      job.submit(request, process(false), job.newId())
+          .ifPresentOrElse(
+              it -> {
+                job.log("conversation " + number + " gets response " + it.call());
+                replayedOwnReply |= replies.contains(it.call());
+                replies.add(it.call());
+                job.whenSettled(
+                    it.call(),
+                    done -> later(30, () -> act(result(done).at(ChatFormat.MESSAGE_POINTER))));
+              },
+              () -> refusals++);
+    }
+
+    private void act(JsonNode message) {
+      messages.add(message);
+      List<ModelToolCall> calls = ModelToolCall.fromMessage(message);
+      if (calls.isEmpty()) {
+        finished++;
+        if (!scenario.parallel() && finished < scenario.work().size()) {
+          later(50, new Conversation(finished)::think);
+        }
+        return;
+      }
+      List<String> outstanding = new ArrayList<>(calls.stream().map(ModelToolCall::id).toList());
+      for (ModelToolCall call : calls) {
+        ObjectNode slot = messages.addObject().put("role", "tool").put("tool_call_id", call.id());
+        later(
+            20,
+            () ->
+                call(
+                    call,
+                    text -> {
+                      slot.put(
+                          "content",
+                          client.wrapsResults()
+                              ? Json.object().put("type", "text").put("text", text).toString()
+                              : text);
+                      outstanding.remove(call.id());
+                      if (outstanding.isEmpty()) {
+                        think();
+                      }
+                    }));
+      }
+    }
+
+    private void call(ModelToolCall wanted, Consumer<String> onText) {
+      long call =
+          new HeldRequest(
+                  wanted,
+                  answer -> {
+                    if (answer.text().isPresent()) {
+                      onText.accept(receive(wanted, answer.text().get(), answer.noticed()));
+                      return;
+                    }
+                    switch (client.waiting()) {
+                      case CLIENT_POLLS -> call(wanted, onText);
+                      case MODEL_ASKS_AGAIN -> onText.accept(JobRequest.NOT_YET);
+                      case GATEWAY_SUBSTITUTES ->
+                          job.whenSettled(
+                              answer.call(),
+                              it ->
+                                  later(
+                                      5,
+                                      () ->
+                                          onText.accept(
+                                              receive(wanted, result(it).asText(), false))));
+                    }
+                  })
+              .send();
+      job.log("conversation " + number + " requests " + wanted.arguments() + ": call " + call);
+    }
+
+    private String receive(ModelToolCall wanted, String text, boolean noticed) {
+      int amount = wanted.arguments().path("amount").asInt();
+      job.log("conversation " + number + " receives " + text + (noticed ? " with a notice" : ""));
+      missing.remove(Integer.valueOf(amount));
+      received.add(new Received(number, amount, text, noticed, paidBefore));
+      return noticed ? JobDelivery.REPEATED + "\n" + text : text;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.signalbox.protocol.job;
+
+import java.util.Optional;
+
+/**
+ * Tells the tool endpoint how to hand over the result of a job's call.
+ *
+ * @param confirmSince present if the endpoint must send {@link JobRequest.Collection} before it
+ *     hands over the result; it is the position in the history at which the request was matched
+ * @param notice present if the result must say that it belongs to an earlier request
+ */
+public record JobDelivery(Optional<Long> confirmSince, Optional<Notice> notice) {
+  /** Clients put this text into transcripts, where the gateway recognizes it. */
+  public static final String REPEATED =
+      "This call was not made again. The result is that of an equal, earlier call in this job.";
+
+  /** The place of {@link #REPEATED} in a result. */
+  public enum Notice {
+    /** The notice starts the result's text. */
+    LEADING,
+    /** The notice is a last block of its own, because a recovering program may parse the first. */
+    TRAILING
+  }
+}

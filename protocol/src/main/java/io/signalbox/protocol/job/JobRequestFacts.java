@@ -1,0 +1,28 @@
+package io.signalbox.protocol.job;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The journalled facts about one request to a job, by which later requests are matched.
+ *
+ * @param connection the client's connection, if it is known
+ * @param slots the tool calls of model responses that the requested call answers
+ * @param shown the tool calls whose recorded results the request's transcript contains
+ * @param deliveredTo present if the event only records that the result was handed to a client; it
+ *     is the client's id for the request
+ */
+public record JobRequestFacts(
+    Optional<String> connection, List<Slot> slots, List<Long> shown, Optional<String> deliveredTo) {
+  public JobRequestFacts {
+    slots = List.copyOf(slots);
+    shown = List.copyOf(shown);
+  }
+
+  /**
+   * The place of one tool call in a model response.
+   *
+   * @param reply the number of the model call in the job
+   */
+  public record Slot(long reply, int index) {}
+}

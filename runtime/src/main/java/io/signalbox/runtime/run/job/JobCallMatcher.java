@@ -1,0 +1,295 @@
+package io.signalbox.runtime.run.job;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.job.JobDelivery;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.JobRequestFacts.Slot;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.runtime.run.state.JobCallRequests.Request;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Matches a tool request to one of a job's calls (decision 28).
+ *
+ * <p>Each tool call in a model's response is a slot. A slot is due when the response has been
+ * handed out, and the next request that fits it claims it. The journal records which call answers
+ * the slot, so a replayed response leads to the same calls, while the slots of a new response lead
+ * to new ones. A request that fits no due slot polls for a result or comes from code.
+ */
+public final class JobCallMatcher {
+  private final JobHistory history;
+  private final JobToolRequest request;
+  private final JobRequest.Tool tool;
+  private final Request sender;
+  private final List<JobCall> equalCalls;
+
+  public JobCallMatcher(JobHistory history, JobToolRequest request) {
+    this.history = history;
+    this.request = request;
+    this.tool = request.tool();
+    this.sender = request.sender();
+    this.equalCalls = history.equalCalls(tool.tool(), tool.arguments());
+  }
+
+  public JobCallMatch match() {
+    if (tool.key().isPresent()) {
+      return matchKey(JobCallNames.withKey(tool, tool.key().get()));
+    }
+    List<Slot> fitting = fittingSlots();
+    List<Slot> identified = fitting.stream().filter(this::hasCallId).toList();
+    List<Slot> slots =
+        prefer(
+            identified.isEmpty() ? fitting : identified,
+            it -> !history.get(it.reply()).lastRequest().isFromOtherProcess(sender));
+    List<Slot> current = slots.stream().filter(it -> !hasContinued(it)).toList();
+    boolean isAwaited = current.stream().anyMatch(history::isClaimed);
+    return slots.stream()
+        .filter(
+            it -> !history.isClaimed(it) && (!hasContinued(it) || (isAwaited && isLeftOver(it))))
+        .findFirst()
+        .map(it -> claim(it, identified.size() == 1))
+        .or(() -> poll(current.isEmpty() ? identified : current))
+        .orElseGet(() -> new JobDirectCallMatcher(history, request, equalCalls).match());
+  }
+
+  private JobCallMatch matchKey(String name) {
+    return history.toolCalls().reversed().stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .<JobCallMatch>map(
+            it -> it.isOpen() ? new JobCallMatch.Polled(it) : JobCallMatch.Replayed.of(it))
+        .orElseGet(
+            () -> new JobCallMatch.Started(name, List.of(), request.details(List.of(), List.of())));
+  }
+
+  private static <T> List<T> prefer(List<T> all, Predicate<T> filter) {
+    List<T> preferred = all.stream().filter(filter).toList();
+    return preferred.isEmpty() ? all : preferred;
+  }
+
+  /** Returns the slots that the request may stand for, most recently handed out first. */
+  private List<Slot> fittingSlots() {
+    List<Slot> slots = new ArrayList<>();
+    for (JobCall reply : history.replies()) {
+      List<ModelToolCall> requested =
+          history.isSuperseded(reply) ? List.of() : history.requestedBy(reply);
+      // A client adds defaults, so the request also fits calls with fewer arguments.
+      requested.stream()
+          .filter(it -> it.matches(tool.called(), tool.arguments()))
+          .min(
+              Comparator.<ModelToolCall>comparingInt(it -> -it.arguments().size())
+                  .thenComparingInt(it -> it.name().length()))
+          .ifPresent(
+              closest ->
+                  IntStream.range(0, requested.size())
+                      .filter(i -> JobHistory.isSameRequest(requested.get(i), closest))
+                      .forEach(i -> slots.add(new Slot(reply.id(), i))));
+    }
+    List<Slot> unspent =
+        slots.stream()
+            .filter(
+                slot ->
+                    history.latestBinding(slot).stream()
+                        .allMatch(it -> !history.isClaimed(slot) || equalCalls.contains(it.call())))
+            .toList();
+    List<Slot> open = unspent.stream().filter(it -> !hasContinued(it)).toList();
+    int size =
+        open.stream().mapToInt(it -> history.requestedAt(it).arguments().size()).max().orElse(0);
+    return unspent.stream()
+        .filter(it -> history.requestedAt(it).arguments().size() >= size)
+        .toList();
+  }
+
+  private boolean hasCallId(Slot slot) {
+    return request.callId().filter(history.requestedAt(slot).id()::equals).isPresent();
+  }
+
+  private boolean hasContinued(Slot slot) {
+    return history.hasContinued(history.get(slot.reply()));
+  }
+
+  /**
+   * Returns whether the slot's conversation got an answer from the job. If the slot is not claimed,
+   * that request claimed an equal slot of another conversation, whose own request is still to come.
+   */
+  private boolean isLeftOver(Slot slot) {
+    return history.children(history.get(slot.reply())).stream()
+        .anyMatch(it -> it.about().path(JobCall.ANSWERED).path(slot.index()).asBoolean());
+  }
+
+  private JobCallMatch claim(Slot slot, boolean isIdentified) {
+    JobCall reply = history.get(slot.reply());
+    JobTranscript transcript = new JobTranscript(history, slot, request.readOnly());
+    List<Slot> slots = new ArrayList<>(List.of(slot));
+    transcript.repeatedBy(slot).stream()
+        .filter(it -> history.bindings(it).isEmpty())
+        .forEach(slots::add);
+    List<JobHistory.Binding> bindings =
+        history.bindings(slot).stream().filter(it -> equalCalls.contains(it.call())).toList();
+    Optional<JobCall> known =
+        bindings.stream()
+            .filter(it -> !isSpent(it, reply))
+            .map(JobHistory.Binding::call)
+            .findFirst()
+            .or(() -> transcript.awaitedBy(slot).map(it -> isIdentified ? it : owedInsteadOf(it)))
+            .or(() -> awaitedByUnlinked(reply));
+    if (known.isPresent()) {
+      return new JobCallMatch.Replayed(known.get(), slots, Optional.empty());
+    }
+    JobRestartCheck check =
+        new JobRestartCheck(history, tool.tool(), tool.arguments(), sender, Optional.of(reply));
+    List<JobCall> unexplained = request.readOnly() ? List.of() : check.unexplained();
+    Optional<JobCall> beforeRestart =
+        unexplained.stream().filter(it -> check.isEqual(it) && check.hasSameTask(it)).findFirst();
+    if (beforeRestart.isPresent() && bindings.isEmpty()) {
+      return new JobCallMatch.Replayed(
+          beforeRestart.get(),
+          slots,
+          Optional.of(JobDelivery.Notice.LEADING)
+              .filter(_ -> !check.hasSameRoot(beforeRestart.get())));
+    }
+    // The same session has received this response again. That is a second conversation if the
+    // first one has ended, and may otherwise be a new start of the first.
+    List<JobCall> confirmed = new ArrayList<>(transcript.abandoned());
+    if (!history.hasEnded(reply)) {
+      bindings.stream()
+          .map(JobHistory.Binding::call)
+          .filter(it -> !it.hasFailed())
+          .forEach(confirmed::add);
+    }
+    ObjectNode details =
+        confirmed.isEmpty()
+            ? request.details(unexplained, isIdentified ? List.of() : possiblyPolled(check, reply))
+            : request.details(confirmed, List.of()).put(JobCall.CONFIRMED, true);
+    return new JobCallMatch.Started(
+        JobCallNames.forSlot(history, tool, slot), slots, details.put(JobCall.REPLY, reply.id()));
+  }
+
+  /**
+   * Returns whether the sender has already used this answer to the slot and gone on. A connection
+   * is weaker evidence than a name or a session, so that conversation must also have ended.
+   */
+  private boolean isSpent(JobHistory.Binding binding, JobCall reply) {
+    Request earlier = binding.claim().by();
+    return binding.call().isTracked()
+        && !binding.call().isOwed()
+        && earlier.isFromSameProcess(sender)
+        && (history.hasEnded(reply)
+            || (!sender.process().isEmpty()
+                && sender.process().equals(earlier.process())
+                && !history.children(reply).isEmpty()));
+  }
+
+  /** If the results of equal calls were exchanged, the awaited one went to another conversation. */
+  private JobCall owedInsteadOf(JobCall awaited) {
+    return awaited.isOwed() ? awaited : findOwedLike(awaited).orElse(awaited);
+  }
+
+  /** Finds an owed equal call that also came from a model response, or also did not. */
+  private Optional<JobCall> findOwedLike(JobCall delivered) {
+    return equalCalls.stream()
+        .filter(it -> it.isOwed() && !it.lastRequest().isFromOtherProcess(sender))
+        .filter(it -> it.claims().isEmpty() == delivered.claims().isEmpty())
+        .findFirst();
+  }
+
+  /** A transcript in a form that hides its tool calls may be waiting for any owed call. */
+  private Optional<JobCall> awaitedByUnlinked(JobCall reply) {
+    return equalCalls.stream()
+        .filter(it -> reply.about().has(JobCall.WAITING) && it.isOwed())
+        .findFirst();
+  }
+
+  /**
+   * Returns the equal calls that the request may be polling for. A slot stays due if its response
+   * never reached the agent, and a poll for the call of a later response then fits it.
+   */
+  private List<JobCall> possiblyPolled(JobRestartCheck check, JobCall reply) {
+    return equalCalls.stream()
+        .filter(it -> !it.hasFailed() && !it.isFirstRequestHeld(request.now()))
+        .filter(
+            it ->
+                !history.hasContinued(reply)
+                    && check.ownersOf(it).stream()
+                        .anyMatch(
+                            owner ->
+                                owner.lastSeq() > reply.lastSeq()
+                                    && !history.hasContinued(owner)
+                                    && (owner.name().equals(reply.name())
+                                        || !owner
+                                            .lastRequest()
+                                            .isFromSameProcess(reply.lastRequest()))))
+        .toList();
+  }
+
+  /** Matches a request that repeats one for a slot whose result the model has not received. */
+  private Optional<JobCallMatch> poll(List<Slot> slots) {
+    List<JobCall> calls =
+        slots.stream()
+            .flatMap(it -> history.latestBinding(it).stream())
+            .map(JobHistory.Binding::call)
+            .sorted(Comparator.comparingLong(JobCall::id))
+            .toList();
+    if (calls.isEmpty()) {
+      return Optional.empty();
+    }
+    return calls.stream()
+        .filter(JobCall::isOwed)
+        .findFirst()
+        .or(() -> hasCallId(slots.getFirst()) ? Optional.empty() : findOwedLike(calls.getFirst()))
+        .<JobCallMatch>map(JobCallMatch.Polled::new)
+        .or(
+            () ->
+                calls.stream()
+                    .filter(it -> !it.isDeliveredTo(sender))
+                    .findFirst()
+                    .or(() -> Optional.of(calls.getLast()).filter(_ -> !request.readOnly()))
+                    .map(JobCallMatch.Replayed::of));
+  }
+
+  /**
+   * Returns whether a restart has overtaken a request that was held since the given position. Its
+   * sender is then gone, and the result is still owed to the new process.
+   */
+  public boolean isOvertaken(JobCall call, long since) {
+    return history.requests().anyMatch(it -> it.seq() >= since && it.isFromOtherProcess(sender))
+        || call.claims().stream()
+            .map(it -> history.get(it.slot().reply()))
+            .anyMatch(it -> it.lastSeq() >= since && it.firstRequest().seq() < since);
+  }
+
+  /** Returns the call for a request that waited for a result which another request has taken. */
+  public Optional<JobCallMatch> findReplacement(JobCall taken) {
+    if (taken.claims().stream().anyMatch(it -> hasCallId(it.slot()))) {
+      return Optional.empty();
+    }
+    // The client may have given up on this request, so it never starts a call.
+    return findOwedLike(taken)
+        .<JobCallMatch>map(JobCallMatch.Polled::new)
+        .or(
+            () ->
+                Optional.of(taken)
+                    .filter(it -> it.claims().isEmpty() && it.isDeliveredTo(sender))
+                    .map(_ -> new JobDirectCallMatcher(history, request, equalCalls).match())
+                    .filter(
+                        it ->
+                            it instanceof JobCallMatch.Replayed other
+                                && !other.call().isDeliveredTo(sender)));
+  }
+
+  /** Returns whether a result that another request has taken must say so. */
+  public boolean needsNotice(JobCall taken) {
+    return taken.claims().isEmpty()
+        && !request.readOnly()
+        && taken
+            .delivery()
+            .filter(it -> it.requestId().equals(Optional.of(request.requestId())))
+            .filter(_ -> request.callId().isPresent())
+            .isEmpty();
+  }
+}

@@ -1,0 +1,214 @@
+package io.signalbox.runtime.run.job;
+
+import io.signalbox.protocol.job.JobDelivery.Notice;
+import io.signalbox.runtime.run.state.JobCallRequests;
+import io.signalbox.runtime.run.state.JobCallRequests.Request;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Matches a tool request that no model response in the job asked for, such as one from code or from
+ * an agent whose model is elsewhere. It goes by the sender, the client's ids and whether a result
+ * was delivered.
+ *
+ * @param equalCalls the calls with the same tool and arguments, oldest first
+ */
+record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<JobCall> equalCalls) {
+
+  JobCallMatch match() {
+    return sameCallId()
+        .or(this::afterReplayedReply)
+        .or(this::ofEarlierProcess)
+        .or(this::owed)
+        .or(this::delivered)
+        .orElseGet(this::start);
+  }
+
+  private boolean hasCallId() {
+    return request.callId().isPresent();
+  }
+
+  private boolean wasDeliveredForSameId(JobCall call) {
+    return call.delivery()
+        .flatMap(JobCallRequests.Delivery::requestId)
+        .equals(Optional.of(request.requestId()));
+  }
+
+  private boolean wasStartedForSameId(JobCall call) {
+    return call.about().path(JobCall.REQUEST_ID).asText().equals(request.requestId());
+  }
+
+  private static JobCallMatch replay(JobCall call, Optional<Notice> notice) {
+    return new JobCallMatch.Replayed(call, List.of(), notice);
+  }
+
+  private Optional<JobCallMatch> sameCallId() {
+    return equalCalls.stream()
+        .filter(
+            it ->
+                hasCallId()
+                    && (wasDeliveredForSameId(it) || (it.isOwed() && wasStartedForSameId(it))))
+        .findFirst()
+        .map(it -> it.isOwed() ? new JobCallMatch.Polled(it) : JobCallMatch.Replayed.of(it));
+  }
+
+  /** A model that asks in prose has just been replayed, so the call that followed it is too. */
+  private Optional<JobCallMatch> afterReplayedReply() {
+    return history.replies().stream()
+        .limit(1)
+        .flatMap(
+            reply ->
+                equalCalls.stream()
+                    .filter(it -> it.id() > reply.id() && it.lastSeq() < reply.lastSeq())
+                    .filter(it -> it.claims().isEmpty() && !hasCallId()))
+        .findFirst()
+        .map(JobCallMatch.Replayed::of);
+  }
+
+  /** A restarted process receives the equal calls of its predecessor in their order. */
+  private Optional<JobCallMatch> ofEarlierProcess() {
+    if (request.readOnly() && hasCallId()) {
+      return Optional.empty();
+    }
+    Optional<JobCall> next =
+        equalCalls.stream()
+            .filter(it -> !it.isDeliveredTo(request.sender()))
+            .filter(it -> !request.readOnly() || !isStale(it))
+            .filter(it -> !hasCallId() || !it.hasFailed())
+            .findFirst();
+    return next.filter(it -> it.lastRequest().isFromOtherProcess(request.sender()))
+        .filter(
+            it ->
+                it.delivery()
+                    .filter(last -> last.to().isFromSameProcess(request.sender()))
+                    .isEmpty())
+        .map(it -> replay(it, Optional.of(Notice.LEADING).filter(_ -> hasCallId())));
+  }
+
+  /** Returns whether the sender has started a write since the read was made. */
+  private boolean isStale(JobCall read) {
+    return history.toolCalls().stream()
+        .anyMatch(
+            it ->
+                it.id() > read.id()
+                    && !it.about().has(JobCall.READS)
+                    && (hasCallId() || it.firstRequest().isFromSameProcess(request.sender())));
+  }
+
+  private Optional<JobCallMatch> owed() {
+    List<JobCall> owed =
+        equalCalls.stream()
+            .filter(it -> it.isOwed() && !(request.readOnly() && isStale(it)))
+            .toList();
+    List<JobCall> joinable = owed.stream().filter(it -> !runsInParallel(it)).toList();
+    if (joinable.isEmpty() && !owed.isEmpty()) {
+      return Optional.of(start());
+    }
+    return joinable.stream()
+        .min(Comparator.comparing(it -> !wasStartedForSameId(it)))
+        .map(JobCallMatch.Polled::new);
+  }
+
+  /** Returns whether another request of the same agent is evidently still waiting for the call. */
+  private boolean runsInParallel(JobCall call) {
+    return call.isFirstRequestHeld(request.now())
+        && !wasStartedForSameId(call)
+        && (hasCallId() || call.lastRequest().isFromSameProcess(request.sender()))
+        && call.lastSeq() == call.firstRequest().seq();
+  }
+
+  /** Matches a request whose equal calls have all been delivered. */
+  private Optional<JobCallMatch> delivered() {
+    Optional<JobCall> last =
+        equalCalls.stream()
+            .filter(it -> !it.isOwed())
+            .max(
+                Comparator.comparingLong(
+                    it -> it.delivery().map(d -> d.to().seq()).orElse(it.lastSeq())));
+    if (last.isEmpty()) {
+      return Optional.empty();
+    }
+    if (request.readOnly()) {
+      return deliveredRead(last.get());
+    }
+    if (!last.get().isTracked()) {
+      return Optional.of(replay(last.get(), Optional.of(Notice.LEADING).filter(_ -> hasCallId())));
+    }
+    if (hasCallId()) {
+      return Optional.empty();
+    }
+    return equalCalls.stream()
+        .filter(it -> !it.isDeliveredTo(request.sender()))
+        .min(Comparator.comparing(it -> !wasStartedForSameId(it)))
+        .map(it -> replay(it, Optional.of(Notice.TRAILING)))
+        // A client that sends a request again after a lost response keeps its id.
+        .or(
+            () ->
+                last.filter(this::wasDeliveredForSameId)
+                    .map(it -> replay(it, Optional.of(Notice.LEADING))));
+  }
+
+  /** A read is replayed only for a sender that may be a restarted program. */
+  private Optional<JobCallMatch> deliveredRead(JobCall last) {
+    boolean hasNewReply = history.replies().stream().anyMatch(it -> it.id() > last.lastSeq());
+    return equalCalls.stream()
+        .filter(_ -> !hasCallId() && !hasNewReply && !request.sender().isNamed())
+        .filter(
+            it -> !it.isDeliveredTo(request.sender()) && wasStartedForSameId(it) && !isStale(it))
+        .findFirst()
+        .map(it -> replay(it, Optional.of(Notice.TRAILING)));
+  }
+
+  /**
+   * Returns the equal calls that a request with a new call id may repeat, because no evidence ties
+   * them to its sender. A question to a person accounts for one such call.
+   */
+  private List<JobCall> unaccounted() {
+    Request sender = request.sender();
+    Map<Boolean, List<JobCall>> isOwn =
+        equalCalls.stream()
+            .filter(it -> !it.hasFailed() && !(it.isOwed() && runsInParallel(it)))
+            .collect(
+                Collectors.partitioningBy(
+                    it -> it.isDeliveredTo(sender) || it.lastRequest().isFromSameProcess(sender)));
+    long asked =
+        isOwn.get(true).stream()
+            .filter(
+                it ->
+                    it.about().has(JobCall.CONFIRMED)
+                        && it.firstRequest().isFromSameProcess(sender))
+            .count();
+    return isOwn.get(false).stream().skip(asked).toList();
+  }
+
+  private JobCallMatch start() {
+    List<JobCall> unaccounted = hasCallId() ? unaccounted() : List.of();
+    if (!unaccounted.isEmpty()) {
+      return new JobCallMatch.Started(
+          JobCallNames.withoutReply(request.tool()),
+          List.of(),
+          request.details(unaccounted, List.of()).put(JobCall.CONFIRMED, true));
+    }
+    JobRestartCheck check =
+        new JobRestartCheck(
+            history,
+            request.tool().tool(),
+            request.tool().arguments(),
+            request.sender(),
+            Optional.empty());
+    // A call id comes from a model, which may have reworded a call that was reported as pending.
+    List<JobCall> reworded =
+        history.toolCalls().stream()
+            .filter(it -> hasCallId() && it.target().equals(request.tool().tool()))
+            .filter(
+                it -> !it.hasFailed() && it.wasReportedPending(request.now()) && !check.isEqual(it))
+            .toList();
+    return new JobCallMatch.Started(
+        JobCallNames.withoutReply(request.tool()),
+        List.of(),
+        request.details(request.readOnly() ? List.of() : check.unexplained(), reworded));
+  }
+}

@@ -1,0 +1,222 @@
+package io.signalbox.runtime.run.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.runtime.run.state.JobCallRequests;
+import io.signalbox.runtime.run.state.JobCallRequests.Request;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the earlier calls that a new call may repeat. An earlier call of the same tool is one of
+ * them unless it is in the requester's own transcript, or evidently belongs to another conversation
+ * and not to this one before a restart.
+ */
+public final class JobRestartCheck {
+  private final JobHistory history;
+  private final String tool;
+  private final String prefix;
+  private final Request sender;
+  private final List<JobCall> path;
+  private final Set<Long> pathIds = new HashSet<>();
+  private final Map<Long, List<JobCall>> owners;
+
+  /** Creates the check for a request, which the given response asked for, if any. */
+  JobRestartCheck(
+      JobHistory history,
+      String tool,
+      JsonNode arguments,
+      Request sender,
+      Optional<JobCall> reply) {
+    this.history = history;
+    this.tool = tool;
+    this.prefix = JobCallNames.prefix(tool, arguments);
+    this.sender = sender;
+    this.path = reply.map(history::path).orElse(List.of());
+    this.owners = history.owners();
+    path.forEach(it -> pathIds.add(it.id()));
+  }
+
+  /** Creates the check for a call that the job has already accepted. */
+  public static JobRestartCheck of(JobHistory history, JobCall call) {
+    return new JobRestartCheck(
+        history,
+        call.target(),
+        call.arguments(),
+        call.firstRequest(),
+        history.find(call.about().path(JobCall.REPLY).asLong()));
+  }
+
+  /**
+   * Returns whether a poll for this call is news. That is so if the call was taken for a possible
+   * poll of another one, whose result has been delivered since the last request.
+   */
+  public static boolean isExplainedByPoll(JobHistory history, JobCall call) {
+    return exchangedAt(history, call).filter(it -> it > call.lastSeq()).isPresent()
+        || call.about()
+            .path(JobCall.POLLED)
+            .valueStream()
+            .flatMap(it -> history.get(it.asLong()).delivery().stream())
+            .anyMatch(it -> it.to().seq() > call.lastSeq());
+  }
+
+  /**
+   * Returns the position at which a waiting call's conversation went on with the result of an equal
+   * call. A later poll then comes from that call's conversation, so both are alive.
+   */
+  private static Optional<Long> exchangedAt(JobHistory history, JobCall call) {
+    return call.claims().stream()
+        .filter(_ -> call.isOpen() && call.about().has(JobCall.EARLIER))
+        .map(JobCallRequests.Claim::slot)
+        .flatMap(
+            slot ->
+                history.children(history.get(slot.reply())).stream()
+                    .filter(it -> it.about().path(JobCall.SEEN).path(slot.index()).asBoolean()))
+        .map(JobCall::id)
+        .findFirst();
+  }
+
+  /** Returns the calls that are not known to be distinct from the request, oldest first. */
+  List<JobCall> unexplained() {
+    if (path.isEmpty() && sender.process().isEmpty() && history.replies().isEmpty()) {
+      return List.of();
+    }
+    return history.toolCalls().stream()
+        .filter(it -> it.target().equals(tool) && !it.hasFailed())
+        .filter(it -> ownersOf(it).stream().noneMatch(owner -> pathIds.contains(owner.id())))
+        .filter(it -> !isDistinct(it))
+        .toList();
+  }
+
+  /** Returns the earlier calls that an accepted call may still repeat, newest first. */
+  public List<JobCall> remainingFor(JobCall call) {
+    List<JobCall> recorded = list(call, JobCall.EARLIER);
+    if (recorded.isEmpty() || !call.isTracked() || call.about().has(JobCall.CONFIRMED)) {
+      return recorded;
+    }
+    if (exchangedAt(history, call).filter(it -> call.lastSeq() > it).isPresent()) {
+      return List.of();
+    }
+    return Stream.concat(
+            list(call, JobCall.POLLED).stream()
+                .filter(it -> !it.hasFailed() && !isWantedBesides(call, it)),
+            unexplained().reversed().stream().filter(it -> it.id() < call.id()))
+        .distinct()
+        .toList();
+  }
+
+  private List<JobCall> list(JobCall call, String detail) {
+    return call.about().path(detail).valueStream().map(it -> history.get(it.asLong())).toList();
+  }
+
+  /** Returns whether a later request can still show that the calls are distinct. */
+  public boolean canBeExplained(JsonNode details, List<JobCall> earlier) {
+    return !details.has(JobCall.CONFIRMED)
+        && earlier.stream()
+            .noneMatch(
+                it ->
+                    it.lastRequest().isFromOtherProcess(sender)
+                        && ownersOf(it).stream()
+                            .allMatch(owner -> owner.lastRequest().isFromOtherProcess(sender)));
+  }
+
+  /** Returns whether the earlier call's conversation is silent because it waits for the job. */
+  public boolean isWaitingForJob(JobCall earlier) {
+    return earlier.isOpen()
+        || ownersOf(earlier).stream()
+            .map(history::latestBelow)
+            .anyMatch(
+                latest ->
+                    latest.isOpen()
+                        || history.toolCalls().stream()
+                            .anyMatch(
+                                it ->
+                                    it.isOpen()
+                                        && !it.about().has(JobCall.EARLIER)
+                                        && ownersOf(it).contains(latest)));
+  }
+
+  /** Returns whether a second requester has appeared, so that the request was not a poll. */
+  private boolean isWantedBesides(JobCall call, JobCall polled) {
+    if (!path.isEmpty() && history.hasContinued(path.getLast())) {
+      return true;
+    }
+    return polled
+        .delivery()
+        .filter(
+            it ->
+                it.to().seq() < call.id()
+                    ? ownersOf(polled).stream().anyMatch(history::hasContinued)
+                    : it.requestId().isEmpty() || call.lastSeq() > it.to().seq())
+        .isPresent();
+  }
+
+  List<JobCall> ownersOf(JobCall call) {
+    return owners.getOrDefault(call.id(), List.of());
+  }
+
+  boolean isEqual(JobCall call) {
+    return call.name().startsWith(prefix) && !JobCallNames.hasKey(call);
+  }
+
+  /** Returns whether the call was made for the requester's task, or by an earlier version. */
+  boolean hasSameTask(JobCall call) {
+    return !call.about().has(JobCall.CALLED)
+        || (!sharesProcess(call)
+            && ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast())));
+  }
+
+  /** Returns whether the call's conversation began with the same response as the requester's. */
+  boolean hasSameRoot(JobCall call) {
+    return ownersOf(call).stream()
+        .anyMatch(it -> pathIds.contains(history.path(it).getFirst().id()));
+  }
+
+  /** Returns whether the call's conversation has exactly the requester's prompt. */
+  private boolean isTwin(JobCall call) {
+    return !path.isEmpty()
+        && ownersOf(call).stream()
+            .anyMatch(
+                it ->
+                    it.shares(JobCall.OPENING, path.getLast())
+                        && it.shares(JobCall.TASK, path.getLast()));
+  }
+
+  private boolean sharesProcess(JobCall call) {
+    List<Request> own =
+        path.isEmpty() ? List.of(sender) : List.of(sender, path.getLast().lastRequest());
+    return Stream.concat(Stream.of(call), ownersOf(call).stream())
+        .flatMap(it -> it.received().requests().stream())
+        .anyMatch(it -> own.stream().anyMatch(it::isFromSameProcess));
+  }
+
+  private boolean isDistinct(JobCall call) {
+    boolean sharesProcess = sharesProcess(call);
+    // One process may also start its work again, so an identical prompt needs more evidence.
+    if (sharesProcess && !isTwin(call)) {
+      return true;
+    }
+    long began =
+        path.isEmpty()
+            ? sender.seq()
+            : hasSameRoot(call) ? path.getLast().lastSeq() : path.getFirst().id();
+    if (call.lastSeq() > began
+        || ownersOf(call).stream().anyMatch(it -> history.lastActivity(it) > began)) {
+      return true;
+    }
+    return ownersOf(call).stream()
+        .filter(history::hasEnded)
+        .anyMatch(it -> sharesProcess || !mayHaveRestarted(call, it));
+  }
+
+  /** An agent can also be killed after its last response, and then starts the same task again. */
+  private boolean mayHaveRestarted(JobCall call, JobCall owner) {
+    return owner.lastRequest().isFromOtherProcess(sender)
+        || !owner.about().has(JobCall.TASK)
+        || path.isEmpty()
+        || owner.shares(isEqual(call) ? JobCall.SHAPE : JobCall.TASK, path.getLast());
+  }
+}
