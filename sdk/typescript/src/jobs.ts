@@ -19,8 +19,6 @@ interface Called {
   _meta?: { 'io.signalbox/pending'?: { kind?: string; id: string } }
 }
 
-const PROCESS_HEADER = { 'Signalbox-Process': crypto.randomUUID() }
-
 /** An open job. `run` is the ID of its run. */
 export class Job {
   /** Options for OpenAI's client, and for `createOpenAI`. */
@@ -29,11 +27,13 @@ export class Job {
   readonly mcp: { url: string; headers: Record<string, string> }
   /** The approval IDs of interrupted calls that have not been repeated yet, keyed by call. */
   readonly interrupted = new Map<string, string>()
+  /** Opening a job again starts the work again, so each opening counts as a new process. */
+  readonly #process = { 'Signalbox-Process': crypto.randomUUID() }
 
   constructor(readonly client: Client, readonly name: string, readonly run: string) {
     const base = `${client.url}/jobs/${encodeURIComponent(name)}`
-    this.model = { baseURL: `${base}/v1`, apiKey: client.key, defaultHeaders: PROCESS_HEADER, headers: PROCESS_HEADER }
-    this.mcp = { url: `${base}/mcp`, headers: { ...PROCESS_HEADER, Authorization: `Bearer ${client.key}` } }
+    this.model = { baseURL: `${base}/v1`, apiKey: client.key, defaultHeaders: this.#process, headers: this.#process }
+    this.mcp = { url: `${base}/mcp`, headers: { ...this.#process, Authorization: `Bearer ${client.key}` } }
   }
 
   /** Lists the tools that the API key may call. */
@@ -69,7 +69,7 @@ export class Job {
 
   async #rpc<T>(method: string, params: object, hold?: string): Promise<T> {
     const body = { jsonrpc: '2.0', id: 1, method, params }
-    const reply = data(await this.client.api.POST('/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: PROCESS_HEADER }, body })) as { result: T; error?: { message: string } }
+    const reply = data(await this.client.api.POST('/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: this.#process }, body })) as { result: T; error?: { message: string } }
     if (reply.error) throw new SignalboxError(200, reply.error)
     return reply.result
   }

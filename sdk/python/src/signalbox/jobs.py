@@ -1,6 +1,5 @@
 """Durable jobs. When a job is restarted, its completed calls are replayed from the journal."""
 
-import os
 import uuid
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -10,8 +9,6 @@ from typing import Any
 from .client import Client
 from .models import HistoryEvent
 from .wire import SignalboxError, segment
-
-_PROCESS_ID = uuid.uuid4().hex
 
 
 @dataclass(frozen=True)
@@ -42,7 +39,8 @@ class Job:
         self.base_url = f"{client.url}/jobs/{segment(name)}/v1"
         self.mcp_url = f"{client.url}/jobs/{segment(name)}/mcp"
         self.key = client.key
-        self.headers = {"Authorization": f"Bearer {client.key}", "Signalbox-Process": f"{_PROCESS_ID}-{os.getpid()}"}
+        # Opening a job again starts the work again, so each opening counts as a new process.
+        self.headers = {"Authorization": f"Bearer {client.key}", "Signalbox-Process": uuid.uuid4().hex}
         #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
 

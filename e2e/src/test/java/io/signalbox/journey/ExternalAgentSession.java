@@ -11,11 +11,14 @@ import java.util.List;
 /** One process lifetime of an external agent, with its transcript and the endpoints of its job. */
 record ExternalAgentSession(Client client, String job, ArrayNode messages, List<String> headers) {
   static ExternalAgentSession begin(Client client, String job, String prompt, String... headers) {
+    // All sessions share the test's connections, as the processes behind a proxy do.
+    List<String> all = new ArrayList<>(List.of("Via", "1.1 journey"));
+    all.addAll(List.of(headers));
     return new ExternalAgentSession(
         client,
         job,
         Json.MAPPER.createArrayNode().add(Json.object().put("role", "user").put("content", prompt)),
-        List.of(headers));
+        all);
   }
 
   String run() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
 import java.io.IOException;
@@ -133,7 +134,7 @@ class JobsJourney {
   void aModelThatIsAskedAnewGetsTheRecordedResult() throws Exception {
     life("Pay on " + LocalDate.now(ZoneOffset.UTC) + " 10:00").step();
     assertThat(life("Pay on " + LocalDate.now(ZoneOffset.UTC) + " 11:00").step())
-        .containsExactly("payment 1");
+        .containsExactly(JobDelivery.REPEATED + "\npayment 1");
     assertThat(asked).hasValue(2);
   }
 
@@ -289,8 +290,10 @@ class JobsJourney {
         _ ->
             StubOpenAiModel.calls(
                 "workflow_journey_" + name, "{n: %d}".formatted(asked.incrementAndGet())));
-    assertThat(life("Go").step()).isEqualTo(life("Go").step()).containsExactly("payment 1");
-    ExternalAgentSession other = life("Go on");
+    assertThat(life("Go", "Signalbox-Process", "a").step())
+        .isEqualTo(life("Go", "Signalbox-Process", "b").step())
+        .containsExactly("payment 1");
+    ExternalAgentSession other = life("Go on", "Signalbox-Process", "c");
     ModelToolCall want = other.think().getFirst();
     waits(List.of(other.call(want, 1)));
     crews.decide(other.run(), "approve", "yes");

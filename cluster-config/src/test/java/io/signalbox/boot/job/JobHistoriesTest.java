@@ -1,11 +1,12 @@
 package io.signalbox.boot.job;
 
-import java.util.Comparator;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.boot.job.AgentScenario.Identity;
 import io.signalbox.boot.job.AgentScenario.Prompts;
 import io.signalbox.boot.job.SimulatedProcess.Received;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,13 @@ class JobHistoriesTest {
    */
   private enum Undecidable {
     /** Without a process name, a second conversation with the same words is a restart. */
-    IDENTICAL_CONVERSATIONS(Violation.EFFECT_LOST, Violation.FOREIGN_RESULT, Violation.EXCHANGED_RESULT, Violation.NEEDLESS_QUESTION, Violation.STALE_READ),
+    IDENTICAL_CONVERSATIONS(
+        Violation.EFFECT_LOST,
+        Violation.EFFECT_REPEATED,
+        Violation.FOREIGN_RESULT,
+        Violation.EXCHANGED_RESULT,
+        Violation.NEEDLESS_QUESTION,
+        Violation.STALE_READ),
     /** Without a process name, a finished task in other words is the next task. */
     FINISHED_TASK_REWORDED(Violation.EFFECT_REPEATED),
     /** Nothing in equal requests says which conversation sent which. */
@@ -47,7 +54,11 @@ class JobHistoriesTest {
     /** An equal request may be a poll, if the client polls and does not identify itself. */
     POLL_OR_SECOND_REQUEST(Violation.NEEDLESS_QUESTION),
     /** Without model requests, an equal request may be a repetition. The result must say so. */
-    REPETITION_WITHOUT_MODEL(Violation.EFFECT_LOST, Violation.FOREIGN_RESULT, Violation.EXCHANGED_RESULT, Violation.STALE_READ),
+    REPETITION_WITHOUT_MODEL(
+        Violation.EFFECT_LOST,
+        Violation.FOREIGN_RESULT,
+        Violation.EXCHANGED_RESULT,
+        Violation.STALE_READ),
     /** Without model requests or any identity, each request may come from a restarted process. */
     UNKNOWN_SENDER_WITHOUT_MODEL(Violation.NEEDLESS_QUESTION);
 
@@ -61,22 +72,38 @@ class JobHistoriesTest {
       AgentScenario scenario = history.scenario();
       AgentScenario.Client client = scenario.client();
       boolean named = client.identity() == Identity.PROCESS_HEADER;
-      boolean unknown = client.identity() == Identity.NONE || client.identity() == Identity.SESSION_PER_CALL;
+      boolean unknown =
+          client.identity() == Identity.NONE || client.identity() == Identity.SESSION_PER_CALL;
       boolean identical = scenario.prompts() == Prompts.IDENTICAL;
       return switch (this) {
         case IDENTICAL_CONVERSATIONS ->
-            identical && !named && (unknown || scenario.isConcurrent())
+            identical
+                && !named
+                && (unknown || scenario.isConcurrent())
                 && history.starts().stream().anyMatch(it -> it.replayedOwnReply);
         case FINISHED_TASK_REWORDED ->
-            scenario.prompts() == Prompts.REWORDED_AT_EACH_START && !named
-                && history.starts().reversed().stream().skip(1).anyMatch(it -> it.reachedLastResponse);
+            scenario.prompts() == Prompts.REWORDED_AT_EACH_START
+                && !named
+                && history.starts().reversed().stream()
+                    .skip(1)
+                    .anyMatch(it -> it.reachedLastResponse);
         case INTERCHANGEABLE_REQUESTS ->
-            scenario.hasRestart() && scenario.isConcurrent() && (identical || !client.callIds() || !client.modelInJob());
+            scenario.hasRestart()
+                && scenario.isConcurrent()
+                && (identical || !client.callIds() || !client.modelInJob());
         case POLL_OR_SECOND_REQUEST ->
-            client.modelInJob() && !client.callIds() && scenario.isConcurrent() && (unknown || client.identity() == Identity.SESSION);
+            client.modelInJob()
+                && !client.callIds()
+                && scenario.isConcurrent()
+                && (unknown || client.identity() == Identity.SESSION);
         case REPETITION_WITHOUT_MODEL ->
-            !client.modelInJob() && (unknown || scenario.isConcurrent() || (scenario.hasRestart() && (client.callIds() || !named)))
-                && history.starts().stream().flatMap(it -> it.received.stream()).anyMatch(Received::noticed);
+            !client.modelInJob()
+                && (unknown
+                    || scenario.isConcurrent()
+                    || (scenario.hasRestart() && (client.callIds() || !named)))
+                && history.starts().stream()
+                    .flatMap(it -> it.received.stream())
+                    .anyMatch(Received::noticed);
         case UNKNOWN_SENDER_WITHOUT_MODEL -> !client.modelInJob() && unknown;
       };
     }
@@ -111,7 +138,7 @@ class JobHistoriesTest {
 
   @Test
   void everyWantedEffectHappensOnceOrAPersonIsAsked() {
-    check(0, Integer.getInteger("histories", 1_000));
+    check(0, 1_000);
   }
 
   @Test
@@ -133,10 +160,13 @@ class JobHistoriesTest {
         }
       }
       if (!violations.isEmpty()) {
-        failures.add("## %s in seed %d: %s%n%s".formatted(violations, seed, history.scenario(), String.join("\n", history.job().trace)));
+        failures.add(
+            "%s in seed %d: %s%n%s"
+                .formatted(
+                    violations, seed, history.scenario(), String.join("\n", history.job().trace)));
       }
     }
-    failures.forEach(System.out::println); System.out.println("## " + counts + failures.size()); //DEBUG
+    System.out.println("Histories by outcome: " + counts);
     assertThat(failures.stream().min(Comparator.comparingInt(String::length)))
         .as("the shortest of %d wrong histories; all histories: %s", failures.size(), counts)
         .isEmpty();
@@ -187,7 +217,8 @@ class JobHistoriesTest {
         found.add(Violation.NEEDLESS_QUESTION);
       }
     }
-    if (hasRepeatableRequests(scenario) && job.modelCalls > scenario.work().stream().mapToInt(it -> it.size() + 1).sum()) {
+    if (hasRepeatableRequests(scenario)
+        && job.modelCalls > scenario.work().stream().mapToInt(it -> it.size() + 1).sum()) {
       found.add(Violation.REPLY_PAID_TWICE);
     }
     return found;
@@ -199,6 +230,8 @@ class JobHistoriesTest {
         && scenario.client().waiting() != AgentScenario.Waiting.MODEL_ASKS_AGAIN
         && (scenario.client().callIds()
             || (!scenario.isConcurrent()
-                && scenario.work().stream().flatMap(List::stream).allMatch(it -> Set.copyOf(it).size() == it.size())));
+                && scenario.work().stream()
+                    .flatMap(List::stream)
+                    .allMatch(it -> Set.copyOf(it).size() == it.size())));
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.boot.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -151,6 +152,27 @@ final class SimulatedJob {
     return give(new RunInput.JobRequested(request, OWNER, process, ticket))
         .jobAnswer()
         .map(it -> it.toReply(RUN, state));
+  }
+
+  /** Rebuilds the state from a journal that has only the fields which earlier versions wrote. */
+  void replayAsEarlierVersion() {
+    state = RunState.UNSTARTED;
+    for (RunEvent event : journal) {
+      RunEvent old =
+          event instanceof RunEvent.JobAsked it
+              ? new RunEvent.JobAsked(
+                  it.id(),
+                  it.parent(),
+                  it.task(),
+                  it.ticket(),
+                  it.process(),
+                  it.call(),
+                  it.target(),
+                  it.about().<ObjectNode>deepCopy().retain("after", "shown"),
+                  Optional.empty())
+              : event;
+      state = state.after(old, now());
+    }
   }
 
   void whenSettled(long call, Consumer<RunReply.IsCall> onSettled) {

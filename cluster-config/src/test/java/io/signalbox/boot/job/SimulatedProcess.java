@@ -39,7 +39,7 @@ final class SimulatedProcess {
   int finished;
   int refusals;
   boolean replayedOwnReply;
- boolean reachedLastResponse;
+  boolean reachedLastResponse;
 
   private final SimulatedJob job;
   private final AgentScenario scenario;
@@ -194,7 +194,7 @@ final class SimulatedProcess {
                     .count();
       }
       reachedLastResponse |= missing.isEmpty();
- ObjectNode response = Json.object();
+      ObjectNode response = Json.object();
       ObjectNode message =
           response.putArray("choices").addObject().putObject("message").put("role", "assistant");
       for (int i = 0; i < missing.size(); i++) {
@@ -224,7 +224,8 @@ final class SimulatedProcess {
               "m",
               print.digest(),
               Json.object().put("model", "m").set("request", response),
-              print.recentCalls(), print.formerDigest(),
+              print.recentCalls(),
+              print.formerDigest(),
               Optional.of(print.conversation()),
               Optional.of(sender()));
       job.submit(request, process(false), job.newId())

@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
  * @param recentCalls the most recent tool calls in the request
  */
 public record ModelRequestFingerprint(
-    String digest, Optional<String> formerDigest,
+    String digest,
+    Optional<String> formerDigest,
     List<JobRequest.TranscriptCall> recentCalls,
     JobRequest.Conversation conversation) {
   private static final int EXCERPT_LENGTH = 600;
@@ -77,8 +78,9 @@ public record ModelRequestFingerprint(
     } catch (RefusalException _) {
       // Only a provider of the same API understands this request, so it is taken as it is.
       ObjectNode whole = request.body().tree().remove(IGNORED_FIELDS).put("model", request.model());
-      JobRequest.Conversation conversation = ConversationFingerprint.ofOpaque(whole.path(request.api().messagesField()));
-return withNormalizedResults(whole, whole.path("input"), "output", List.of(), conversation);
+      JobRequest.Conversation conversation =
+          ConversationFingerprint.ofOpaque(whole.path(request.api().messagesField()));
+      return withNormalizedResults(whole, whole.path("input"), "output", List.of(), conversation);
     }
   }
 
@@ -123,7 +125,10 @@ return withNormalizedResults(whole, whole.path("input"), "output", List.of(), co
       }
     }
     addExcerpts(recentCalls, lastRound, lastResults);
-    return withNormalizedResults(normalized, lines, "result",
+    return withNormalizedResults(
+        normalized,
+        lines,
+        "result",
         recentCalls.subList(Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()),
         ConversationFingerprint.of(messages, now));
   }
@@ -151,7 +156,12 @@ return withNormalizedResults(whole, whole.path("input"), "output", List.of(), co
 
   /** Normalizes the tool results in a field of the request's items, and computes the digest. */
   private static ModelRequestFingerprint withNormalizedResults(
-      ObjectNode request, JsonNode items, String field, List<JobRequest.TranscriptCall> calls, JobRequest.Conversation conversation) { Optional<String> former = Optional.empty();
+      ObjectNode request,
+      JsonNode items,
+      String field,
+      List<JobRequest.TranscriptCall> calls,
+      JobRequest.Conversation conversation) {
+    Optional<String> former = Optional.empty();
     for (JsonNode item : items) {
       String result = item.path(field).textValue();
       String normalized = result == null ? null : ToolResultNormalizer.normalize(result);

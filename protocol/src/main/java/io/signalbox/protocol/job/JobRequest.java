@@ -1,6 +1,5 @@
 package io.signalbox.protocol.job;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -50,7 +49,7 @@ public sealed interface JobRequest {
       String print,
       JsonNode with,
       List<TranscriptCall> shown,
-Optional<String> formerPrint,
+      Optional<String> formerPrint,
       Optional<Conversation> conversation,
       Optional<Sender> sender)
       implements JobRequest {
@@ -102,7 +101,9 @@ Optional<String> formerPrint,
               it.model(),
               it.print(),
               it.with(),
-              it.shown(), it.formerPrint(), it.conversation(),
+              it.shown(),
+              it.formerPrint(),
+              it.conversation(),
               Optional.of(sender));
       case Tool it ->
           new Tool(

@@ -210,7 +210,7 @@ public record ModelExchangeService(
                 fingerprint.digest(),
                 admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
                 fingerprint.recentCalls(),
-fingerprint.formerDigest(),
+                fingerprint.formerDigest(),
                 Optional.of(fingerprint.conversation()),
                 Optional.empty()),
             JobService.FAILOVER_TIMEOUT);

@@ -151,7 +151,9 @@ public final class JobHandler {
     Optional<JobCall> resent = history.findByTicket(input.ticket());
     Optional<JobCall> recorded = resent.or(matcher::findRecorded);
     if (resent.isPresent()
-        || recorded.filter(it -> it.isOpen() && isKnown(sender, it)).isPresent()) {
+        || recorded
+            .filter(it -> it.isOpen() && isKnown(sender, it) && !history.isSuperseded(it))
+            .isPresent()) {
       return answer(job, new JobAnswer(recorded.orElseThrow().id(), true, Optional.empty()));
     }
     JobModelCallMatcher.Position position = matcher.position();
@@ -194,7 +196,12 @@ public final class JobHandler {
     return apply(input, job, history, request, new JobCallMatcher(history, request).match());
   }
 
-  private Decision apply(RunInput.JobRequested input, TaskExecution job, JobHistory history, JobToolRequest request, JobCallMatch match) {
+  private Decision apply(
+      RunInput.JobRequested input,
+      TaskExecution job,
+      JobHistory history,
+      JobToolRequest request,
+      JobCallMatch match) {
     JobRequest.Tool tool = request.tool();
     return switch (match) {
       case JobCallMatch.Polled(JobCall call) -> {

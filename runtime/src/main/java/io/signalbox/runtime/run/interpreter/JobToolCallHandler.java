@@ -213,7 +213,8 @@ final class JobToolCallHandler {
         context
             .policy
             .policyRequest("", tool, arguments, Optional.empty(), granted)
-            .withCaller(RunCallers.ofJobCall(context, details)).withEarlierCalls(
+            .withCaller(RunCallers.ofJobCall(context, details))
+            .withEarlierCalls(
                 earlier.stream().limit(MAX_EARLIER_CALLS).map(JobCall::arguments).toList());
     return details.has(JobCall.CHILD)
         ? ChangedEffectCheck.decideChildRun(request)

@@ -132,10 +132,15 @@ public final class JobCallMatcher {
     List<JobHistory.Binding> bindings =
         history.bindings(slot).stream().filter(it -> equalCalls.contains(it.call())).toList();
     Optional<JobCall> known =
-        bindings.stream()
-            .filter(it -> !isSpent(it, reply))
-            .map(JobHistory.Binding::call)
-            .findFirst()
+        transcript
+            .awaitedBy(slot)
+            .filter(JobCall::isOwed)
+            .or(
+                () ->
+                    bindings.stream()
+                        .filter(it -> !isSpent(it, reply))
+                        .map(JobHistory.Binding::call)
+                        .findFirst())
             .or(() -> transcript.awaitedBy(slot).map(it -> isIdentified ? it : owedInsteadOf(it)))
             .or(() -> awaitedByUnlinked(reply));
     if (known.isPresent()) {
@@ -241,6 +246,8 @@ public final class JobCallMatcher {
     return calls.stream()
         .filter(JobCall::isOwed)
         .findFirst()
+        // A call that may have begun as a poll is wanted only once the others have been taken.
+        .map(it -> it.about().has(JobCall.POLLED) ? findOwedLike(it).orElse(it) : it)
         .or(() -> hasCallId(slots.getFirst()) ? Optional.empty() : findOwedLike(calls.getFirst()))
         .<JobCallMatch>map(JobCallMatch.Polled::new)
         .or(

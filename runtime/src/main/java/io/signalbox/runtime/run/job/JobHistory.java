@@ -150,7 +150,7 @@ public final class JobHistory {
   }
 
   /** Returns whether the conversation was started again since the response was last requested. */
-  boolean isSuperseded(JobCall reply) {
+  public boolean isSuperseded(JobCall reply) {
     return superseded.contains(reply.id());
   }
 

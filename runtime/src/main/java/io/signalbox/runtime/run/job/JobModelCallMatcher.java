@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -45,8 +44,11 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
   public Optional<JobCall> findRecorded() {
     List<JobCall> usable =
         history.replies().stream()
-            .filter(it -> it.name().equals(request.print()) || it.name().equals(request.formerPrint().orElse("")))
-.filter(it -> !it.hasFailed() && !it.isCutOff())
+            .filter(
+                it ->
+                    it.name().equals(request.print())
+                        || it.name().equals(request.formerPrint().orElse("")))
+            .filter(it -> !it.hasFailed() && !it.isCutOff())
             .toList();
     if (!sender.isNamed()) {
       return usable.stream().findFirst();
