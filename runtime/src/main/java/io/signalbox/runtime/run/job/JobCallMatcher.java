@@ -167,9 +167,13 @@ public final class JobCallMatcher {
           .filter(it -> !it.hasFailed())
           .forEach(confirmed::add);
     }
+    List<JobCall> polled = isIdentified ? List.of() : possiblyPolled(check, reply);
+    if (wasStartedAgain(reply)) {
+      confirmed.addAll(polled);
+    }
     ObjectNode details =
         confirmed.isEmpty()
-            ? request.details(unexplained, isIdentified ? List.of() : possiblyPolled(check, reply))
+            ? request.details(unexplained, polled)
             : request.details(confirmed, List.of()).put(JobCall.CONFIRMED, true);
     return new JobCallMatch.Started(
         JobCallNames.forSlot(history, tool, slot), slots, details.put(JobCall.REPLY, reply.id()));
@@ -232,11 +236,24 @@ public final class JobCallMatcher {
         .toList();
   }
 
+  /** Returns whether a later conversation has the same task, as after a restart. */
+  private boolean wasStartedAgain(JobCall reply) {
+    return history.replies().stream()
+        .anyMatch(
+            it ->
+                it.lastSeq() > reply.lastSeq()
+                    && it.shares(JobCall.TASK, reply)
+                    && !it.shares(JobCall.OPENING, reply)
+                    && !it.lastRequest().isFromSameProcess(reply.lastRequest()));
+  }
+
   /** Matches a request that repeats one for a slot whose result the model has not received. */
   private Optional<JobCallMatch> poll(List<Slot> slots) {
     List<JobCall> calls =
-        slots.stream()
-            .flatMap(it -> history.latestBinding(it).stream())
+        prefer(
+                slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList(),
+                it -> it.claim().by().isFromSameProcess(sender) || sender.process().isEmpty())
+            .stream()
             .map(JobHistory.Binding::call)
             .sorted(Comparator.comparingLong(JobCall::id))
             .toList();

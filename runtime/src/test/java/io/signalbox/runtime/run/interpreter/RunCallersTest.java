@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,10 +81,11 @@ class RunCallersTest {
   private static RunInput jobCall(
       String tool, Optional<JsonNode> child, Optional<Permissions> scopes) {
     return new RunInput.JobRequested(
-        new JobRequest.Tool(tool, tool, Json.object(), child, Optional.empty()),
+        new JobRequest.Tool(
+            tool, tool, Json.object(), child, Optional.empty(), Optional.empty(), Optional.empty()),
         "user:ada",
         Optional.empty(),
-        "ticket",
+        UUID.randomUUID().toString(),
         Optional.of(key(scopes)));
   }
 
