@@ -59,6 +59,8 @@ class JobHistoriesTest {
         Violation.FOREIGN_RESULT,
         Violation.EXCHANGED_RESULT,
         Violation.STALE_READ),
+    /** Without model requests, a call during a pending one may be its rewording. */
+    REWORDING_OR_SECOND_CALL(Violation.NEEDLESS_QUESTION),
     /** Without model requests or any identity, each request may come from a restarted process. */
     UNKNOWN_SENDER_WITHOUT_MODEL(Violation.NEEDLESS_QUESTION);
 
@@ -104,6 +106,8 @@ class JobHistoriesTest {
                 && history.starts().stream()
                     .flatMap(it -> it.received.stream())
                     .anyMatch(Received::noticed);
+        case REWORDING_OR_SECOND_CALL ->
+            !client.modelInJob() && client.callIds() && !unknown && scenario.slowPercent() > 0;
         case UNKNOWN_SENDER_WITHOUT_MODEL -> !client.modelInJob() && unknown;
       };
     }
@@ -167,6 +171,7 @@ class JobHistoriesTest {
       }
     }
     System.out.println("Histories by outcome: " + counts);
+    failures.stream().limit(10).forEach(it -> System.out.println("Wrong history: " + it));
     assertThat(failures.stream().min(Comparator.comparingInt(String::length)))
         .as("the shortest of %d wrong histories; all histories: %s", failures.size(), counts)
         .isEmpty();
