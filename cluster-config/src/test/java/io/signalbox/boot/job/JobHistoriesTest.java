@@ -64,6 +64,7 @@ class JobHistoriesTest {
     /** Without model requests or any identity, each request may come from a restarted process. */
     UNKNOWN_SENDER_WITHOUT_MODEL(Violation.NEEDLESS_QUESTION);
 
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
     private final Set<Violation> consequences;
 
     Undecidable(Violation... consequences) {

@@ -175,13 +175,13 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
                 Collectors.partitioningBy(
                     it -> it.isDeliveredTo(sender) || it.lastRequest().isFromSameProcess(sender)));
     long asked =
-        isOwn.get(true).stream()
+        isOwn.getOrDefault(true, List.of()).stream()
             .filter(
                 it ->
                     it.about().has(JobCall.CONFIRMED)
                         && it.firstRequest().isFromSameProcess(sender))
             .count();
-    return isOwn.get(false).stream().skip(asked).toList();
+    return isOwn.getOrDefault(false, List.of()).stream().skip(asked).toList();
   }
 
   private JobCallMatch start() {

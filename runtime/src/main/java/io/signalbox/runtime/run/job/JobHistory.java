@@ -78,7 +78,7 @@ public final class JobHistory {
   }
 
   public JobCall get(long id) {
-    return calls.get(id);
+    return find(id).orElseThrow();
   }
 
   Optional<JobCall> find(long id) {
@@ -146,7 +146,7 @@ public final class JobHistory {
 
   /** Returns the most recently requested one of a response and those that continue it. */
   JobCall latestBelow(JobCall reply) {
-    return latestBelow.get(reply.id());
+    return latestBelow.getOrDefault(reply.id(), reply);
   }
 
   /** Returns whether the conversation was started again since the response was last requested. */
