@@ -51,7 +51,7 @@ class JobHistoriesTest {
     FINISHED_TASK_REWORDED(Violation.EFFECT_REPEATED),
     /** Nothing in equal requests says which conversation sent which. */
     INTERCHANGEABLE_REQUESTS(Violation.EXCHANGED_RESULT),
-    /** An equal request may be a poll, if the client polls and does not identify itself. */
+    /** An equal request may be a poll, unless the process and the prompts tell them apart. */
     POLL_OR_SECOND_REQUEST(Violation.NEEDLESS_QUESTION),
     /** Without model requests, an equal request may be a repetition. The result must say so. */
     REPETITION_WITHOUT_MODEL(
@@ -98,7 +98,9 @@ class JobHistoriesTest {
             client.modelInJob()
                 && !client.callIds()
                 && scenario.isConcurrent()
-                && (unknown || client.identity() == Identity.SESSION);
+                && (unknown
+                    || client.identity() == Identity.SESSION
+                    || (identical && client.waiting() == AgentScenario.Waiting.CLIENT_POLLS));
         case REPETITION_WITHOUT_MODEL ->
             !client.modelInJob()
                 && (unknown

@@ -283,7 +283,7 @@ public final class JobCallMatcher {
   public boolean isOvertaken(JobCall call, long since) {
     return history.requests().anyMatch(it -> it.seq() >= since && it.isFromOtherProcess(sender))
         || call.claims().stream()
-            .map(it -> history.get(it.slot().reply()))
+            .flatMap(it -> history.path(history.get(it.slot().reply())).stream())
             .anyMatch(it -> it.lastSeq() >= since && it.firstRequest().seq() < since);
   }
 
