@@ -184,7 +184,7 @@ final class CallHandler {
 
   void dispatch(
       TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
-    if (context.jobs.startsChild(execution, arguments)) {
+    if (context.jobs.toolCalls().startsChild(execution, arguments)) {
       return;
     }
     (InternalTools.isInternal(tool)

@@ -14,8 +14,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.policy.ChangedEffectCheck;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobCallMatch;
@@ -317,26 +315,6 @@ public final class JobHandler {
     return Decision.refused(
         new Refusal.Conflict("A job has at most " + MAX_CALLS + " calls. Continue in a new job.")
             .withCode(ErrorCode.LIMIT_EXCEEDED));
-  }
-
-  /** Starts the child run that a job's call stands for, and returns whether there is one. */
-  boolean startsChild(TaskExecution execution, JsonNode arguments) {
-    Optional<JsonNode> child =
-        JobEventApplier.delivery(execution).map(it -> it.about().get(JobCall.CHILD));
-    child.ifPresent(
-        with -> {
-          if (arguments.equals(execution.asked().orElseThrow().arguments())) {
-            context.children.begin(execution, with);
-          } else {
-            context.approvals.refuse(
-                execution,
-                new PolicyDecision.Refused(
-                    ChangedEffectCheck.RULE,
-                    "the approver wants it called with " + arguments,
-                    List.of()));
-          }
-        });
-    return child.isPresent();
   }
 
   /** Ends the job. {@code by} is a principal or {@code idle}. */

@@ -186,6 +186,26 @@ final class JobToolCallHandler {
     return true;
   }
 
+  /** Starts the child run that a job's call stands for, and returns whether there is one. */
+  boolean startsChild(TaskExecution execution, JsonNode arguments) {
+    Optional<JsonNode> child =
+        JobEventApplier.delivery(execution).map(it -> it.about().get(JobCall.CHILD));
+    child.ifPresent(
+        with -> {
+          if (arguments.equals(execution.asked().orElseThrow().arguments())) {
+            context.children.begin(execution, with);
+          } else {
+            context.approvals.refuse(
+                execution,
+                new PolicyDecision.Refused(
+                    ChangedEffectCheck.RULE,
+                    "the approver wants it called with " + arguments,
+                    List.of()));
+          }
+        });
+    return child.isPresent();
+  }
+
   /** Decides again on a call that was approved or released. */
   PolicyDecision decideAgain(
       TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
