@@ -24,14 +24,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class NodeDatabaseTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private static final String JOURNAL = "pekko-persistence-jdbc.shared-databases.slick.db.url";
-
   @Test
   void everyConnectionAsksTheServerToEndItSoonOnceNobodyIsThere() throws Exception {
     Config config = config("");
     try (NodeDatabase store = NodeDatabase.open(BootSettings.from(config), true);
         Connection own = store.open();
-        Connection journal = login(store.withJournalConfig(config).getString(JOURNAL))) {
+        Connection journal = store.journalPool().pool().getConnection()) {
       assertThat(limits(own)).isEqualTo("10 3 3 20000 5s 15s");
       assertThat(limits(journal)).isEqualTo("10 3 3 20000 5s 15s");
       assertThat(store.database().callBlocking(NodeDatabaseTest::limits))

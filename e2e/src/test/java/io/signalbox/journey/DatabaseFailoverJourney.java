@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.RetryPause;
-import io.signalbox.protocol.Json;
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,16 +26,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fails over between two replicating servers under load. Every other failover loses commits. The
- * expected losses are derived from what the callers and the external service saw, and from the rows
- * in the database.
+ * Fails over between two replicating servers under the load of two nodes. Every other failover
+ * loses commits. The expected losses are derived from what the callers and the external service
+ * saw, and from the rows in the database.
  */
 @Tag("long")
 class DatabaseFailoverJourney {
   private static final int FAILOVERS = Integer.getInteger("journey.failovers", 10);
   private static final int CALLERS = 3;
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(30);
-  private static final List<String> STEPS = List.of("reserve", "pay", "ship");
 
   private static final String ORDER =
       """
@@ -59,17 +57,20 @@ class DatabaseFailoverJourney {
   private final AtomicInteger orders = new AtomicInteger();
   private final AtomicBoolean enough = new AtomicBoolean();
 
-  /** One request that the external service received. */
-  private record Effect(String run, String step, String key) {}
-
   @Test
   void everyLossIsListedAndNoEffectIsRepeatedUnlisted() throws Exception {
     Path data = TestDataFolders.make("failover");
+    Path secondData = Files.createDirectory(data.resolve("second"));
+    int seed = Ports.free();
     try (RecordingService outside = RecordingService.open();
         ReplicatedPostgres database = new ReplicatedPostgres(data);
-        GatewayNode gateway = LiveGateway.start(data, database.url(), "");
+        GatewayNode gateway = LiveGateway.start(data, database.url(), cluster(seed, seed));
+        GatewayNode second =
+            LiveGateway.start(secondData, database.url(), cluster(Ports.free(), seed));
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       gateway.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+      second.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+      Client other = new Client(second.address(), "");
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       outside.on("/act", _ -> RecordingService.Said.json(200, "{}"));
       client
@@ -85,7 +86,7 @@ class DatabaseFailoverJourney {
           load.add(callers.submit(() -> order(client)));
         }
         for (int round = 1; round <= FAILOVERS; round++) {
-          failOver(round, database, client, outside);
+          failOver(round, database, client, other, outside);
         }
         enough.set(true);
         for (Future<?> caller : load) {
@@ -102,8 +103,13 @@ class DatabaseFailoverJourney {
     }
   }
 
+  private static String cluster(int port, int seed) {
+    return "signalbox.cluster { port = %d, seeds = [\"127.0.0.1:%d\"], acceptable-pause = 20s }"
+        .formatted(port, seed);
+  }
+
   private void failOver(
-      int round, ReplicatedPostgres database, Client client, RecordingService outside)
+      int round, ReplicatedPostgres database, Client client, Client other, RecordingService outside)
       throws Exception {
     boolean loses = round % 2 == 1;
     boolean hangs = round % 5 == 1;
@@ -132,8 +138,10 @@ class DatabaseFailoverJourney {
       database.crashPrimary();
     }
     awaitReadiness(client, 503);
+    awaitReadiness(other, 503);
     database.promoteStandby();
     awaitReadiness(client, 200);
+    awaitReadiness(other, 200);
     Duration outage = Duration.ofNanos(System.nanoTime() - failedAt);
     int before = acknowledged.size();
     Eventually.get("runs start again", MAX_OUTAGE, acknowledged::size, it -> it > before + CALLERS);
@@ -152,7 +160,7 @@ class DatabaseFailoverJourney {
         found);
     assertThat(outage).isLessThan(MAX_OUTAGE);
     assertThat(found > 0).as("runs are listed exactly if commits were lost").isEqualTo(loses);
-    client.as(key.json().path("secret").asText()).get("/v1/runs").expect(401);
+    other.as(key.json().path("secret").asText()).get("/v1/runs").expect(401);
     if (loses) {
       client.begin("lost-" + round, "").expect(404);
       client.get("/v1/tools/lost").expect(404);
@@ -162,14 +170,14 @@ class DatabaseFailoverJourney {
   private void checkLosses(ReplicatedPostgres database, Client client, RecordingService outside)
       throws Exception {
     awaitQuiet(client);
-    List<Effect> effects = effects(outside);
+    List<OrderEffect> effects = OrderEffect.receivedBy(outside);
     assertThat(effects.stream().map(it -> it.run() + it.step()))
         .as("effects before any resume")
         .doesNotHaveDuplicates();
     List<JsonNode> listed = listed(client, "open");
     Set<String> storedKeys = Set.copyOf(database.queryPrimary(STORED_KEYS));
     List<String> lostKeys =
-        effects.stream().map(Effect::key).filter(it -> !storedKeys.contains(it)).toList();
+        effects.stream().map(OrderEffect::key).filter(it -> !storedKeys.contains(it)).toList();
     assertThat(listed.stream().flatMap(it -> it.findValuesAsText("key").stream()))
         .containsAll(lostKeys);
     Set<String> vanished = new HashSet<>(acknowledged);
@@ -223,12 +231,12 @@ class DatabaseFailoverJourney {
     }
     awaitQuiet(client);
 
-    List<Effect> effects = effects(outside);
+    List<OrderEffect> effects = OrderEffect.receivedBy(outside);
     Set<String> listedKeys =
         listed.stream()
             .flatMap(it -> it.findValuesAsText("key").stream())
             .collect(Collectors.toSet());
-    assertThat(effects.stream().map(Effect::key)).doesNotHaveDuplicates();
+    assertThat(effects.stream().map(OrderEffect::key)).doesNotHaveDuplicates();
     assertThat(
             effects.stream()
                 .filter(it -> !listedKeys.contains(it.key()))
@@ -296,20 +304,6 @@ class DatabaseFailoverJourney {
         MAX_OUTAGE,
         () -> client.get("/health/ready").status(),
         it -> it == status);
-  }
-
-  private static List<Effect> effects(RecordingService outside) throws IOException {
-    List<Effect> effects = new ArrayList<>();
-    for (RecordingService.Received request : outside.received("/act")) {
-      JsonNode body = Json.MAPPER.readTree(request.body());
-      assertThat(body.path("step").asText()).isIn(STEPS);
-      effects.add(
-          new Effect(
-              body.path("run").asText(),
-              body.path("step").asText(),
-              request.header("Idempotency-Key").orElseThrow().replace("\"", "")));
-    }
-    return effects;
   }
 
   private static List<JsonNode> listed(Client client, String status) throws Exception {

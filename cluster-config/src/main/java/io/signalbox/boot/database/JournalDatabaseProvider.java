@@ -27,6 +27,10 @@ public final class JournalDatabaseProvider implements SlickDatabaseProvider {
       this.pool = pool;
       this.size = size;
     }
+
+    public DataSource pool() {
+      return pool;
+    }
   }
 
   /** The plugin calls this constructor through the setting {@code database-provider-fqcn}. */
@@ -39,7 +43,7 @@ public final class JournalDatabaseProvider implements SlickDatabaseProvider {
         new EagerSlickDatabase(
             JdbcBackend$.MODULE$
                 .Database()
-                .forDataSource(journal.pool, Option.apply(journal.size), threads, false),
+                .forDataSource(journal.pool(), Option.apply(journal.size), threads, false),
             PostgresProfile$.MODULE$);
   }
 

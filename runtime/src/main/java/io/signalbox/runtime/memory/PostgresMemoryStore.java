@@ -39,6 +39,7 @@ public final class PostgresMemoryStore implements MemoryService {
   private static final int MAX_EMBEDDED_CHARACTERS = 2_000;
 
   private static final int INDEX_OVERHEAD_BYTES = 8_192;
+  private static final Duration POSTPONE_FOR = Duration.ofSeconds(30);
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
@@ -49,10 +50,7 @@ public final class PostgresMemoryStore implements MemoryService {
 
   /** The scopes whose re-embedding was refused. They wait so that other scopes get their turn. */
   private final Cache<MemoryScope, Boolean> postponed =
-      CacheBuilder.newBuilder()
-          .expireAfterWrite(Duration.ofSeconds(30))
-          .maximumSize(10_000)
-          .build();
+      CacheBuilder.newBuilder().expireAfterWrite(POSTPONE_FOR).maximumSize(10_000).build();
 
   /** The cached index of a scope. A scope that was deleted and recreated has a different id. */
   private static final class CachedIndex {
