@@ -32,7 +32,8 @@ export default function AccessPage() {
           { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">Assigned by API key or SSO</span>) },
           { name: 'Actions', acts: true, show: (role) => <>
             <FormDialog button="Edit …" title={`Edit ${role.name}`} act="Save" fields={fields(role)} send={(filled) => keep({ ...filled, name: role.name! })} />
-            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! } } }))} />
+            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[{ name: 'confirm', label: 'If the deletion gives somebody more rights', value: 'Refuse and explain', options: ['Refuse and explain', 'Delete anyway'] }]}
+              send={({ confirm }) => unwrap(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! }, query: confirm === 'Delete anyway' ? { confirm: true } : {} } }))} />
           </> },
         ]} />
       </Card>

@@ -76,7 +76,7 @@ class AccessNodesJourney {
 
       first.put("/v1/roles/member", "{permissions: ['tool:read']}").expect(201);
       within("a narrower role", call, 403);
-      first.send("DELETE", "/v1/roles/member", "").expect(204);
+      first.send("DELETE", "/v1/roles/member?confirm=true", "").expect(204);
       within("a role that is gone", call, 200);
 
       first.send("DELETE", "/v1/keys/" + made.path("id").asText(), "").expect(204);

@@ -107,6 +107,81 @@ record ErasureScenarios(LiveGateway gateway) {
     assertAuditLogIsValid();
   }
 
+  void erasureReachesTheChildrenOfADeletedChild() throws Exception {
+    String call =
+        "do: [{down: {run: {workflow: {namespace: journey, name: %s, version: '1.0.0'}}}}]";
+    client().deploy("low", "do: [{a: {set: {done: true}}}]");
+    client().deploy("middle", call.formatted("low"));
+    client().deploy("high", call.formatted("middle"));
+    client().completed(client().start("high", "id: gap"));
+    String child =
+        Eventually.get(
+                "the child is listed",
+                () -> client().get("/v1/runs?label=parent%3Dgap").json().findValuesAsText("id"),
+                it -> !it.isEmpty())
+            .getFirst();
+    client().send("DELETE", "/v1/runs/" + child, "").expect(204);
+    Eventually.get(
+        "only its deletion is left",
+        () -> count("event_journal where persistence_id = 'run|default|" + child + "'"),
+        it -> it <= 1);
+    assertThat(erase(List.of("gap")).path("erased").findValuesAsText("run"))
+        .hasSize(2)
+        .anyMatch(it -> it.startsWith(child + "-"));
+  }
+
+  void erasureReachesTagsCachedResponsesAndPushConfigurations() throws Exception {
+    client()
+        .put("/v1/model-routes/kept", "{models: [{model: openai/parrot}], cache: PT1H}")
+        .expect(201);
+    String run = chatOnCachedRoute(MARKER);
+    long answered =
+        Eventually.get(
+            "the call is logged",
+            () -> count("model_call where requested_model = 'kept' and input_tokens > 0"),
+            it -> it == 1);
+    String cached = chatOnCachedRoute("other");
+    Eventually.get(
+        "the cached answer is logged",
+        () -> count("model_call where run = '" + cached + "' and input_tokens = 0"),
+        it -> it == 1);
+    new UnreadableDataScenarios(gateway)
+        .execute(
+            "insert into a2a_push (tenant, task, id, push, done) values ('default', '%s', 'p', '%s', true)"
+                .formatted(run, MARKER));
+    assertThat(tablesWithMarker()).contains("model_call", "model_usage", "a2a_push");
+
+    erase(List.of(run));
+    Eventually.get(
+        "no table has the tag or the configuration", this::tablesWithMarker, List::isEmpty);
+    assertThat(
+            count(
+                "(select sum(input_tokens) as total from model_usage) u"
+                    + " where total <> (select sum(input_tokens) from model_call)"))
+        .isZero();
+    Eventually.get(
+        "the model is asked again",
+        () -> {
+          chatOnCachedRoute("other");
+          return count("model_call where requested_model = 'kept' and input_tokens > 0");
+        },
+        it -> it > answered);
+  }
+
+  private String chatOnCachedRoute(String tag) throws Exception {
+    return client()
+        .post(
+            "/v1/chat/completions",
+            "{model: kept, messages: [{role: user, content: cache}]}",
+            "Signalbox-Tags",
+            "customer=" + tag)
+        .expect(200)
+        .response()
+        .headers()
+        .firstValue("Signalbox-Run")
+        .orElseThrow();
+  }
+
   private void aDeletedSessionStartsAgainEncrypted() throws Exception {
     String session = "/v1/agents/parrot/sessions/named";
     client().get(session).problem(404);

@@ -177,11 +177,13 @@ class GovernanceJourney {
   @Test
   void aMisspelledOrDeletedRoleAddsNoPermission() throws Exception {
     new FailClosedScenarios(GATEWAY).rolesAndTheDefault();
+    new FailClosedScenarios(GATEWAY).aDeletionThatAddsRightsNeedsConfirmation();
   }
 
   @Test
   void aMemberNeitherWeakensAToolNorReadsItsCredential() throws Exception {
     new FailClosedScenarios(GATEWAY).toolSafeguardsAndStoredCredentials();
+    new FailClosedScenarios(GATEWAY).onlyWritersSeeTheCredentialsOfAWorkflow();
   }
 
   @Test

@@ -43,6 +43,23 @@ class SessionRetentionJourney {
   }
 
   @Test
+  void anIdleConversationIsDeleted() throws Exception {
+    client.put("/v1/agents/brief", "{model: scripted/x, script: [{reply: hello}]}").expect(201);
+    client.deploy(
+        "idle", "do: [{a: {call: agent, with: {agent: brief, message: hi, conversation: old}}}]");
+    client.completed(client.start("idle", "id: idle"));
+    String conversation = "/v1/runs/idle/conversations/old";
+    assertThat(client.get(conversation).json().path("items")).isNotEmpty();
+    new UnreadableDataScenarios(GATEWAY)
+        .execute(
+            "update event_journal set write_timestamp = write_timestamp - 7200000 where persistence_id = 'conversation|default|idle|old'");
+    Eventually.get(
+        "the idle conversation is deleted",
+        () -> client.get(conversation).json().path("items"),
+        it -> it.isEmpty());
+  }
+
+  @Test
   void sessionsGoWithTheirRunOrWhenIdleAndStayForAFork() throws Exception {
     client.put("/v1/agents/parrot", "{model: openai/parrot}").expect(201);
     client.deploy(

@@ -620,6 +620,7 @@ paths:
                 properties:
                   items: {type: array, items: {$ref: "#/components/schemas/AffectedRun"}}
                   nextCursor: {type: [string, "null"]}
+                  unreadable: {$ref: "#/components/schemas/UnreadableItems"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/affected-runs/dismiss:
     post:
@@ -696,7 +697,7 @@ paths:
               schema:
                 type: object
                 required: [items]
-                properties: {items: {type: array, items: {$ref: "#/components/schemas/UsageTotals"}}, nextCursor: {type: string}}
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/UsageTotals"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
             text/csv: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/model-calls:
@@ -724,7 +725,7 @@ paths:
               schema:
                 type: object
                 required: [items]
-                properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelCall"}}, nextCursor: {type: string}}
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/threads:
     get:
@@ -745,7 +746,7 @@ paths:
               schema:
                 type: object
                 required: [items]
-                properties: {items: {type: array, items: {$ref: "#/components/schemas/Thread"}}, nextCursor: {type: string}}
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/Thread"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/threads/{id}:
     parameters: [{name: id, in: path, required: true, description: "The thread's ID, or the name that the client sent.", schema: {type: string}}]
@@ -770,7 +771,7 @@ paths:
                   - {$ref: "#/components/schemas/Thread"}
                   - type: object
                     required: [items]
-                    properties: {items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}}
+                    properties: {items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/audit:
@@ -1388,7 +1389,7 @@ paths:
       responses:
         "200":
           description: A page of sessions.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -1452,7 +1453,7 @@ paths:
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
       responses:
-        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/export:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -1463,7 +1464,7 @@ paths:
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of session events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of session events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/fork:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -1518,7 +1519,7 @@ paths:
       description: Lists the 500 oldest sessions that are paused or contain undelivered messages.
       tags: [agents]
       responses:
-        "200": {description: The blocked mailboxes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}}}}}}
+        "200": {description: The blocked mailboxes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews:
     get:
@@ -1528,7 +1529,7 @@ paths:
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -1567,7 +1568,7 @@ paths:
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
       responses:
-        "200": {description: The messages., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Remark"}}, nextCursor: {type: string}}}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The messages., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Remark"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: say
@@ -1594,7 +1595,7 @@ paths:
       tags: [memory]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of scopes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of scopes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}:
     parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}]
@@ -1605,7 +1606,7 @@ paths:
       tags: [memory]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: query, in: query, schema: {type: string}}, {name: recency, in: query, schema: {type: number, minimum: 0, maximum: 1}}]
       responses:
-        "200": {description: A page of memories., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of memories., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: remember
@@ -1690,7 +1691,7 @@ paths:
       tags: [budgets]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/budgets/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -1749,7 +1750,7 @@ paths:
       tags: [freezes]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of freezes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Freeze"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of freezes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Freeze"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/freezes/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
@@ -1839,7 +1840,7 @@ paths:
         "201": {description: The revocation., content: {application/json: {schema: {$ref: "#/components/schemas/Revocation"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
-    get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/access-settings:
     get:
       operationId: getAccessSettings
@@ -1864,9 +1865,9 @@ paths:
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}
       responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
-    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -1889,7 +1890,7 @@ paths:
       responses:
         "200":
           description: Each version as it was saved, with `version` and `createdAt`.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}}}}}
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
@@ -2470,7 +2471,7 @@ components:
     ModelRoutePage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Me:
       type: object
       required: [principal, name, tenant, roles, permissions, localAdmin, operator]
@@ -2787,6 +2788,7 @@ components:
               rule: {type: string}
               detail: {type: object}
         nextCursor: {type: string}
+        unreadable: {$ref: "#/components/schemas/UnreadableItems"}
     AuditVerdict:
       type: object
       required: [valid, entries]
@@ -2891,9 +2893,18 @@ components:
         digest: {type: string}
         createdAt: {type: string, format: date-time}
         warnings: {$ref: "#/components/schemas/WorkflowWarnings"}
+    UnreadableItems:
+      type: array
+      description: The stored items that cannot be read and are left out of the page. The field is absent if there are none.
+      items:
+        type: object
+        required: [detail]
+        properties:
+          id: {type: string, description: It is shown only to callers who may read every namespace.}
+          detail: {type: string}
     WorkflowWarnings:
       type: array
-      description: The parts of the definition that need a permission that its author lacks now. The workflow keeps running. The field is absent if there are none.
+      description: The parts of the definition that need a permission that its author lacks now, or that hold a credential in plain text. The workflow keeps running. The field is absent if there are none.
       items: {type: object, required: [pointer, message], properties: {pointer: {type: string}, message: {type: string}}}
     DeployedWorkflow:
       allOf: [{$ref: "#/components/schemas/WorkflowVersion"}]
@@ -2906,7 +2917,7 @@ components:
     WorkflowPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/WorkflowVersion"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/WorkflowVersion"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     StartRun:
       type: object
       additionalProperties: false
@@ -2946,6 +2957,7 @@ components:
         detail: {type: string}
         instance: {type: string, format: json-pointer}
         code: {$ref: "#/components/schemas/ErrorCode"}
+        retryRepeatsCalls: {type: boolean, description: It is true if a retry starts a crew or child run again whose agents may have made calls.}
     ErrorCode:
       type: string
       description: A stable error code, listed in docs/reference/errors.md. Later versions may add codes. Errors that were stored before codes existed have none.
@@ -3000,7 +3012,7 @@ components:
     SchedulePage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Parent:
       type: object
       description: The run whose `run.workflow` task started this run. Child runs have the parent's ID in their `parent` label.
@@ -3025,7 +3037,7 @@ components:
     RunPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/RunLine"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/RunLine"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     HistoryEvent:
       type: object
       required: [seq, time, type, task, data]
@@ -3038,7 +3050,7 @@ components:
     HistoryPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/HistoryEvent"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/HistoryEvent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Reason: {type: object, additionalProperties: false, properties: {reason: {type: string}}}
     Resolution:
       type: object
@@ -3127,7 +3139,7 @@ components:
     GrantPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Grant"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Grant"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     ChannelDefinition:
       type: object
       required: [kind, config]
@@ -3154,7 +3166,7 @@ components:
     ChannelPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Channel"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Channel"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     DeadLetter:
       type: object
       required: [id, kind, at, attempts, reason, run, body]
@@ -3192,11 +3204,11 @@ components:
     DeadLetterPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     ApprovalPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Approval"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Approval"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Decision:
       type: object
       additionalProperties: false
@@ -3290,7 +3302,7 @@ components:
     McpServerPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/McpServer"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/McpServer"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Stamp:
       type: object
       required: [name, version, digest, createdAt]
@@ -3333,7 +3345,7 @@ components:
     ToolPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Tool"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Tool"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     TaintRuleDefinition:
       type: object
       properties:
@@ -3358,7 +3370,7 @@ components:
     TaintRulePage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/TaintRule"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/TaintRule"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     GuardrailDefinition:
       type: object
       required: [checks]
@@ -3406,7 +3418,7 @@ components:
     GuardrailPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Guardrail"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Guardrail"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Pending:
       type: object
       required: [run, status, waitingFor]
@@ -3464,7 +3476,7 @@ components:
     AgentPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Agent"}}, nextCursor: {type: string}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Agent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Session:
       type: object
       required: [agent, session, status, transcript, usage]

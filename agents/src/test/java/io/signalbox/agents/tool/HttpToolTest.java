@@ -123,6 +123,22 @@ class HttpToolTest {
   }
 
   @Test
+  void aCredentialCanBeAQueryParameter() {
+    try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"));
+        var bench =
+            ToolExecutionHarness.with(
+                "credentials.shop { origin = \"%s\", query = api_key, value = \"s3cr3t/+\" }"
+                    .formatted(server.url()))) {
+      var config =
+          "{\"url\": \"%s/a\", \"credential\": \"shop\", \"output\": \"response\"}"
+              .formatted(server.url());
+      var shown = bench.call(reading(config), "{\"id\": \"b\"}");
+      assertThat(server.received().getFirst().query()).isEqualTo("id=b&api_key=s3cr3t%2F%2B");
+      assertThat(result(shown).toString()).doesNotContain("s3cr3t");
+    }
+  }
+
+  @Test
   void anEchoedCredentialIsMaskedInResultsAndErrors() {
     try (var server =
             StubHttpService.of(

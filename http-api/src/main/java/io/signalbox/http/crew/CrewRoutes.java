@@ -9,6 +9,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.WorkflowCredentials;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -59,7 +60,7 @@ public final class CrewRoutes {
     return ListResponses.resources(
         call,
         page.items().stream().filter(CrewRoutes::isCrew).toList(),
-        it -> warnings.addTo(toJson(it)),
+        it -> warnings.addTo(describe(call, it)),
         page.nextCursor());
   }
 
@@ -141,13 +142,17 @@ public final class CrewRoutes {
   }
 
   private ObjectNode toJson(ApiCall call, CatalogResource crew) {
-    return Blocking.await(WorkflowWarnings.load(modules, call, List.of(crew))).addTo(toJson(crew));
+    return WorkflowCredentials.addWarnings(
+        crew.body().at(DEFINITION_POINTER),
+        Blocking.await(WorkflowWarnings.load(modules, call, List.of(crew)))
+            .addTo(describe(call, crew)));
   }
 
-  private static ObjectNode toJson(CatalogResource it) {
+  private static ObjectNode describe(ApiCall call, CatalogResource it) {
     return Json.object()
         .put("name", it.name())
-        .<ObjectNode>setAll((ObjectNode) it.body().at(DEFINITION_POINTER))
+        .<ObjectNode>setAll(
+            (ObjectNode) WorkflowCredentials.visibleDefinition(call, it).at(DEFINITION_POINTER))
         .put("version", it.version())
         .put("digest", it.digest())
         .put("createdAt", it.createdAt().toString());

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Masks credentials that are written in plain text. It recognizes them by the name of their header,
@@ -36,9 +37,14 @@ public final class PlainCredentials {
 
   private static final Pattern RANDOM =
       Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[\\w+/=%.~-]{16,}+");
+
+  /** Matches a part of a name such as {@code report-2024-q1.csv}, which is not random. */
+  private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]*+|[A-Z]++|\\d++|\\w{1,3}");
+
   private static final Pattern PLACEHOLDER =
       Pattern.compile(
-          "(?i:^(bearer|basic|token)\\b)|([\\w-]{1,64}=)?\\{[\\w.-]{1,128}}|<[\\w .-]{1,64}>|^\\$[A-Z_]{1,64}$|YOUR_[A-Z_]{1,64}|"
+          "(?s:\\$\\{.*+(?<=}))|\\$\\{[^}]{1,256}}|\\\\\\([^)]{0,256}+\\)?|(?i:^(true|false|null|none)$)|"
+              + "(?i:^(bearer|basic|token)\\b)|([\\w-]{1,64}=)?\\{ ?[\\w.-]{1,128} ?}|<[\\w .-]{1,64}>|^\\$[A-Z_]{1,64}$|YOUR_[A-Z_]{1,64}|"
               + MASK);
   private static final Pattern ALPHANUMERIC = Pattern.compile("[\\p{L}\\p{N}]");
   private static final Pattern USER_INFO =
@@ -59,7 +65,7 @@ public final class PlainCredentials {
               + "|-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----[\\w\\s+/=]++)");
 
   /** The fields whose values are the names of secrets. */
-  private static final Set<String> REFERENCES = Set.of("secrets", "credential", "use");
+  private static final Set<String> REFERENCES = Set.of("secrets", "credential");
 
   private final Consumer<String> onFound;
 
@@ -94,6 +100,7 @@ public final class PlainCredentials {
                   copy.set(
                       it.getKey(),
                       REFERENCES.contains(it.getKey())
+                              || (it.getKey().equals("use") && it.getValue().isTextual())
                           ? it.getValue()
                           : settings(it.getKey(), it.getValue())));
       return copy;
@@ -152,7 +159,8 @@ public final class PlainCredentials {
             || (TOKEN_NAME.matcher(word).matches() && value.length() > 5)
             || (AMBIGUOUS_NAME.matcher(word).matches()
                 && !value.startsWith("/")
-                && RANDOM.matcher(value).matches())
+                && RANDOM.matcher(value).matches()
+                && !Stream.of(value.split("[_/.-]")).allMatch(WORD.asMatchPredicate()))
             || (word.equals("code") && value.length() >= 40);
     return isNamed && isLiteral(value);
   }

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -823,8 +824,23 @@ public sealed interface RunEvent {
    * @param run the id of the child run, which stays the same if the start is repeated
    */
   record ChildPinned(
-      long id, String task, String key, String run, WorkflowRef workflow, String digest)
-      implements RunEvent {}
+      long id,
+      String task,
+      String key,
+      String run,
+      WorkflowRef workflow,
+      String digest,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasAgents)
+      implements RunEvent {
+    @JsonCreator
+    public ChildPinned {}
+
+    /** Creates the event for a child that calls no agents, neither itself nor in its children. */
+    public ChildPinned(
+        long id, String task, String key, String run, WorkflowRef workflow, String digest) {
+      this(id, task, key, run, workflow, digest, false);
+    }
+  }
 
   /**
    * The child run of a cancelled task was cancelled or had already ended.

@@ -43,7 +43,8 @@ public final class RunDiagnoser {
           chain,
           List.of(),
           similar,
-          DiagnosisMessages.remedy(causes.getFirst().kind()));
+          DiagnosisMessages.remedy(causes.getFirst().kind())
+              + (error.event().retryRepeatsCalls() ? DiagnosisMessages.REPEATED_CALLS : ""));
     }
     if (history.status.ended()) {
       return healthy(history);

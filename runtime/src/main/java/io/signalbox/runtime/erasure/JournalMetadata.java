@@ -9,6 +9,7 @@ import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.storage.Sql;
@@ -16,10 +17,12 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Answers questions about runs and sessions from their journals, which unlike the views never lag.
@@ -93,6 +96,41 @@ record JournalMetadata(Connection connection) {
             it ->
                 it instanceof RunEvent.RunStarted start
                     && start.parent().filter(p -> p.run().equals(parent.id())).isPresent());
+  }
+
+  /**
+   * Returns the runs below a child whose own journal is gone. Their ids begin with the child's, and
+   * their start names the child as the parent or has the same topmost ancestor as the run.
+   */
+  List<RunId> descendantsOfDeleted(RunId run, RunId child) throws SQLException {
+    List<RunId> found = new ArrayList<>();
+    if (runEvents(child, "asc").stream().anyMatch(RunEvent.RunStarted.class::isInstance)) {
+      return found;
+    }
+    Optional<String> root = parent(run).flatMap(ParentRun::root).or(() -> Optional.of(run.id()));
+    for (RunId candidate :
+        Sql.query(
+            connection,
+            "select id from run_view where tenant = ? and starts_with(id, ?) order by id",
+            it -> new RunId(run.tenant(), it.getString(1)),
+            run.tenant(),
+            child.id() + "-")) {
+      if (parent(candidate)
+          .filter(
+              it -> it.root().isPresent() ? it.root().equals(root) : it.run().equals(child.id()))
+          .isPresent()) {
+        found.add(candidate);
+      }
+    }
+    return found;
+  }
+
+  private Optional<ParentRun> parent(RunId run) throws SQLException {
+    return runEvents(run, "asc").stream()
+        .flatMap(
+            it ->
+                it instanceof RunEvent.RunStarted start ? start.parent().stream() : Stream.empty())
+        .findFirst();
   }
 
   boolean isErasedOrDeleted(RunId run) throws SQLException {

@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.CallTagEraser;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -79,6 +80,7 @@ record RunCopyTables(Connection connection, RunId run) {
           Sql.textArray(connection, events, RunFootprint.EventId::id));
     }
     Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
+    CallTagEraser.erase(connection, run);
   }
 
   /** The key stays in use, so that a repeated request is not executed again. */

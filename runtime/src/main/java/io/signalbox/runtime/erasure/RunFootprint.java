@@ -74,6 +74,7 @@ record RunFootprint(
     for (RunId child : List.copyOf(found.children)) {
       if (!journals.isChild(run, child)) {
         found.children.remove(child);
+        found.children.addAll(journals.descendantsOfDeleted(run, child));
       }
     }
     found.keepOwn(journals, run);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -107,9 +106,8 @@ public record PolicyRequest(
      * Returns a copy for a child of this parent. A job only passes on its caller's request, so its
      * namespace does not count.
      */
-    public Run below(Optional<ParentRun> parent) {
-      return parent
-          .flatMap(ParentRun::namespaces)
+    public Run below(Optional<List<String>> ancestorNamespaces) {
+      return ancestorNamespaces
           .map(
               all ->
                   new Run(

@@ -70,7 +70,7 @@ final class PastCallReader {
                 startInfo.get().caller().orElseGet(() -> Caller.named(startInfo.get().startedBy())),
                 startInfo.get().labels(),
                 known.usage())
-            .below(startInfo.get().parent());
+            .below(startInfo.get().ancestorNamespaces());
     for (RunEvent event : batch.facts()) {
       if (event instanceof RunEvent.ToolRequested it) {
         Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());

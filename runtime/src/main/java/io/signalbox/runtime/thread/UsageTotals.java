@@ -53,7 +53,7 @@ final class UsageTotals {
 
   private UsageTotals() {}
 
-  private static String eachTotal(String format) {
+  static String eachTotal(String format) {
     return TOTALS.stream()
         .map(it -> format.formatted(it.getKey(), it.getValue()))
         .collect(Collectors.joining(", "));
@@ -61,17 +61,31 @@ final class UsageTotals {
 
   /** Returns the statement that adds the calls of a named query to a shard of the daily totals. */
   static String addToShard(String calls, int shard) {
-    return addTo("model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard");
+    return addTo(
+        "model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard", "sum(%2$s)");
   }
 
   /** Returns the statement that keeps the totals by thread of calls that leave the log. */
   static String addToThreads(String calls) {
-    return addTo("model_thread_usage", calls, "thread", "thread", GROUP + ", thread", "");
+    return addTo(
+        "model_thread_usage", calls, "thread", "thread", GROUP + ", thread", "", "sum(%2$s)");
+  }
+
+  /** Returns the statement that subtracts the calls of a named query in a shard of the totals. */
+  static String subtractInShard(String calls, int shard) {
+    return addTo(
+        "model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard", "-sum(%2$s)");
   }
 
   /** Rows are written in the order of their keys, so that two writers cannot deadlock. */
   private static String addTo(
-      String table, String calls, String column, String value, String group, String moreKey) {
+      String table,
+      String calls,
+      String column,
+      String value,
+      String group,
+      String moreKey,
+      String sum) {
     return """
     insert into %s as u (tenant, day, dimensions, %s, %s, %s)
     select tenant, %s,
@@ -89,7 +103,7 @@ final class UsageTotals {
             group,
             value,
             GROUP,
-            eachTotal("sum(%2$s)"),
+            eachTotal(sum),
             calls,
             group,
             moreKey,

@@ -86,6 +86,11 @@ public record A2aExecutor(
                   () ->
                       CallException.invalid("/config/credential is not configured")
                           .withCode(ErrorCode.CONFIGURATION_INVALID));
+      if (credential.query().isPresent()) {
+        throw CallException.invalid(
+                "/config/credential is a query parameter, but an A2A tool needs a header")
+            .withCode(ErrorCode.CONFIGURATION_INVALID);
+      }
       options
           .putObject("headers")
           .put(

@@ -13,7 +13,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +65,10 @@ public final class HttpToolExecutor implements ToolExecutor {
     var uri = HttpToolProbe.address(call);
     var template = new ArgumentTemplate(call.arguments());
     var headers = HttpRequestEncoder.headers(template.fill(tool.config().path("headers")));
-    addCredential(tool.config().path("credential").asText(""), uri, headers);
+    var credential = findCredential(tool);
+    if (credential.isPresent()) {
+      uri = credential.get().addTo(uri, headers);
+    }
     return HttpToolProbe.execute(transport.scope(call), OutboundRequest.get(uri, headers));
   }
 
@@ -98,7 +100,11 @@ public final class HttpToolExecutor implements ToolExecutor {
       bytes = Optional.of(HttpRequestEncoder.body(body.get(), headers));
     }
     var uri = HttpRequestEncoder.uri(address, query.isObject() ? query : Json.object());
-    var secretHeaders = addCredential(config.path("credential").asText(""), uri, headers);
+    var credential = findCredential(tool);
+    if (credential.isPresent()) {
+      uri = credential.get().addTo(uri, headers);
+    }
+    var secretHeaders = credential.map(it -> Set.of(it.header())).orElse(Set.of());
     return new PreparedHttpCall(
         method,
         uri,
@@ -111,19 +117,18 @@ public final class HttpToolExecutor implements ToolExecutor {
         OutcomeClassifier.of(writes, call));
   }
 
-  /** Adds the credential that the config names, if any, and returns the name of its header. */
-  private Set<String> addCredential(String name, URI uri, Map<String, List<String>> headers)
-      throws CallException {
+  /** Returns the credential that the config names, if any. */
+  private Optional<ToolCredential> findCredential(ToolDefinition tool) throws CallException {
+    var name = tool.config().path("credential").asText("");
     if (name.isEmpty()) {
-      return Set.of();
+      return Optional.empty();
     }
     var credential = credentials.get(name);
     if (credential == null) {
       throw CallException.invalid("/config/credential: '%s' is not configured".formatted(name))
           .withCode(ErrorCode.CONFIGURATION_INVALID);
     }
-    headers.put(credential.header(), List.of(credential.valueFor(uri)));
-    return Set.of(credential.header());
+    return Optional.of(credential);
   }
 
   private static Optional<JsonNode> body(

@@ -42,6 +42,11 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
   }
 
   @Override
+  public CompletionStage<?> beforeDelete(ResourceContext context, String name) {
+    return new RoleDeletionCheck(context.resources().modules(), context.call()).check(name);
+  }
+
+  @Override
   public Role parse(String name, JsonFieldReader fields) {
     fields.ignore("implied", "notice", "memberDefault");
     if (name.equals(Role.ADMIN)) {

@@ -80,6 +80,11 @@ public interface ResourceKind<T> {
     return CompletableFuture.completedStage(this::toJson);
   }
 
+  /** Checks that the resource may be deleted. A failure refuses the request. */
+  default CompletionStage<?> beforeDelete(ResourceContext context, String name) {
+    return CompletableFuture.completedStage(name);
+  }
+
   /** Removes data that belongs to a deleted resource. The response waits for the result. */
   default CompletionStage<?> afterDelete(ResourceContext context, String name) {
     return CompletableFuture.completedStage(name);

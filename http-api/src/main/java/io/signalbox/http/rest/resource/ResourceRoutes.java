@@ -92,8 +92,8 @@ public final class ResourceRoutes<T> {
   }
 
   private CompletionStage<ApiResponse> delete(ApiCall call) {
-    return resources
-        .delete(call)
+    return kind.beforeDelete(context(call), call.path("name"))
+        .thenCompose(_ -> resources.delete(call))
         .thenCompose(
             response ->
                 kind.afterDelete(context(call), call.path("name")).thenApply(_ -> response));

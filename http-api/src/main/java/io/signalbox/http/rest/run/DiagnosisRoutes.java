@@ -4,7 +4,9 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
@@ -39,9 +41,12 @@ public final class DiagnosisRoutes {
             replyTo -> new ViewQuery.Diagnose(run, clock.instant(), replyTo))
         .thenApply(
             it ->
-                ApiResponse.ok(
-                    call.caller().rights().allowsInAnyNamespace("tool:read")
-                        ? it.diagnosis()
-                        : it.diagnosis().withoutToolValues()));
+                call.caller().rights().allowsInAnyNamespace("tool:read")
+                    ? it.diagnosis()
+                    : it.diagnosis().withoutToolValues())
+        .thenCompose(
+            it ->
+                RunCredentialMask.load(modules, call, run)
+                    .thenApply(mask -> ApiResponse.ok(mask.apply(Json.tree(it)))));
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -48,8 +49,16 @@ public final class RunHistoryRoutes {
     // The run's entity is the authority on whether the run exists.
     return streamed
         ? streamLimiter.withStream(
-            call.tenant(), () -> modules.runs().get(run).thenApply(_ -> stream(call, run, after)))
-        : modules.runs().get(run).thenCompose(_ -> page(run, after, limit));
+            call.tenant(),
+            () -> loadMask(call, run).thenApply(mask -> stream(call, run, after, mask)))
+        : loadMask(call, run).thenCompose(mask -> page(run, after, limit, mask));
+  }
+
+  private CompletionStage<RunCredentialMask> loadMask(ApiCall call, RunId run) {
+    return modules
+        .runs()
+        .get(run)
+        .thenCompose(it -> RunCredentialMask.load(modules, call, it.workflow()));
   }
 
   private static long cursor(ApiCall call) {
@@ -71,7 +80,8 @@ public final class RunHistoryRoutes {
         .orElseGet(() -> QueryParameters.number(call, "after", 0, 0, Long.MAX_VALUE));
   }
 
-  private CompletionStage<ApiResponse> page(RunId run, long after, int limit) {
+  private CompletionStage<ApiResponse> page(
+      RunId run, long after, int limit, RunCredentialMask mask) {
     return modules
         .views()
         .ask(
@@ -85,15 +95,15 @@ public final class RunHistoryRoutes {
                       ? Optional.of(Long.toString(events.items().getLast().seq()))
                       : Optional.empty();
               return QueryParameters.pageResponse(
-                  events.items().stream().map(Json::tree).toList(), next);
+                  events.items().stream().map(Json::tree).map(mask::apply).toList(), next);
             });
   }
 
-  private ApiResponse stream(ApiCall call, RunId run, long after) {
+  private ApiResponse stream(ApiCall call, RunId run, long after, RunCredentialMask mask) {
     var entity =
         HttpEntities.createChunked(
             MediaTypes.TEXT_EVENT_STREAM.toContentType(),
-            stream.source(run, after, PathPrefix.of(call.request())));
+            stream.source(run, after, PathPrefix.of(call.request()), mask));
     return new ApiResponse.RawResponse(HttpResponse.create().withEntity(entity));
   }
 }

@@ -4,6 +4,8 @@ import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunCredentialMask;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -54,7 +56,7 @@ public final class RunHistoryStream {
     this.timeouts = timeouts;
   }
 
-  Source<ByteString, NotUsed> source(RunId run, long after, String prefix) {
+  Source<ByteString, NotUsed> source(RunId run, long after, String prefix, RunCredentialMask mask) {
     StreamPosition start = new StreamPosition(after, timeouts.pollInterval(), false, 0);
     return Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
             start, position -> next(run, position, prefix))
@@ -63,7 +65,7 @@ public final class RunHistoryStream {
         .<ByteString>map(
             chunk ->
                 chunk.stream()
-                    .map(RunHistoryStream::encode)
+                    .map(it -> encode(it, mask))
                     .reduce(ByteString.emptyByteString(), ByteString::concat)
                     .compact())
         .prepend(Source.single(STREAM_PREAMBLE))
@@ -129,9 +131,12 @@ public final class RunHistoryStream {
     return grown.compareTo(timeouts.maxPollInterval()) > 0 ? timeouts.maxPollInterval() : grown;
   }
 
-  private static ByteString encode(HistoryEvent event) {
+  private static ByteString encode(HistoryEvent event, RunCredentialMask mask) {
     String head = "id: " + event.seq() + "\nevent: " + event.type() + "\ndata: ";
-    String data = new String(ResponseRenderer.toJsonBytes(event), StandardCharsets.UTF_8);
+    String data =
+        new String(
+            ResponseRenderer.toJsonBytes(mask.isActive() ? mask.apply(Json.tree(event)) : event),
+            StandardCharsets.UTF_8);
     return ByteString.fromString(head + data + "\n\n");
   }
 }

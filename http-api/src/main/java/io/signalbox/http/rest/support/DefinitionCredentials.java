@@ -161,7 +161,9 @@ public final class DefinitionCredentials {
   private static String remedy(String kind) {
     return switch (kind) {
       case "tool" ->
-          "configure the credential under signalbox.agents.tools.credentials and name it in config.credential";
+          "configure it as signalbox.agents.tools.credentials.NAME { origin = ..., value = ... },"
+              + " with header = Authorization for a header or query = api_key for a query parameter,"
+              + " and set config.credential to NAME";
       case "mcp-server" -> "name the credential's secret under 'secrets' instead";
       default -> "remove the credential";
     };

@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.workflow;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
@@ -13,6 +14,7 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.http.runs.WorkflowCredentials;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -109,7 +111,9 @@ public final class WorkflowRoutes {
 
   private static ApiResponse deployedResponse(
       CatalogReply.Saved stored, WorkflowWarnings warnings) {
-    ObjectNode body = warnings.addTo(toSummary(stored.resource()));
+    ObjectNode body =
+        WorkflowCredentials.addWarnings(
+            stored.resource().body(), warnings.addTo(toSummary(stored.resource())));
     body.remove("createdAt");
     stored.latest().ifPresent(version -> body.put("latest", version));
     CatalogResource it = stored.resource();
@@ -175,26 +179,30 @@ public final class WorkflowRoutes {
         .thenCompose(
             it ->
                 format.equals(Optional.of("yaml"))
-                    ? CompletableFuture.completedStage(yaml(it))
+                    ? CompletableFuture.completedStage(
+                        yaml(it, WorkflowCredentials.visibleDefinition(call, it)))
                     : WorkflowWarnings.load(modules, call, List.of(it))
-                        .thenApply(warnings -> json(it, warnings)));
+                        .thenApply(warnings -> json(call, it, warnings)));
   }
 
-  private static ApiResponse json(CatalogResource workflow, WorkflowWarnings warnings) {
-    ObjectNode body = warnings.addTo(toSummary(workflow));
-    body.set("definition", workflow.body());
+  private static ApiResponse json(
+      ApiCall call, CatalogResource workflow, WorkflowWarnings warnings) {
+    ObjectNode body =
+        WorkflowCredentials.addWarnings(workflow.body(), warnings.addTo(toSummary(workflow)));
+    body.set("definition", WorkflowCredentials.visibleDefinition(call, workflow));
     return ApiResponse.ok(body);
   }
 
-  private static ApiResponse yaml(CatalogResource workflow) {
+  private static ApiResponse yaml(CatalogResource workflow, JsonNode visible) {
     boolean sentAsJson = workflow.source().stripLeading().startsWith("{");
-    String text = sentAsJson ? toYaml(workflow) : workflow.source();
+    String text =
+        sentAsJson || !visible.equals(workflow.body()) ? toYaml(visible) : workflow.source();
     return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text));
   }
 
-  private static String toYaml(CatalogResource workflow) {
+  private static String toYaml(JsonNode definition) {
     try {
-      return new YAMLMapper().writeValueAsString(workflow.body());
+      return new YAMLMapper().writeValueAsString(definition);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }

@@ -47,12 +47,16 @@ final class ChildRunClient {
 
   void find(RunEffect.FindChild childEffect) {
     context.pipeToSelf(
-        definitions.resolve(
-            run.tenant(), childEffect.namespace(), childEffect.name(), childEffect.version()),
-        (found, failure) ->
-            failure == null
-                ? new InternalRunCommand.ChildFound(childEffect.key(), found)
-                : retryLater(childEffect.key(), childEffect));
+        definitions
+            .resolve(
+                run.tenant(), childEffect.namespace(), childEffect.name(), childEffect.version())
+            .thenCompose(
+                found ->
+                    new AgentUseFinder(definitions, run.tenant())
+                        .usesAgents(found)
+                        .thenApply(
+                            it -> new InternalRunCommand.ChildFound(childEffect.key(), found, it))),
+        (found, failure) -> failure == null ? found : retryLater(childEffect.key(), childEffect));
   }
 
   /**

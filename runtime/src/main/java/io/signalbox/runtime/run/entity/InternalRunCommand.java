@@ -111,7 +111,8 @@ sealed interface InternalRunCommand extends RunCommand {
   record Subscribed(RunEffect.Subscribe effect, boolean accepted) implements InternalRunCommand {}
 
   /** The result of looking up a child workflow in the catalog. */
-  record ChildFound(String key, Optional<DefinitionCache.ResolvedVersion> workflow)
+  record ChildFound(
+      String key, Optional<DefinitionCache.ResolvedVersion> workflow, boolean hasAgents)
       implements InternalRunCommand {}
 
   /** A child run was cancelled or had already ended. */

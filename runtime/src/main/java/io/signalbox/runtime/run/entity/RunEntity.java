@@ -517,7 +517,8 @@ public final class RunEntity
               new RunInput.ChildFound(
                   found.key(),
                   found.workflow().map(DefinitionCache.ResolvedVersion::ref),
-                  found.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse("")),
+                  found.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse(""),
+                  found.hasAgents()),
               Optional.empty());
       case InternalRunCommand.ChildStopped stopped ->
           submit(

@@ -93,7 +93,8 @@ public final class ChildRunHandler {
                           input.key(),
                           childRunId(call),
                           workflow,
-                          input.digest())),
+                          input.digest(),
+                          input.hasAgents())),
               () ->
                   settle(
                       execution,
@@ -165,6 +166,7 @@ public final class ChildRunHandler {
         task,
         error.retryAfter(),
         error.rule(),
-        error.code());
+        error.code(),
+        error.retryRepeatsCalls());
   }
 }

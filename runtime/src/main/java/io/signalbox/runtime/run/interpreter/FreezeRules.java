@@ -48,7 +48,7 @@ public final class FreezeRules {
   public static List<String> namespaces(RunStartInfo startInfo) {
     List<String> all = new ArrayList<>();
     all.add(startInfo.workflow().namespace());
-    startInfo.parent().flatMap(it -> it.namespaces()).ifPresent(all::addAll);
+    startInfo.ancestorNamespaces().ifPresent(all::addAll);
     return all;
   }
 

@@ -5,7 +5,6 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
-import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -56,7 +55,7 @@ public final class GuardrailSelector {
         state.begun().map(it -> it.workflow().namespace()).orElse(""),
         agent,
         target,
-        state.begun().flatMap(RunStartInfo::parent).flatMap(ParentRun::namespaces));
+        state.begun().flatMap(RunStartInfo::ancestorNamespaces));
   }
 
   /** Returns the requesting agent, or an empty string. */

@@ -139,8 +139,12 @@ public sealed interface RunInput {
    *
    * @param workflow absent if it does not exist
    */
-  record ChildFound(String key, Optional<WorkflowRef> workflow, String digest)
-      implements RunInput {}
+  record ChildFound(String key, Optional<WorkflowRef> workflow, String digest, boolean hasAgents)
+      implements RunInput {
+    public ChildFound(String key, Optional<WorkflowRef> workflow, String digest) {
+      this(key, workflow, digest, false);
+    }
+  }
 
   /** The child run of an abandoned task has stopped. {@code status} is its status. */
   record ChildStopped(String key, String status) implements RunInput {}

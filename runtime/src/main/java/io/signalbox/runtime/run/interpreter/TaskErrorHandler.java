@@ -53,18 +53,21 @@ final class TaskErrorHandler {
    * @param retryAfter the minimum delay before a retry, as the remote side requested
    */
   void raise(TaskExecution failed, WorkflowError error, Optional<Duration> retryAfter) {
+    RunState before = context.state();
     context.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
       context.recordUnknownOutcome(failed, "the task failed");
       context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error));
     }
-    propagate(failed.parent(), error, retryAfter);
+    propagate(before, failed.parent(), error, retryAfter);
   }
 
   /** Fails an attempt of a try's body that exceeded its timeout. */
   void onAttemptTimeout(TaskExecution trying) {
+    RunState before = context.state();
     context.cancelBelow(trying.id(), "the time for this attempt is over");
     propagate(
+        before,
         trying.id(),
         WorkflowError.standard(
             "timeout",
@@ -76,7 +79,8 @@ final class TaskErrorHandler {
         Optional.empty());
   }
 
-  private void propagate(long from, WorkflowError error, Optional<Duration> retryAfter) {
+  private void propagate(
+      RunState before, long from, WorkflowError error, Optional<Duration> retryAfter) {
     WorkflowError current = error;
     long inner = from;
     for (TaskExecution execution = findLive(from);
@@ -84,6 +88,7 @@ final class TaskErrorHandler {
         execution = findLive(execution.parent())) {
       if (execution.work() instanceof TaskState.Trying trying && trying.handling().isEmpty()) {
         WorkflowTask.Try task = (WorkflowTask.Try) context.step(execution.task()).task();
+        current = RetryWarnings.forCancelledChildren(before, execution.id(), current);
         try {
           if (catches(task.caught(), current, execution)) {
             clearFailedBranch(execution, inner, current);
@@ -105,7 +110,7 @@ final class TaskErrorHandler {
       }
       inner = execution.id();
     }
-    faultRun(current);
+    faultRun(RetryWarnings.forCancelledChildren(before, RunState.ROOT, current));
   }
 
   /** Faults a run that exceeds a memory limit. No try can catch this error. */
@@ -143,7 +148,8 @@ final class TaskErrorHandler {
    * Faults the run. Waiting and in-flight tasks are cancelled, and composite tasks stay for a
    * retry.
    */
-  void faultRun(WorkflowError error) {
+  void faultRun(WorkflowError cause) {
+    WorkflowError error = RetryWarnings.forFaultedRun(context, cause);
     if (context.compensations.isRequired()) {
       context.compensations.fault(error);
       return;
@@ -181,9 +187,11 @@ final class TaskErrorHandler {
       TaskExecution execution,
       TaskState.Trying trying,
       CatchClause spec,
-      WorkflowError error,
+      WorkflowError caught,
       Optional<Duration> after) {
-    if (spec.retry().isPresent()) {
+    boolean withheld = spec.retry().filter(it -> RetryWarnings.withholds(it, caught)).isPresent();
+    WorkflowError error = withheld ? RetryWarnings.explained(caught) : caught;
+    if (spec.retry().isPresent() && !withheld) {
       Optional<Instant> retryAt =
           nextRetryTime(execution, trying, spec.retry().get(), spec.as(), error, after);
       if (retryAt.isPresent()) {

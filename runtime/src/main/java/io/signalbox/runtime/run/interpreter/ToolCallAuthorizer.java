@@ -118,7 +118,7 @@ final class ToolCallAuthorizer {
                 RunCallers.starter(context),
                 startInfo.labels(),
                 context.state().usage())
-            .below(startInfo.parent()),
+            .below(startInfo.ancestorNamespaces()),
         tool,
         arguments,
         taintContext,

@@ -39,7 +39,8 @@ final class RunForkEventApplier {
                     Optional.of(new ForkedFrom(event.run(), event.atSeq())),
                     event.caller(),
                     Optional.empty(),
-                    startInfo.spoken()))
+                    startInfo.spoken(),
+                    startInfo.ancestorNamespaces()))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

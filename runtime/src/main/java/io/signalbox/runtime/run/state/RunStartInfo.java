@@ -11,6 +11,7 @@ import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param trace the parent span, unless the run has its own trace
  * @param spoken the run's progress in its conversations and named sessions, from which a fork
  *     continues
+ * @param inherited the ancestors' namespaces of the child run from which this run was forked
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -37,9 +39,15 @@ public record RunStartInfo(
     Optional<ForkedFrom> forkedFrom,
     Optional<Caller> caller,
     Optional<SpanId> trace,
-    Optional<Map<String, ConversationProgress>> spoken) {
+    Optional<Map<String, ConversationProgress>> spoken,
+    Optional<List<String>> inherited) {
   public RunStartInfo {
     labels = Map.copyOf(labels);
+  }
+
+  /** Returns the other namespaces whose rules apply to the run, nearest first. */
+  public Optional<List<String>> ancestorNamespaces() {
+    return parent.flatMap(ParentRun::namespaces).or(() -> inherited);
   }
 
   /** Returns the span of the whole run. */
@@ -69,7 +77,8 @@ public record RunStartInfo(
         forkedFrom,
         caller,
         trace,
-        spoken);
+        spoken,
+        inherited);
   }
 
   RunStartInfo erased() {
@@ -86,7 +95,8 @@ public record RunStartInfo(
         forkedFrom,
         caller,
         trace,
-        Optional.empty());
+        Optional.empty(),
+        inherited);
   }
 
   RunStartInfo migrated(WorkflowRef other, String otherDigest) {
@@ -103,7 +113,8 @@ public record RunStartInfo(
         forkedFrom,
         caller,
         trace,
-        spoken);
+        spoken,
+        inherited);
   }
 
   RunStartInfo withConversationProgress(Map<String, ConversationProgress> progress) {
@@ -120,6 +131,7 @@ public record RunStartInfo(
         forkedFrom,
         caller,
         trace,
-        Optional.of(progress));
+        Optional.of(progress),
+        inherited);
   }
 }

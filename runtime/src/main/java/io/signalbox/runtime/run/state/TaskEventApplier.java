@@ -41,6 +41,7 @@ public final class TaskEventApplier {
                 Optional.empty(),
                 event.caller(),
                 event.trace(),
+                Optional.empty(),
                 Optional.empty())),
         state.context(),
         state.live().plus(RunState.ROOT, root),

@@ -1,0 +1,91 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** Refuses the deletion of a role that can give somebody more rights, unless it is confirmed. */
+record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
+  private static final int PAGE_SIZE = 500;
+  private static final String CONFIRM = ", or repeat the request with ?confirm=true.";
+
+  /** Matches a condition that can depend on a role without containing its whole name. */
+  private static final Pattern COMPUTED =
+      Pattern.compile("roles\\s*[.\\[]|size\\(\\s*principal|\\w\\s+in\\s+principal\\.roles");
+
+  CompletionStage<?> check(String name) {
+    if (QueryParameters.choice(call, "confirm", List.of("true", "false"))
+        .equals(Optional.of("true"))) {
+      return CompletableFuture.completedStage(name);
+    }
+    return MemberDefaultNotice.loadRoles(modules, call)
+        .thenCompose(roles -> check(Optional.ofNullable(roles.roles().get(name))));
+  }
+
+  private CompletionStage<Boolean> check(Optional<Role> role) {
+    if (role.filter(it -> it.name().equals(Role.MEMBER) && !it.grants().contains(Grant.ORDINARY))
+        .isPresent()) {
+      throw ProblemException.conflict(
+          "Deleting the role 'member' restores the built-in one, which allows everything except"
+              + " administration. Change its permissions with PUT /v1/roles/member"
+              + CONFIRM);
+    }
+    return role.filter(it -> !it.members().isEmpty())
+        .map(it -> checkPolicies(it.name(), Optional.empty()))
+        .orElseGet(() -> CompletableFuture.completedStage(true));
+  }
+
+  private CompletionStage<Boolean> checkPolicies(String role, Optional<String> cursor) {
+    return modules
+        .catalog()
+        .ask(
+            CatalogReply.Page.class,
+            replyTo -> new CatalogCommand.List(call.tenant(), "policy", PAGE_SIZE, cursor, replyTo))
+        .thenCompose(
+            page -> {
+              List<String> policies =
+                  page.items().stream()
+                      .filter(it -> testsRole(it.body(), role))
+                      .map(CatalogResource::name)
+                      .toList();
+              if (!policies.isEmpty()) {
+                throw ProblemException.conflict(
+                    "The members of the role '"
+                        + role
+                        + "' lose it, and these policies would then decide"
+                        + " their calls differently: "
+                        + String.join(", ", policies)
+                        + ". Change those policies first"
+                        + CONFIRM);
+              }
+              return page.nextCursor().isEmpty()
+                  ? CompletableFuture.completedStage(true)
+                  : checkPolicies(role, page.nextCursor());
+            });
+  }
+
+  private static boolean testsRole(JsonNode policy, String role) {
+    return policy
+        .path("rules")
+        .valueStream()
+        .map(it -> it.path("when").asText(""))
+        .filter(it -> it.contains("roles"))
+        .anyMatch(
+            it ->
+                it.contains("'" + role + "'")
+                    || it.contains('"' + role + '"')
+                    || COMPUTED.matcher(it).find());
+  }
+}
