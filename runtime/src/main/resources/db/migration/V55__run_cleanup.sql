@@ -1,8 +1,3 @@
--- The runs that a stored response is about. It is null in rows of earlier versions.
-alter table idempotency add column runs text[];
-create index idempotency_of_run on idempotency using gin (runs) where runs is not null;
-create index idempotency_without_runs on idempotency (tenant) where runs is null and status is not null;
-
 -- Erased and deleted runs whose content has yet to be removed from other places.
 create table run_cleanup (
   tenant text not null,
@@ -34,10 +29,6 @@ select tenant, source, run from (
 where source is not null
 on conflict do nothing;
 
--- These find the sessions and conversations that are named after a run.
-create index entity_head_session on entity_head
-  (split_part(persistence_id, '|', 2), split_part(persistence_id, '|', 4) text_pattern_ops)
-  where persistence_id like 'session|%';
-create index entity_head_conversation on entity_head
-  (split_part(persistence_id, '|', 2), split_part(persistence_id, '|', 3))
-  where persistence_id like 'conversation|%';
+-- The runs that a stored response is about. It is null in rows of earlier versions.
+-- This comes last, because it locks the table until the migration commits.
+alter table idempotency add column runs text[];

@@ -81,6 +81,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
         throw new IllegalStateException("The template database cannot be created.", e);
       }
       Flyway.configure()
+          .configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
           .dataSource(urlOf(name), Server.RUNNING.user(), Server.RUNNING.password())
           .load()
           .migrate();

@@ -45,7 +45,8 @@ public final class SchemaMigrations {
     }
     try {
       // Another node may migrate for a long time. Flyway's transactional lock is disabled because
-      // it would leave a transaction idle for that whole time.
+      // it would leave a transaction idle for that whole time, and concurrent index builds would
+      // wait for it forever.
       FluentConfiguration settings =
           Flyway.configure().dataSource(pool).connectRetries(5).lockRetryCount(-1);
       settings

@@ -15,6 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,13 @@ class SchemaUpgradeTest {
   }
 
   private static void migrate(HikariDataSource pool, String target) {
-    Flyway.configure().dataSource(pool).schemas("before").target(target).load().migrate();
+    Flyway.configure()
+        .configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
+        .dataSource(pool)
+        .schemas("before")
+        .target(target)
+        .load()
+        .migrate();
   }
 
   /** As the version before writes it. */
