@@ -2,6 +2,7 @@ package io.signalbox.boot;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.signalbox.boot.database.SchemaMigrations;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.runtime.storage.Database;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -80,8 +80,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
       } catch (SQLException e) {
         throw new IllegalStateException("The template database cannot be created.", e);
       }
-      Flyway.configure()
-          .configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
+      SchemaMigrations.configure()
           .dataSource(urlOf(name), Server.RUNNING.user(), Server.RUNNING.password())
           .load()
           .migrate();

@@ -44,14 +44,7 @@ public final class SchemaMigrations {
       RetryPause.of(RETRY_INTERVAL);
     }
     try {
-      // Another node may migrate for a long time. Flyway's transactional lock is disabled because
-      // it would leave a transaction idle for that whole time, and concurrent index builds would
-      // wait for it forever.
-      FluentConfiguration settings =
-          Flyway.configure().dataSource(pool).connectRetries(5).lockRetryCount(-1);
-      settings
-          .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
-          .setTransactionalLock(false);
+      FluentConfiguration settings = configure().dataSource(pool);
       address.schema().ifPresent(settings::schemas);
       Flyway flyway = settings.load();
       int pending = flyway.info().pending().length;
@@ -70,6 +63,18 @@ public final class SchemaMigrations {
     } catch (FlywayException e) {
       throw new IOException("The database could not be migrated: " + e.getMessage() + advice(e), e);
     }
+  }
+
+  /** Returns the Flyway settings that the migrations need. */
+  public static FluentConfiguration configure() {
+    // Another node may migrate for a long time, so there is no limit on the wait for the lock.
+    FluentConfiguration settings = Flyway.configure().connectRetries(5).lockRetryCount(-1);
+    // A transactional lock would leave a transaction idle, and concurrent index builds would wait
+    // for it forever.
+    settings
+        .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
+        .setTransactionalLock(false);
+    return settings;
   }
 
   private static String advice(Throwable failure) {

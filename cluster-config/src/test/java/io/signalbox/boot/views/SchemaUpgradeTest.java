@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.boot.database.SchemaMigrations;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.Database;
@@ -15,11 +16,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,13 +37,7 @@ class SchemaUpgradeTest {
   }
 
   private static void migrate(HikariDataSource pool, String target) {
-    Flyway.configure()
-        .configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
-        .dataSource(pool)
-        .schemas("before")
-        .target(target)
-        .load()
-        .migrate();
+    SchemaMigrations.configure().dataSource(pool).schemas("before").target(target).load().migrate();
   }
 
   /** As the version before writes it. */
