@@ -11,5 +11,6 @@
     <dependency><groupId>io.kamon</groupId><artifactId>kamon-core_${scala}</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
   </dependencies>
 </project>

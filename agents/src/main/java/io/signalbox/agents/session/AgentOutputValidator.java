@@ -2,12 +2,12 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -61,8 +61,7 @@ final class AgentOutputValidator {
 
   private static List<String> schemaErrors(JsonNode schema, JsonNode value) {
     try {
-      Schema compiled = SCHEMAS.getSchema(schema);
-      return compiled.validate(value).stream()
+      return BoundedSchemaValidator.validate(() -> SCHEMAS.getSchema(schema), value).stream()
           .limit(MAX_ERRORS)
           .map(error -> locationPrefix(error.getInstanceLocation().toString()) + error.getMessage())
           .toList();

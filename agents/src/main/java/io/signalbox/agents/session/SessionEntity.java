@@ -3,6 +3,7 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.agents.tool.RunCommandSender;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
@@ -169,7 +170,59 @@ public final class SessionEntity
   @Override
   public CommandHandlerWithReply<SessionCommand, JournalRow<SessionEventBatch>, SessionState>
       commandHandler() {
-    return this::handle;
+    return (state, command) -> {
+      try {
+        return handle(state, command);
+      } catch (StackOverflowError e) {
+        return onStackOverflow(state, command, e);
+      }
+    };
+  }
+
+  /** Fails the one input that is nested too deeply, because an Error would end the node. */
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onStackOverflow(
+      SessionState state, SessionCommand command, StackOverflowError error) {
+    String reason = "A message or result is nested too deeply to be processed.";
+    Outcome failure =
+        new Outcome.Failed("runtime", 422, reason, Optional.empty())
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+    Instant now = Instant.now();
+    return switch (command) {
+      case SessionCommand.Converse it -> {
+        runs.tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), failure));
+        yield Effect().noReply();
+      }
+      case InputChecked it -> onStackOverflow(state, it.request(), error);
+      case ModelCallCompleted it ->
+          onStackOverflow(
+              state, new SessionCommand.ModelReplied(it.key(), it.call(), it.answer()), error);
+      case SessionCommand.ModelReplied it -> {
+        var failed = new ModelAnswer.Failed(422, reason).withCode(ErrorCode.LIMIT_EXCEEDED);
+        yield persistFailure(
+            state,
+            () ->
+                decider.modelReplied(
+                    state, new SessionCommand.ModelReplied(it.key(), it.call(), failed), now),
+            now);
+      }
+      case SessionCommand.ToolSettled it ->
+          persistFailure(
+              state,
+              () ->
+                  decider.toolSettled(
+                      state, new SessionCommand.ToolSettled(it.key(), it.callId(), failure), now),
+              now);
+      default -> throw new IllegalStateException(reason, error);
+    };
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistFailure(
+      SessionState state, Supplier<SessionDecider.Decision> decision, Instant now) {
+    try {
+      return persistDecision(state, decision.get(), now);
+    } catch (StackOverflowError e) {
+      throw new IllegalStateException("The session's state is nested too deeply.", e);
+    }
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> handle(

@@ -89,7 +89,9 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
             : failure;
     if (cause instanceof RefusalException refusal) {
       return new ModelAnswer.Failed(
-              refusal.refusal() instanceof Refusal.NotAllowed ? 403 : 503,
+              refusal.refusal() instanceof Refusal.NotAllowed
+                  ? 403
+                  : refusal.refusal() instanceof Refusal.Invalid ? 422 : 503,
               refusal.refusal().detail())
           .withCode(
               refusal.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));

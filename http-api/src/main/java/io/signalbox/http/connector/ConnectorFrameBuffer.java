@@ -1,8 +1,13 @@
 package io.signalbox.http.connector;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connector.ConnectorFrame;
+import io.signalbox.protocol.support.json.UntrustedJson;
+import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -23,6 +28,16 @@ import org.apache.pekko.stream.javadsl.Source;
  * capacity that all connections share, and is released at the latest when this connection ends.
  */
 final class ConnectorFrameBuffer {
+  /** A frame wraps a tool's result, which the connector has read within the usual limits. */
+  private static final JsonFactory FRAMES =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              UntrustedJson.limits(
+                  UntrustedJson.MAX_DEPTH + 16,
+                  2 * UntrustedJson.MAX_TOKENS,
+                  StreamReadConstraints.DEFAULT_MAX_STRING_LEN))
+          .build();
+
   /**
    * This much of each inbound message is not charged, so heartbeats and status frames pass even
    * when the capacity is exhausted.
@@ -100,9 +115,15 @@ final class ConnectorFrameBuffer {
             1,
             buffered ->
                 handler
-                    .apply(Json.MAPPER.readValue(buffered.serialize(), ConnectorFrame.class))
+                    .apply(parse(buffered.serialize()))
                     .whenComplete((_, _) -> release(buffered.reserved())))
         .toMat(Sink.ignore(), Keep.right());
+  }
+
+  private static ConnectorFrame parse(String text) throws IOException {
+    try (JsonParser parser = FRAMES.createParser(text)) {
+      return Json.MAPPER.readValue(parser, ConnectorFrame.class);
+    }
   }
 
   private CompletionStage<BufferedFrame> readMessage(Message message) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ValidationError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
  * anything is stored.
  */
 final class JsonTextValidator {
+  private static final int MAX_ERRORS = 20;
   private static final Pattern SUSPICIOUS_ESCAPE = Pattern.compile("\\\\u(0000|[dD][89a-fA-F])");
 
   private JsonTextValidator() {}
@@ -19,7 +21,7 @@ final class JsonTextValidator {
   static JsonNode validate(String source, JsonNode body) {
     if (SUSPICIOUS_ESCAPE.matcher(source).find()) {
       List<ValidationError> errors = new ArrayList<>();
-      walk(body, "", errors);
+      walk(body, new ArrayList<>(), errors);
       if (!errors.isEmpty()) {
         ValidationError first = errors.getFirst();
         throw ProblemException.invalid(first.pointer() + " " + first.message(), errors);
@@ -28,27 +30,34 @@ final class JsonTextValidator {
     return body;
   }
 
-  private static void walk(JsonNode node, String pointer, List<ValidationError> errors) {
+  /** Builds a pointer only for an error, because long names would be copied for every value. */
+  private static void walk(JsonNode node, List<Object> path, List<ValidationError> errors) {
     if (node.isTextual() && !isStorable(node.textValue())) {
-      errors.add(new ValidationError(pointer, "contains a NUL or half of a surrogate pair"));
+      addError(path, "contains a NUL or half of a surrogate pair", errors);
     }
     for (int i = 0; node.isArray() && i < node.size(); i++) {
-      walk(node.get(i), pointer + "/" + i, errors);
+      path.add(i);
+      walk(node.get(i), path, errors);
+      path.removeLast();
     }
-    node.properties()
-        .forEach(
-            e -> {
-              if (!isStorable(e.getKey())) {
-                errors.add(
-                    new ValidationError(
-                        pointer, "has a name with a NUL or half of a surrogate pair"));
-              } else {
-                walk(
-                    e.getValue(),
-                    pointer + "/" + e.getKey().replace("~", "~0").replace("/", "~1"),
-                    errors);
-              }
-            });
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      if (isStorable(field.getKey())) {
+        path.add(field.getKey());
+        walk(field.getValue(), path, errors);
+        path.removeLast();
+      } else {
+        addError(path, "has a name with a NUL or half of a surrogate pair", errors);
+      }
+    }
+  }
+
+  private static void addError(List<Object> path, String message, List<ValidationError> errors) {
+    if (errors.size() < MAX_ERRORS) {
+      StringBuilder pointer = new StringBuilder();
+      path.forEach(
+          it -> pointer.append('/').append(it.toString().replace("~", "~0").replace("/", "~1")));
+      errors.add(new ValidationError(pointer.toString(), message));
+    }
   }
 
   /** Returns whether the text can be stored and encoded. */

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads request bodies within size and time limits, and reports where they are malformed. */
 public final class RequestBodyReader {
+  /** Reads JSON, and throws a {@link ProblemException} for a number that cannot be stored. */
+  public static final ObjectReader FINITE_READER =
+      UntrustedJson.READER.with(new FiniteNumberNodes());
+
   private static final ObjectReader STRICT_READER =
       UntrustedJson.STRICT_READER
           .with(new FiniteNumberNodes())

@@ -8,6 +8,8 @@ import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
@@ -82,7 +84,10 @@ final class McpRoutes {
     }
     JsonNode message;
     try {
-      message = UntrustedJson.READER.readTree(call.body().toArrayUnsafe());
+      message = RequestBodyReader.FINITE_READER.readTree(call.body().toArrayUnsafe());
+    } catch (ProblemException e) {
+      return McpResponse.error(
+          400, MissingNode.getInstance(), McpJsonRpc.PARSE_ERROR, String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
       return McpResponse.error(
           400,

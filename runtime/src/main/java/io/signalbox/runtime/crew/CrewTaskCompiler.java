@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,8 @@ final class CrewTaskCompiler {
               + Json.tree(Stream.concat(prerequisites.stream(), Stream.of(name)).toList())
               + "[]].position // empty] + ($context.sentBack // [])");
     }
-    List<String> conditions = new ArrayList<>(List.of("(" + terminationExpression + " | not)"));
+    List<String> conditions =
+        new ArrayList<>(List.of("(" + template.budget.charged(terminationExpression) + " | not)"));
     if (!after.isEmpty()) {
       conditions.add("any($context.tasks[" + Json.tree(after) + "[]]; . != null)");
     }
@@ -158,19 +160,20 @@ final class CrewTaskCompiler {
 
   JsonNode steps() {
     ArrayNode steps = Json.MAPPER.createArrayNode();
-    List<String> names = new ArrayList<>();
+    Map<Integer, String> names = new HashMap<>();
     tasks.values().stream()
         .collect(Collectors.groupingBy(CompiledTask::stageOf, TreeMap::new, Collectors.toList()))
         .forEach(
             (stage, stageTasks) -> {
-              names.add(
+              names.put(
+                  stage,
                   stageTasks.size() == 1 ? stageTasks.getFirst().name() : "stage" + (stage + 1));
               ArrayNode target =
                   stageTasks.size() == 1
                       ? steps
                       : steps
                           .addObject()
-                          .putObject(names.getLast())
+                          .putObject(names.get(stage))
                           .putObject("fork")
                           .putArray("branches");
               stageTasks.forEach(it -> target.addObject().set(it.name(), it.step()));
@@ -191,9 +194,13 @@ final class CrewTaskCompiler {
                                             "if",
                                             "${ (%s | not) and %s > $context.sentBack[0] and ($context | %s) }"
                                                 .formatted(
-                                                    terminationExpression, position, back.when()));
+                                                    template.budget.charged(terminationExpression),
+                                                    position,
+                                                    back.when()));
                                 step.putObject("set").put("sentBack", "${ [" + position + "] }");
-                                step.put("then", names.get(back.stageOf()))
+                                // An invalid target has been reported, so its crew is never
+                                // deployed.
+                                step.put("then", names.getOrDefault(back.stageOf(), "end"))
                                     .putObject("export")
                                     .put("as", "${ $context + . }");
                               }));

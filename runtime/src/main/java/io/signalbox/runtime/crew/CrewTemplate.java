@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,8 +31,19 @@ final class CrewTemplate {
   private final Map<String, JsonNode> values = new HashMap<>();
   private final Map<String, String> jqFragments = new HashMap<>();
 
+  /** Counts the text of the workflow. All copies of a template share it. */
+  final ExpansionBudget budget;
+
+  CrewTemplate() {
+    this(new ExpansionBudget("The crew's workflow", 64));
+  }
+
+  private CrewTemplate(ExpansionBudget budget) {
+    this.budget = budget;
+  }
+
   CrewTemplate copy() {
-    CrewTemplate other = new CrewTemplate();
+    CrewTemplate other = new CrewTemplate(budget);
     other.values.putAll(values);
     other.jqFragments.putAll(jqFragments);
     return other;
@@ -39,7 +51,7 @@ final class CrewTemplate {
 
   /** Binds a value. Inside an expression it is substituted as JSON. */
   CrewTemplate put(String name, Object value) {
-    JsonNode tree = Json.tree(value);
+    JsonNode tree = budget.charged(Json.tree(value));
     values.put(name, tree);
     jqFragments.put(name, tree.toString());
     return this;
@@ -95,14 +107,16 @@ final class CrewTemplate {
       return part;
     }
     return part.asText().startsWith("^")
-        ? values.getOrDefault(part.asText().substring(1), MissingNode.getInstance())
+        ? budget.charged(values.getOrDefault(part.asText().substring(1), MissingNode.getInstance()))
         : TextNode.valueOf(
             PLACEHOLDER
                 .matcher(part.asText())
                 .replaceAll(
                     it ->
                         Matcher.quoteReplacement(
-                            Objects.requireNonNull(jqFragments.get(it.group(1)), it.group()))));
+                            budget.charged(
+                                Objects.requireNonNull(
+                                    jqFragments.get(it.group(1)), it.group())))));
   }
 
   /**

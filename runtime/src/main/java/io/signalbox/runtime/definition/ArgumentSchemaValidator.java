@@ -5,6 +5,7 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class ArgumentSchemaValidator {
    */
   public static List<ValidationError> validate(JsonNode schema, JsonNode value, String pointer) {
     try {
-      return compileCached(schema).validate(value).stream()
+      return BoundedSchemaValidator.validate(() -> compileCached(schema), value).stream()
           .limit(MAX_ERRORS)
           .map(
               error ->
@@ -36,10 +37,6 @@ public final class ArgumentSchemaValidator {
           .toList();
     } catch (SchemaException | IllegalArgumentException e) {
       return List.of(new ValidationError(pointer, "cannot be checked: " + e.getMessage()));
-    } catch (StackOverflowError _) {
-      return List.of(
-          new ValidationError(
-              pointer, "cannot be checked: the schema refers to itself in an endless loop"));
     }
   }
 

@@ -10,6 +10,7 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
+import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,13 +98,15 @@ public final class DataSchemaValidator {
   /** Returns the reason why the document cannot be used as a schema, if there is one. */
   static Optional<String> findSchemaError(JsonNode document) {
     try {
-      List<Error> malformed = MetaSchemaHolder.SCHEMA.validate(document);
+      List<Error> malformed =
+          BoundedSchemaValidator.validate(() -> MetaSchemaHolder.SCHEMA, document);
       if (!malformed.isEmpty()) {
         return Optional.of(describe(malformed));
       }
       Schema schema = compile(document);
       schema.initializeValidators();
-      schema.validate(document); // Validating any value exposes an endless self-reference.
+      // Validating any value exposes an endless self-reference.
+      var _ = BoundedSchemaValidator.validate(() -> schema, document);
       return Optional.empty();
     } catch (SchemaException | IllegalArgumentException e) {
       return Optional.of(oneLine(String.valueOf(e.getMessage())));
@@ -114,12 +117,10 @@ public final class DataSchemaValidator {
 
   private static Optional<String> validateAgainst(Schema schema, JsonNode value) {
     try {
-      List<Error> errors = schema.validate(value);
+      List<Error> errors = BoundedSchemaValidator.validate(() -> schema, value);
       return errors.isEmpty() ? Optional.empty() : Optional.of(describe(errors));
     } catch (SchemaException | IllegalArgumentException e) {
       return Optional.of("cannot be checked: " + oneLine(String.valueOf(e.getMessage())));
-    } catch (StackOverflowError e) {
-      return Optional.of("cannot be checked: the schema refers to itself in an endless loop");
     }
   }
 
@@ -132,6 +133,9 @@ public final class DataSchemaValidator {
                 .map(
                     e -> displayPointer(e.getInstanceLocation().toString()) + ": " + e.getMessage())
                 .toList());
+    if (errors.size() >= BoundedSchemaValidator.MAX_ERRORS) {
+      return first + "; and many more";
+    }
     return errors.size() > MAX_REPORTED_ERRORS
         ? first + "; and " + (errors.size() - MAX_REPORTED_ERRORS) + " more"
         : first;

@@ -46,6 +46,7 @@ final class DefinitionCompilation {
       Optional<DslSchemaValidator> schema,
       DefinitionPermissions permissions) {
     this.limits = limits;
+    validator.remainingExpansion = (long) DefinitionSourceParser.MAX_EXPANSION * limits.bytes();
     this.builtIn =
         root.at("document").at("namespace").text().equals(MessageOrigin.SYSTEM_NAMESPACE);
     this.schema = schema;

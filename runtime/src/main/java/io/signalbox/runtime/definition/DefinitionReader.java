@@ -57,7 +57,10 @@ public final class DefinitionReader {
     try {
       JsonNode source = DefinitionSourceParser.parse(text, limits.bytes(), limits.nodes());
       return read(
-          resources.inlineInto(source), limits, Optional.of(DslSchemaHolder.CHECK), permissions);
+          DefinitionSourceParser.requireExpandedSize(resources.inlineInto(source), limits.bytes()),
+          limits,
+          Optional.of(DslSchemaHolder.CHECK),
+          permissions);
     } catch (UnreadableSourceException e) {
       return new DefinitionReadResult.Invalid(
           List.of(new ValidationError(e.pointer(), e.reason())));

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.signalbox.protocol.ExactDecimalNodes;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -23,7 +24,11 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Parses YAML or JSON into a tree, with limits on size, depth and number of nodes. */
 final class DefinitionSourceParser {
-  private static final int MAX_DEPTH = 200;
+  static final int MAX_DEPTH = 200;
+
+  /** References may expand a definition to this multiple of its size limit. */
+  static final int MAX_EXPANSION = 32;
+
   private static final ObjectMapper JSON =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -72,6 +77,20 @@ final class DefinitionSourceParser {
     if (!tree.isObject()) {
       throw new UnreadableSourceException(
           "", "a definition must be an object with 'document' and 'do'");
+    }
+    return requireExpandedSize(tree, maxBytes);
+  }
+
+  /** Refuses a tree that repeats shared values so often that it could not be stored. */
+  static JsonNode requireExpandedSize(JsonNode tree, int maxBytes)
+      throws UnreadableSourceException {
+    long limit = (long) MAX_EXPANSION * maxBytes;
+    if (JsonSizeEstimator.estimate(tree, limit) > limit) {
+      throw new UnreadableSourceException(
+          "",
+          "the definition is larger than "
+              + limit
+              + " bytes once aliases and schemas are expanded");
     }
     return tree;
   }

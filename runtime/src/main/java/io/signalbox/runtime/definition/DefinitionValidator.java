@@ -3,6 +3,7 @@ package io.signalbox.runtime.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.runtime.expression.Expressions;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,25 @@ final class DefinitionValidator {
    * stays literal text.
    */
   boolean alreadyValidated;
+
+  /** The bytes to which functions and other reusable components may still expand. */
+  long remainingExpansion = Long.MAX_VALUE;
+
+  /** Counts one use of a component, and returns false with an error if it is one too many. */
+  boolean admitExpansion(DefinitionNode component) {
+    if (alreadyValidated) {
+      return true;
+    }
+    if (remainingExpansion >= 0) {
+      remainingExpansion -= JsonSizeEstimator.estimate(component.node(), remainingExpansion);
+    }
+    if (remainingExpansion < 0) {
+      addError(
+          "/use",
+          "the definition is too large once its functions and other components are expanded; make them smaller or use them less often");
+    }
+    return remainingExpansion >= 0;
+  }
 
   List<ValidationError> errors() {
     return List.copyOf(errors);

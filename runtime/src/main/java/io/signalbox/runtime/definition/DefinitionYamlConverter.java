@@ -46,6 +46,13 @@ final class DefinitionYamlConverter {
     if (node instanceof ScalarNode scalar) {
       return convertScalar(scalar);
     }
+    if (ancestors.size() > DefinitionSourceParser.MAX_DEPTH) {
+      throw new UnreadableSourceException(
+          "",
+          "is nested deeper than "
+              + DefinitionSourceParser.MAX_DEPTH
+              + " levels once aliases are expanded");
+    }
     if (!ancestors.add(node)) {
       throw new UnreadableSourceException(
           pointer, "an alias may not refer to a node that contains it");

@@ -117,9 +117,14 @@ final class FunctionCallReader {
   }
 
   private Optional<WorkflowStep> readBody(DefinitionNode body, String name, TaskContext context) {
-    if (context.depth() >= compilation.limits.nesting()) {
+    // A declaration is validated at depth 1, so only the call stack limits a chain of functions.
+    if (context.depth() >= compilation.limits.nesting()
+        || callStack.size() > compilation.limits.nesting()) {
       compilation.validator.addError(
           body, "tasks are nested deeper than " + compilation.limits.nesting());
+      return Optional.empty();
+    }
+    if (!compilation.validator.admitExpansion(body)) {
       return Optional.empty();
     }
     compilation.taskCount++;

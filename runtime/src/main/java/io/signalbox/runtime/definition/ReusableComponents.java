@@ -57,7 +57,9 @@ final class ReusableComponents {
               .formatted(location.text(), section));
       return new DefinitionNode(location.pointer(), MissingNode.getInstance());
     }
-    return declared;
+    return validator.admitExpansion(declared)
+        ? declared
+        : new DefinitionNode(location.pointer(), MissingNode.getInstance());
   }
 
   /** Returns the entries of a section, so that unused ones can be validated too. */

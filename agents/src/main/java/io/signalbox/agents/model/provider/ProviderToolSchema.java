@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -33,6 +36,11 @@ final class ProviderToolSchema {
 
   private static final int MAX_DEPTH = 16;
 
+  /** The approximate memory of a copied node. */
+  private static final int NODE_BYTES = 64;
+
+  private final ExpansionBudget budget = new ExpansionBudget("The schema of a tool", 32);
+  private final Queue<Map.Entry<String, JsonNode>> uncopied = new ArrayDeque<>();
   private final JsonNode root;
   private final Map<String, JsonNode> anchors = new HashMap<>();
   private final Map<String, String> names = new HashMap<>();
@@ -43,6 +51,7 @@ final class ProviderToolSchema {
     indexAnchors(root);
   }
 
+  /** Returns the rewritten schema, or refuses a schema whose references expand too far. */
   static ObjectNode of(JsonNode schema) {
     return new ProviderToolSchema(schema).build();
   }
@@ -52,6 +61,9 @@ final class ProviderToolSchema {
     ObjectNode properties = Json.object();
     Set<String> required = new LinkedHashSet<>();
     collectProperties(root, result, properties, required, 0);
+    for (var next = uncopied.poll(); next != null; next = uncopied.poll()) {
+      definitions.set(next.getKey(), copy(next));
+    }
     result.set("properties", properties);
     if (!required.isEmpty()) {
       required.forEach(result.putArray("required")::add);
@@ -65,6 +77,7 @@ final class ProviderToolSchema {
   /** Collects the properties of the object and of all schemas that it is composed of. */
   private void collectProperties(
       JsonNode schema, ObjectNode result, ObjectNode properties, Set<String> required, int depth) {
+    budget.charge(NODE_BYTES);
     if (depth > MAX_DEPTH) {
       return;
     }
@@ -73,7 +86,7 @@ final class ProviderToolSchema {
           target(schema.get("$ref").textValue()), result, properties, required, depth + 1);
     }
     schema.path("properties").properties().forEach(e -> properties.set(e.getKey(), copy(e)));
-    schema.path("required").forEach(name -> required.add(name.asText()));
+    schema.path("required").forEach(name -> required.add(budget.charged(name.asText())));
     for (String name : new String[] {"description", "additionalProperties"}) {
       if (schema.has(name)) {
         result.set(name, copy(schema.get(name)));
@@ -92,21 +105,23 @@ final class ProviderToolSchema {
   }
 
   private JsonNode copy(Map.Entry<String, JsonNode> named) {
+    budget.charge(named.getKey().length());
     return copy(named.getValue());
   }
 
   private JsonNode copy(JsonNode schema) {
+    budget.charge(NODE_BYTES);
     if (schema instanceof ArrayNode list) {
       ArrayNode copies = Json.MAPPER.createArrayNode();
       list.forEach(it -> copies.add(copy(it)));
       return copies;
     }
     if (!schema.isObject()) {
-      return schema;
+      return budget.charged(schema);
     }
     ObjectNode copy = Json.object();
     for (Map.Entry<String, JsonNode> field : schema.properties()) {
-      String name = field.getKey();
+      String name = budget.charged(field.getKey());
       JsonNode value = field.getValue();
       if (name.equals("$ref") && value.isTextual()) {
         String ref = reference(value.textValue());
@@ -117,7 +132,7 @@ final class ProviderToolSchema {
         ObjectNode schemas = copy.putObject(name);
         value.properties().forEach(it -> schemas.set(it.getKey(), copy(it)));
       } else if (!OMITTED_KEYWORDS.contains(name)) {
-        copy.set(name, VALUE_KEYWORDS.contains(name) ? value : copy(value));
+        copy.set(name, VALUE_KEYWORDS.contains(name) ? budget.charged(value) : copy(value));
       }
     }
     return copy;
@@ -142,17 +157,18 @@ final class ProviderToolSchema {
     String plain = ref.substring(ref.lastIndexOf('/') + 1).replaceAll("[^a-zA-Z0-9_.-]", "_");
     String name = plain;
     for (int n = 2; definitions.has(name); n++) {
-      name = plain + "_" + n;
+      name = budget.charged(plain + "_" + n);
     }
     String location = "#/$defs/" + name;
     names.put(ref, location);
-    // Reserves the name while the definition's own references are copied.
+    // The target is copied later, because a long chain of references would exhaust the stack.
     definitions.putObject(name);
-    definitions.set(name, copy(target));
+    uncopied.add(Map.entry(name, target));
     return location;
   }
 
   private JsonNode target(String ref) {
+    budget.charge(ref.length());
     if (!ref.startsWith("#/")) {
       return ref.equals("#") ? root : anchors.getOrDefault(ref, Json.object().path("none"));
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,8 +13,12 @@ import java.util.regex.Pattern;
  * Fills {@code {{message}}}, {@code {{data}}} and {@code {{data.some.path.0}}} in a script. A
  * string that consists of one placeholder becomes the value itself and keeps its type.
  */
-public record ScriptPlaceholders(JsonNode values) {
+public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{\\s*([\\w.\\-]+)\\s*}}");
+
+  ScriptPlaceholders(JsonNode values) {
+    this(values, new ExpansionBudget("The agent's placeholders", 64));
+  }
 
   /**
    * Fills the placeholders in instructions from the message's data. All other text is unchanged.
@@ -91,7 +96,6 @@ public record ScriptPlaceholders(JsonNode values) {
               ? value.path(Integer.parseInt(part))
               : value.path(part);
     }
-
-    return value;
+    return budget.charged(value);
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.ModelAnswer.Call;
 import io.signalbox.protocol.run.Usage;
@@ -44,6 +45,8 @@ final class ScriptedModel implements ModelClient {
       return play(entry, new ScriptPlaceholders(request.scriptInputs()), metadata(request));
     } catch (ScriptPlaceholders.MissingPlaceholderException e) {
       return new ModelAnswer.Failed(422, e.describe());
+    } catch (RefusalException e) {
+      return new ModelAnswer.Failed(422, e.refusal().detail());
     }
   }
 

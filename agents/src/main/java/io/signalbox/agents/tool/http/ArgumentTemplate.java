@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -18,6 +20,7 @@ import java.util.regex.Pattern;
 final class ArgumentTemplate {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([A-Za-z_][A-Za-z0-9_-]*)}");
 
+  private final ExpansionBudget budget = new ExpansionBudget("The tool's request", 64);
   private final JsonNode arguments;
   private final Set<String> used = new HashSet<>();
 
@@ -31,6 +34,14 @@ final class ArgumentTemplate {
   }
 
   String fillAddress(String template) throws CallException {
+    try {
+      return fillAddress(template, new ExpansionBudget("The tool's address", 1));
+    } catch (RefusalException e) {
+      throw CallException.invalid(e.refusal().detail());
+    }
+  }
+
+  private String fillAddress(String template, ExpansionBudget addressBudget) throws CallException {
     for (var placeholder : PLACEHOLDER.matcher(template).results().toList()) {
       var value = value(placeholder);
       if (!value.isValueNode() || value.isNull() || value.isMissingNode()) {
@@ -42,7 +53,7 @@ final class ArgumentTemplate {
     for (var placeholder : PLACEHOLDER.matcher(template).results().toList()) {
       filled
           .append(template, copiedTo, placeholder.start())
-          .append(PathSegments.encode(value(placeholder).asText()));
+          .append(PathSegments.encode(addressBudget.charged(value(placeholder).asText())));
       copiedTo = placeholder.end();
     }
     return filled.append(template.substring(copiedTo)).toString();
@@ -52,7 +63,15 @@ final class ArgumentTemplate {
    * Fills a JSON template. A member that consists of one placeholder is omitted if its argument is
    * missing.
    */
-  JsonNode fill(JsonNode template) {
+  JsonNode fill(JsonNode template) throws CallException {
+    try {
+      return fillNode(template);
+    } catch (RefusalException e) {
+      throw CallException.invalid(e.refusal().detail());
+    }
+  }
+
+  private JsonNode fillNode(JsonNode template) {
     if (template.isTextual()) {
       return fillText(template.asText());
     }
@@ -62,7 +81,7 @@ final class ArgumentTemplate {
           .properties()
           .forEach(
               member -> {
-                var value = fill(member.getValue());
+                var value = fillNode(member.getValue());
                 if (!value.isMissingNode()) {
                   filled.set(member.getKey(), value);
                 }
@@ -73,7 +92,7 @@ final class ArgumentTemplate {
       var filled = JsonNodeFactory.instance.arrayNode();
       template.forEach(
           member -> {
-            var value = fill(member);
+            var value = fillNode(member);
             if (!value.isMissingNode()) {
               filled.add(value);
             }
@@ -86,12 +105,12 @@ final class ArgumentTemplate {
   private JsonNode fillText(String template) {
     var matcher = PLACEHOLDER.matcher(template);
     if (matcher.matches()) {
-      return value(matcher.toMatchResult());
+      return budget.charged(value(matcher.toMatchResult()));
     }
     return TextNode.valueOf(
         PLACEHOLDER
             .matcher(template)
-            .replaceAll(placeholder -> quoted(value(placeholder).asText())));
+            .replaceAll(placeholder -> quoted(budget.charged(value(placeholder).asText()))));
   }
 
   private static String quoted(String text) {

@@ -132,7 +132,7 @@ public final class HttpToolExecutor implements ToolExecutor {
   }
 
   private static Optional<JsonNode> body(
-      JsonNode declared, ArgumentTemplate template, JsonNode arguments) {
+      JsonNode declared, ArgumentTemplate template, JsonNode arguments) throws CallException {
     if (declared.isMissingNode() || declared.isNull()) {
       return Optional.empty();
     }

@@ -223,7 +223,13 @@ final class McpConnection implements AutoCloseable {
   private ArrayNode listAll(String kind, String method) {
     ArrayNode items = Json.object().putArray(kind);
     ObjectNode params = Json.object();
+    int pages = 0;
     do {
+      // Empty pages never reach the limit on items.
+      if (pages++ > settings.maxItems()) {
+        throw new IllegalStateException(
+            "its list of %s has more than %d pages".formatted(kind, settings.maxItems()));
+      }
       JsonNode page = fetchPage(method, params);
       page.path(kind).forEach(items::add);
       if (items.size() > settings.maxItems()) {

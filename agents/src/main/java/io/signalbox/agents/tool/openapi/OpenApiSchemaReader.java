@@ -4,14 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +30,12 @@ final class OpenApiSchemaReader {
       Set.of("string", "number", "integer", "boolean", "array", "object", "null");
   private static final int MAX_DEPTH = 8;
 
+  /** The approximate memory of a converted schema. */
+  private static final int SCHEMA_BYTES = 256;
+
+  private static final int REFERENCE_BYTES = 8;
+
+  private final ExpansionBudget budget = new ExpansionBudget("The schemas of the operation", 128);
   private final OpenApiRefResolver refs;
   private final boolean version31;
   private final ObjectNode converted = Json.object();
@@ -70,14 +82,20 @@ final class OpenApiSchemaReader {
   }
 
   /** Converts all registered schemas and the schemas that they refer to. */
-  OperationSchemas schemas() {
-    for (var next = pending.poll(); next != null; next = pending.poll()) {
-      converted.set(add(next), convert(next.node(), Set.of()));
+  OperationSchemas schemas() throws CallException {
+    try {
+      for (var next = pending.poll(); next != null; next = pending.poll()) {
+        converted.set(add(next), convert(next.node(), Set.of()));
+      }
+      var _ = budget.charged(converted);
+    } catch (RefusalException e) {
+      throw OpenApiDocument.unusable(e.refusal().detail());
     }
     return new OperationSchemas(converted);
   }
 
   private JsonNode convert(JsonNode source, Set<String> inheritedReadOnly) {
+    budget.charge(SCHEMA_BYTES + (long) REFERENCE_BYTES * inheritedReadOnly.size());
     if (!source.isObject()) {
       return source.isBoolean() ? source : Json.object();
     }
@@ -90,7 +108,7 @@ final class OpenApiSchemaReader {
       }
     }
     var readOnlyNames = new HashSet<>(inheritedReadOnly);
-    readOnlyNames.addAll(readOnlyProperties(source, 0));
+    readOnlyNames.addAll(readOnlyProperties(source));
     source
         .properties()
         .forEach(it -> copyKeyword(result, it.getKey(), it.getValue(), readOnlyNames));
@@ -126,13 +144,17 @@ final class OpenApiSchemaReader {
       case "required" -> {
         if (value.isArray()) {
           var all = result.putArray(name);
-          value.valueStream().filter(it -> !readOnlyNames.contains(it.asText())).forEach(all::add);
+          budget
+              .charged(value)
+              .valueStream()
+              .filter(it -> !readOnlyNames.contains(it.asText()))
+              .forEach(all::add);
         }
       }
       case "type" -> copyType(result, value);
       case "enum" -> {
         if (value.isArray() && !value.isEmpty()) {
-          result.set(name, value.deepCopy());
+          result.set(name, budget.charged(value).deepCopy());
         }
       }
       case "const", "default", "format" -> result.set(name, value);
@@ -200,23 +222,41 @@ final class OpenApiSchemaReader {
   }
 
   /** Returns the names of the properties that only the service sets. */
-  private Set<String> readOnlyProperties(JsonNode schema, int depth) {
+  private Set<String> readOnlyProperties(JsonNode schema) {
     var names = new HashSet<String>();
-    if (depth < MAX_DEPTH) {
-      var at = target(schema);
-      at.path("properties").properties().stream()
-          .filter(it -> isReadOnly(it.getValue(), 0))
+    for (var part :
+        reachable(
+            target(schema),
+            MAX_DEPTH - 1,
+            it -> it.path("allOf").valueStream().map(this::target))) {
+      part.path("properties").properties().stream()
+          .filter(it -> isReadOnly(it.getValue()))
           .forEach(it -> names.add(it.getKey()));
-      at.path("allOf").forEach(it -> names.addAll(readOnlyProperties(it, depth + 1)));
     }
     return names;
   }
 
-  private boolean isReadOnly(JsonNode property, int depth) {
-    return YamlScalars.flag(property, "readOnly")
-        || (depth < MAX_DEPTH
-            && ((property.has("$ref") && isReadOnly(target(property), depth + 1))
-                || property.path("allOf").valueStream().anyMatch(it -> isReadOnly(it, depth + 1))));
+  private boolean isReadOnly(JsonNode property) {
+    return reachable(
+            property,
+            MAX_DEPTH,
+            it -> Stream.concat(Stream.of(target(it)), it.path("allOf").valueStream()))
+        .stream()
+        .anyMatch(it -> YamlScalars.flag(it, "readOnly"));
+  }
+
+  /** Returns each schema within this many steps once, however many references lead to it. */
+  private Set<JsonNode> reachable(
+      JsonNode start, int steps, Function<JsonNode, Stream<JsonNode>> next) {
+    Set<JsonNode> found = Collections.newSetFromMap(new IdentityHashMap<>(4));
+    found.add(start);
+    List<JsonNode> level = List.of(start);
+    for (int i = 0; i < steps && !level.isEmpty(); i++) {
+      List<JsonNode> candidates = level.stream().flatMap(next).toList();
+      budget.charge(REFERENCE_BYTES * (1L + candidates.size()));
+      level = candidates.stream().filter(found::add).toList();
+    }
+    return found;
   }
 
   private JsonNode target(JsonNode schema) {

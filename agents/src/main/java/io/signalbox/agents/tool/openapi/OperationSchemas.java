@@ -11,6 +11,7 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
+import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,9 +56,8 @@ final class OperationSchemas {
       return List.of();
     }
     try {
-      return registry
-          .getSchema(SchemaLocation.of(ID + REFERENCE_PREFIX + name))
-          .validate(value)
+      return BoundedSchemaValidator.validate(
+              () -> registry.getSchema(SchemaLocation.of(ID + REFERENCE_PREFIX + name)), value)
           .stream()
           .map(
               e ->

@@ -66,10 +66,14 @@ final class YamlToJsonConverter {
     }
   }
 
-  private void writeValue(NodeEvent node, int depth) throws IOException {
+  private static void requireDepth(int depth) throws IOException {
     if (depth > OpenApiSource.MAX_DEPTH) {
       throw new IOException("it is nested deeper than " + OpenApiSource.MAX_DEPTH + " levels");
     }
+  }
+
+  private void writeValue(NodeEvent node, int depth) throws IOException {
+    requireDepth(depth);
     if (node instanceof AliasEvent alias) {
       writeAlias(alias.getAnchor());
       return;
@@ -103,7 +107,7 @@ final class YamlToJsonConverter {
       }
       var value = (NodeEvent) events.next();
       if (key.getValue().equals("<<") && key.isPlain()) {
-        merge(value, names);
+        merge(value, names, depth + 1);
       } else {
         names.add(key.getValue());
         json.writeFieldName(key.getValue());
@@ -117,10 +121,11 @@ final class YamlToJsonConverter {
    * Handles {@code <<: *base} and {@code <<: [*one, *other]} by adding the fields that are not yet
    * present.
    */
-  private void merge(NodeEvent value, Set<String> names) throws IOException {
+  private void merge(NodeEvent value, Set<String> names, int depth) throws IOException {
+    requireDepth(depth);
     if (value instanceof SequenceStartEvent) {
       for (var next = events.next(); !(next instanceof SequenceEndEvent); next = events.next()) {
-        merge((NodeEvent) next, names);
+        merge((NodeEvent) next, names, depth + 1);
       }
       return;
     }
@@ -180,6 +185,7 @@ final class YamlToJsonConverter {
   /** A buffer with a size limit, because nested aliases could otherwise exhaust memory. */
   private static final class BoundedBuffer extends ByteArrayOutputStream {
     private final int maxBytes;
+    private long bytesRead;
 
     BoundedBuffer(int maxBytes) {
       this.maxBytes = maxBytes;
@@ -199,7 +205,12 @@ final class YamlToJsonConverter {
       return new ByteRange(from, count - from);
     }
 
+    /** A merge may read much and write nothing, so reading has a limit too. */
     synchronized JsonParser read(ByteRange part) throws IOException {
+      bytesRead += part.length();
+      if (bytesRead > 2L * maxBytes) {
+        throw new IOException("it expands to more than " + maxBytes + " bytes");
+      }
       return OpenApiSource.MAPPER.createParser(buf, part.start(), part.length());
     }
   }

@@ -8,11 +8,12 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
+import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Validates JSON against JSON Schema 2020-12 and reports all errors at once. */
+/** Validates JSON against JSON Schema 2020-12 and reports up to 100 errors at once. */
 public final class ToolSchemaValidator {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(
@@ -23,6 +24,7 @@ public final class ToolSchemaValidator {
                       .regularExpressionFactory(it -> EcmaPattern.of(it)::find)
                       .build()));
 
+  private static final int MAX_ERRORS = 100;
   private static final int MAX_CACHED_SCHEMAS = 1000;
   private static final Map<JsonNode, Schema> COMPILED = new ConcurrentHashMap<>();
 
@@ -34,7 +36,8 @@ public final class ToolSchemaValidator {
    */
   public static List<ValidationError> validate(JsonNode schema, JsonNode value) {
     try {
-      return compile(schema).validate(value).stream()
+      return BoundedSchemaValidator.validate(() -> compile(schema), value).stream()
+          .limit(MAX_ERRORS)
           .map(e -> new ValidationError(e.getInstanceLocation().toString(), e.getMessage()))
           .toList();
     } catch (SchemaException | IllegalArgumentException e) {

@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
  * fields, wrong types and unknown fields.
  */
 public final class JsonFieldReader {
+  private static final int MAX_ERRORS = 200;
+
   private final JsonNode node;
   private final String basePointer;
   private final List<ValidationError> errors;
@@ -49,8 +51,9 @@ public final class JsonFieldReader {
     if (!errors.isEmpty()) {
       String first = errors.getFirst().pointer() + " " + errors.getFirst().message();
       int others = errors.size() - 1;
+      String count = (errors.size() == MAX_ERRORS ? "at least " : "") + others;
       throw new RefusalException(
-          new Refusal.Invalid(others == 0 ? first : first + " (and " + others + " more)", errors));
+          new Refusal.Invalid(others == 0 ? first : first + " (and " + count + " more)", errors));
     }
   }
 
@@ -64,12 +67,18 @@ public final class JsonFieldReader {
   }
 
   public void addError(String name, String message) {
-    errors.add(new ValidationError(pointer(name), message));
+    record(pointer(name), message);
   }
 
   /** Adds an error at a JSON pointer relative to this object. */
   public void addErrorAt(String pointer, String message) {
-    errors.add(new ValidationError(basePointer + pointer, message));
+    record(basePointer + pointer, message);
+  }
+
+  private void record(String pointer, String message) {
+    if (errors.size() < MAX_ERRORS) {
+      errors.add(new ValidationError(pointer, message));
+    }
   }
 
   private String pointer(String name) {
@@ -122,7 +131,7 @@ public final class JsonFieldReader {
     for (JsonNode item : list.orElseGet(Json::object)) {
       String itemPointer = pointer(name) + "/" + readers.size();
       if (!item.isObject()) {
-        errors.add(new ValidationError(itemPointer, "must be an object"));
+        record(itemPointer, "must be an object");
       }
       JsonFieldReader fields = new JsonFieldReader(item, itemPointer, errors);
       nested.add(fields);

@@ -51,6 +51,9 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
     dependencies.crashLoopDetector().begin(run);
     try {
       return decideAll(persisted, definition, queue);
+    } catch (StackOverflowError e) {
+      // An Error would end the node. An exception affects only this run.
+      throw new IllegalStateException("A value of the run is nested too deeply.", e);
     } finally {
       dependencies.crashLoopDetector().end(run);
     }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
@@ -152,7 +153,32 @@ public final class RunInterpreter {
       Instant now,
       BooleanSupplier shouldYield) {
     return Expressions.withNow(
-        now, () -> dispatch(run, definition, rules, state, input, now, shouldYield));
+        now,
+        () -> {
+          try {
+            return dispatch(run, definition, rules, state, input, now, shouldYield);
+          } catch (StackOverflowError _) {
+            // Deciding is pure, so the unfinished decision has left nothing behind.
+            return onStackOverflow(
+                new DecisionContext(
+                    run, definition, rules, bounds, secretExists, state, now, () -> true),
+                input);
+          }
+        });
+  }
+
+  /** Refuses a caller's input. Any other input would be sent again, so it faults the run. */
+  private static Decision onStackOverflow(DecisionContext context, RunInput input) {
+    String reason = "A value is nested too deeply to be processed. Use fewer levels.";
+    boolean fromCaller =
+        input instanceof RunInput.Control
+            || input instanceof RunInput.Decided
+            || input instanceof RunInput.Handled
+            || input instanceof RunInput.Resolved
+            || input instanceof RunInput.JobRequested;
+    return fromCaller || !(context.state().phase() instanceof RunPhase.Running)
+        ? Decision.refused(RefusalException.invalid(reason).refusal())
+        : context.faults.onLimitExceeded(reason);
   }
 
   private Decision dispatch(

@@ -138,6 +138,12 @@ final class TaskErrorHandler {
     return context.runScheduled();
   }
 
+  /** Faults the run, which keeps its progress for a retry. */
+  Decision onLimitExceeded(String reason) {
+    faultRun(runtimeError(reason, "").withCode(ErrorCode.LIMIT_EXCEEDED));
+    return context.runScheduled();
+  }
+
   private static String sharedLimitMessage(String scope, long max, String key) {
     return ("and %s on this node together more than %d MiB (signalbox.runtime.runs.memory.%s);"
             + " retry it when fewer runs are active")

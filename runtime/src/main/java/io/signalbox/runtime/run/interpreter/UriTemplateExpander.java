@@ -14,17 +14,20 @@ final class UriTemplateExpander {
   private static final Pattern NAME = Pattern.compile("\\{([A-Za-z0-9_.-]+)}");
   private static final String UNRESERVED = "-._~";
 
+  private static final int MAX_SUBSTITUTED_CHARACTERS = 1 << 20;
+
   private UriTemplateExpander() {}
 
   /**
    * Expands the template.
    *
-   * @throws ExpressionException if a value is an object or an array, or would traverse to another
-   *     path
+   * @throws ExpressionException if the values are too long, or one is not a scalar or would
+   *     traverse to another path
    */
   static String expand(String template, JsonNode values) {
     Matcher names = NAME.matcher(template);
     StringBuilder uri = new StringBuilder();
+    long substituted = 0;
     while (names.find()) {
       JsonNode value = values.path(names.group(1));
       if (value.isContainerNode()) {
@@ -35,6 +38,14 @@ final class UriTemplateExpander {
       if (text.equals(".") || text.equals("..")) {
         throw new ExpressionException(
             template, "{" + names.group(1) + "} cannot be '" + text + "'");
+      }
+      substituted += text.length();
+      if (substituted > MAX_SUBSTITUTED_CHARACTERS) {
+        throw new ExpressionException(
+            template,
+            "the values have more than "
+                + MAX_SUBSTITUTED_CHARACTERS
+                + " characters; send large values in the body");
       }
       names.appendReplacement(uri, Matcher.quoteReplacement(encode(text)));
     }
