@@ -1,6 +1,7 @@
 package io.signalbox.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -50,6 +51,7 @@ final class DefinitionFuzzTest {
   void aWorkflowIsValidOrHasErrors() throws IOException {
     DefinitionReader reader = new DefinitionReader();
     assertInstanceOf(DefinitionReadResult.Valid.class, reader.read(WORKFLOW));
+    assertInstanceOf(DefinitionReadResult.Invalid.class, reader.read("{\"a\": 1e21474836483}"));
     new Fuzzer(40).text(reader::read, WORKFLOW);
     new Fuzzer(40)
         .json(it -> reader.read(it.toString()), List.of(new YAMLMapper().readTree(WORKFLOW)));
@@ -90,6 +92,7 @@ final class DefinitionFuzzTest {
 
   @Test
   void schedulesAndDurationsAreValidOrHaveErrors() {
+    assertTrue(TimeSchedule.validateCron("0 9 * * 1-5/", Instant.EPOCH).isPresent());
     new Fuzzer(200)
         .text(
             it -> TimeSchedule.validateCron(it, Instant.EPOCH),

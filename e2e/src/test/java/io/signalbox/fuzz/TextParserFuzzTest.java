@@ -1,5 +1,7 @@
 package io.signalbox.fuzz;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
@@ -35,6 +37,13 @@ final class TextParserFuzzTest {
     new Fuzzer(ROUNDS, ProblemException.class).text(it -> RequestBodyReader.parse(bytes(it)), json);
     new Fuzzer(ROUNDS, RefusalException.class)
         .text(it -> RawJson.scanRequest(bytes(it)).tree(), json);
+  }
+
+  @Test
+  void numbersBeyondTheirTypeAreHandled() throws Throwable {
+    assertThrows(
+        RefusalException.class, () -> RawJson.scanRequest(bytes("{\"a\": 1e21474836483}")).tree());
+    call("agents.tool.codescan.UnifiedDiffParser", "parse", "@@ -1 +99999999999,99999999999 @@");
   }
 
   @Test

@@ -98,6 +98,8 @@ final class DefinitionSourceParser {
   private static JsonNode parseJson(String text) throws UnreadableSourceException {
     try {
       return JSON.readTree(text);
+    } catch (NumberFormatException _) {
+      throw new UnreadableSourceException("", "has a number whose exponent is too large");
     } catch (JsonProcessingException e) {
       var location = e.getLocation();
       throw new UnreadableSourceException(

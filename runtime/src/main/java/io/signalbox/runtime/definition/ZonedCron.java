@@ -1,5 +1,6 @@
 package io.signalbox.runtime.definition;
 
+import com.cronutils.model.Cron;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
@@ -27,11 +28,22 @@ record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
   static ZonedCron parse(String text) {
     Matcher withZone = WITH_ZONE.matcher(text.strip());
     String expression = withZone.matches() ? withZone.group(2) : text;
-    var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-    ExecutionTime times = ExecutionTime.forCron(parser.parse(expression));
+
+    ExecutionTime times = ExecutionTime.forCron(parseFields(expression));
     boolean hourly = expression.strip().matches("\\S+\\s+\\*\\s.*");
     return new ZonedCron(
         times, withZone.matches() ? zone(withZone.group(1)) : ZoneOffset.UTC, hourly);
+  }
+
+  private static Cron parseFields(String expression) {
+    try {
+      return new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
+          .parse(expression);
+    } catch (IndexOutOfBoundsException e) {
+      // The library does not check a range that ends with a slash.
+      throw new IllegalArgumentException(
+          "a range or step in '" + expression + "' is incomplete", e);
+    }
   }
 
   static ZoneId zone(String name) {

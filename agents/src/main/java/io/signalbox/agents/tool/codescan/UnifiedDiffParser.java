@@ -69,7 +69,7 @@ final class UnifiedDiffParser {
     var git = GIT.matcher(line);
     if (hunk.find()) {
       oldLinesRemaining = count(hunk.group(1));
-      lineNumber = Integer.parseInt(hunk.group(2));
+      lineNumber = count(hunk.group(2));
       newLinesRemaining = count(hunk.group(3));
     } else if (git.find()) {
       finishFile();
@@ -100,8 +100,9 @@ final class UnifiedDiffParser {
     }
   }
 
+  /** A number beyond any real file is capped, so that the lines after it are still scanned. */
   private static int count(@org.jspecify.annotations.Nullable String group) {
-    return group == null ? 1 : Integer.parseInt(group);
+    return group == null ? 1 : group.length() > 9 ? 1_000_000_000 : Integer.parseInt(group);
   }
 
   private void finishFile() {

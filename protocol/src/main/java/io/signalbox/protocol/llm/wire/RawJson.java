@@ -203,7 +203,7 @@ public final class RawJson {
   public JsonNode parse(Span span) {
     try (JsonParser parser = FACTORY.createParser(bytes, span.start(), span.length())) {
       return Json.MAPPER.readTree(parser);
-    } catch (IOException e) {
+    } catch (IOException | NumberFormatException e) {
       throw RefusalException.invalid("The body is malformed JSON: " + e.getMessage());
     }
   }
