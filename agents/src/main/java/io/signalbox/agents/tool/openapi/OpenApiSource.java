@@ -110,7 +110,11 @@ final class OpenApiSource {
   }
 
   JsonNode tree(int start, int length) throws IOException {
-    return MAPPER.readTree(json, start, length);
+    try {
+      return MAPPER.readTree(json, start, length);
+    } catch (NumberFormatException e) {
+      throw new IOException("it has a number whose exponent is too large", e);
+    }
   }
 
   /** Compresses the text for caching. Documents are repetitive and shrink to a tenth or less. */
