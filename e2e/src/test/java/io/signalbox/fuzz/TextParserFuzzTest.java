@@ -131,7 +131,7 @@ final class TextParserFuzzTest {
     JsonNode arguments = Json.object().put("city", "Paris");
     return new ObservedContent(
         "tool",
-        ObservedContent.Trust.values()[0],
+        ObservedContent.Trust.UNTRUSTED,
         List.of(),
         false,
         TextNode.valueOf(text),

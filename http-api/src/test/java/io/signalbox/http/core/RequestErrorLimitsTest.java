@@ -17,8 +17,7 @@ final class RequestErrorLimitsTest {
     byte[] body =
         ("{\"a/b\": [" + "\"\\u0000\",".repeat(500) + "1]}").getBytes(StandardCharsets.UTF_8);
     var problem = assertThrows(ProblemException.class, () -> RequestBodyReader.parse(body));
-    var errors =
-        Json.tree(((ApiResponse.JsonResponse) problem.toResponse("/")).body()).path("errors");
+    var errors = Json.tree(problem.toResponse("/").body()).path("errors");
 
     assertEquals(20, errors.size());
     assertEquals("/a~1b/19", errors.get(19).path("pointer").asText());
