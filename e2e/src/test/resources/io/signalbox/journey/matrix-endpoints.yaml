@@ -1,0 +1,143 @@
+# The endpoints that are not the entrance of a row in ControlMatrix. ControlMatrixCoverageTest reads this file.
+
+# These endpoints have no row of their own, because they continue or feed work that the rows of the named entrance cover.
+continues:
+  POST /v1/runs/{id}/resume: RETRY
+  POST /v1/runs/{id}/resolve: RETRY
+  POST /v1/links/{token}: APPROVAL
+  POST /v1/dead-letters/{id}/resend: EVENT
+  POST /v1/agents/{name}/sessions/{session}/mailbox: REST
+  POST /v1/runs/{id}/conversations/{conversation}: REST
+  PUT /v1/knowledge/{name}: REST
+
+# These endpoints reach no tool, model, agent, workflow or memory. They are grouped by the reason.
+unrelated:
+  They describe the gateway or sign a user in:
+    /: GET
+    /openapi.json: GET
+    /metrics: GET
+    /health/live: GET
+    /health/ready: GET
+    /health/started: GET
+    /.well-known/oauth-protected-resource: GET
+    /.well-known/oauth-protected-resource/mcp: GET
+    /v1/me: GET
+    /v1/session: POST DELETE
+    /v1/session/start: GET
+    /v1/session/return: GET
+    /v1/session/ways: GET
+    /v1/cluster: GET
+    /v1/cluster/members/{address}/drain: POST
+    /v1/connectors: GET
+  They evaluate or simulate, and make no call:
+    /v1/expressions: POST
+    /v1/workflows/try: POST
+    /v1/workflows/check: POST
+    /v1/policies/replay: POST
+    /v1/policies/simulate: POST
+  They list what can be called, or keep a connection:
+    /v1/models: GET
+    /v1/models/{model}: GET
+    /v1beta/models: GET
+    /v1beta/models/{model}: GET
+    /v1/responses: GET
+    /v1/memory: GET
+    /mcp: GET DELETE
+    /jobs/{job}: GET PUT DELETE
+    /jobs/{job}/mcp: DELETE
+    /jobs/{job}/v1/models: GET
+    /jobs/{job}/v1/models/{model}: GET
+    /jobs/{job}/v1beta/models: GET
+    /jobs/{job}/v1beta/models/{model}: GET
+    /jobs/{job}/v1/responses: GET
+    /.well-known/agent-card.json: GET
+    /a2a/{skill}/.well-known/agent-card.json: GET
+    /a2a/{skill}/0.3/.well-known/agent-card.json: GET
+  They manage definitions:
+    /v1/workflows: GET
+    /v1/workflows/{namespace}/{name}: GET
+    /v1/workflows/{namespace}/{name}/{version}: GET DELETE
+    /v1/schedules: GET
+    /v1/tools: GET
+    /v1/tools/{name}: GET PUT DELETE
+    /v1/mcp-servers: GET
+    /v1/mcp-servers/{name}: GET PUT DELETE
+    /v1/mcp-servers/{name}/accept: POST
+    /v1/agents: GET
+    /v1/agents/{name}: GET PUT DELETE
+    /v1/crews: GET
+    /v1/crews/{name}: GET PUT DELETE
+    /v1/knowledge/{name}: GET DELETE
+    /v1/model-routes: GET
+    /v1/model-routes/{name}: GET PUT DELETE
+    /v1/channels: GET
+    /v1/channels/{name}: GET PUT DELETE
+    /v1/searches: GET
+    /v1/searches/{name}: PUT DELETE
+  They manage the controls themselves:
+    /v1/keys: GET POST
+    /v1/keys/{id}: DELETE
+    /v1/keys/{id}/rotate: POST
+    /v1/revocations: GET POST
+    /v1/roles: GET
+    /v1/roles/{name}: GET PUT DELETE
+    /v1/access-settings: GET PUT
+    /v1/policies: GET
+    /v1/policies/{name}: GET PUT DELETE
+    /v1/policies/{name}/versions: GET
+    /v1/grants: GET
+    /v1/grants/{name}: GET PUT DELETE
+    /v1/budgets: GET
+    /v1/budgets/{name}: GET PUT DELETE
+    /v1/freezes: GET POST
+    /v1/freezes/{id}: GET DELETE
+    /v1/guardrails: GET
+    /v1/guardrails/{name}: GET PUT DELETE
+    /v1/taint-rules: GET
+    /v1/taint-rules/{name}: GET PUT DELETE
+    /v1/audit/erasures: POST
+    /v1/audit/keys: GET POST
+    /v1/audit/holds: GET
+    /v1/audit/holds/{name}: PUT DELETE
+  They read, copy, stop or delete the record of earlier work:
+    /v1/changes: GET
+    /v1/summary: GET
+    /v1/runs: GET
+    /v1/runs/{id}: GET DELETE
+    /v1/runs/{id}/history: GET
+    /v1/runs/{id}/diagnosis: GET
+    /v1/runs/{id}/trace: GET
+    /v1/runs/{id}/suspend: POST
+    /v1/runs/{id}/cancel: POST
+    /v1/runs/{id}/conversations/{conversation}: GET DELETE
+    /v1/blobs/{digest}: GET
+    /v1/affected-runs: GET
+    /v1/affected-runs/dismiss: POST
+    /v1/dead-letters: GET
+    /v1/mailboxes: GET
+    /v1/usage: GET
+    /v1/model-calls: GET
+    /v1/threads: GET
+    /v1/threads/{id}: GET
+    /v1/audit: GET
+    /v1/audit/verify: GET
+    /v1/audit/export: GET
+    /v1/audit/report: GET
+    /v1/audit/checkpoint: GET
+    /v1/audit/unreadable: GET
+    /v1/agents/{name}/sessions: GET
+    /v1/agents/{name}/sessions/{session}: GET DELETE
+    /v1/agents/{name}/sessions/{session}/events: GET
+    /v1/agents/{name}/sessions/{session}/export: GET
+    /v1/agents/{name}/sessions/{session}/fork: POST
+    /v1/agents/{name}/sessions/{session}/rewind: POST
+    /v1/agents/{name}/sessions/{session}/mailbox: GET
+    /v1/memory/{scope}: DELETE
+    /v1/memory/{scope}/{id}: DELETE
+    /v1/knowledge/{name}/documents/{document}: DELETE
+  They show or assign an approval, and do not decide it:
+    /v1/approvals: GET
+    /v1/approvals/{id}: GET
+    /v1/approvals/{id}/claim: POST DELETE
+    /v1/approvals/{id}/delegations: POST
+    /v1/links/{token}: GET
