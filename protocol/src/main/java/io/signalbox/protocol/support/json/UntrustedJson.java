@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonModule;
 
 /**
  * Parses JSON from callers, models and tools. Its depth and size are limited while it is read, so a
@@ -25,13 +26,14 @@ public final class UntrustedJson {
   public static final StreamReadConstraints LIMITS =
       limits(MAX_DEPTH, MAX_TOKENS, StreamReadConstraints.DEFAULT_MAX_STRING_LEN);
 
-  /** Reads the first value of a document. */
+  /** Reads the first value of a document, and keeps all digits of its numbers. */
   public static final ObjectReader READER =
       new ObjectMapper(
               JsonFactory.builder()
                   .streamReadConstraints(LIMITS)
                   .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
                   .build())
+          .registerModule(new JsonModule())
           .reader();
 
   /** Reads a document that must consist of one value. */

@@ -25,6 +25,12 @@ class UntrustedJsonTest {
   }
 
   @Test
+  void numbersKeepAllTheirDigits() throws Exception {
+    String json = "[1.10,0.1000000000000000000001,12345678901234567890123]";
+    assertThat(UntrustedJson.STRICT_READER.readTree(json)).hasToString(json);
+  }
+
+  @Test
   void argumentsThatAModelNestsTooDeeplyStayText() {
     assertThat(ChatFormat.arguments(TextNode.valueOf(nested(998))).isTextual()).isTrue();
   }
