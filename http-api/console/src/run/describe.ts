@@ -94,6 +94,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'job.opened': return say('opened the job')
     case 'job.asked': case 'job.delivered': return null
     case 'job.recalled': return say(`replayed the call to ${text('target')} from the journal`)
+    case 'job.noticed': return say(`could not tell a restart from a second request for ${text('target')}`)
     case 'job.ended': return say('ended the job')
     case 'model.called': return say(`called the model ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'model.returned': case 'tool.returned': return say('received the result')

@@ -24,6 +24,9 @@ record AgentScenario(
     SESSION,
     SESSION_PER_CALL,
     CONNECTION,
+    /** A proxy adds no header and sends the requests of all starts over one connection. */
+    PROXY,
+    SESSION_BEHIND_PROXY,
     NONE
   }
 

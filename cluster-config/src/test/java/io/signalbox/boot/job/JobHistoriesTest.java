@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.job.AgentScenario.Identity;
 import io.signalbox.boot.job.AgentScenario.Prompts;
 import io.signalbox.boot.job.SimulatedProcess.Received;
+import io.signalbox.protocol.job.JobNotice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +16,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,89 +34,9 @@ class JobHistoriesTest {
     EXCHANGED_RESULT,
     STALE_READ,
     NEEDLESS_QUESTION,
-    REPLY_PAID_TWICE
-  }
-
-  /**
-   * The histories in which the job receives the same requests as in another history that needs the
-   * opposite answer, and what follows from that. The guide to jobs lists the same kinds.
-   */
-  private enum Undecidable {
-    /** Without a process name, a second conversation with the same words is a restart. */
-    IDENTICAL_CONVERSATIONS(
-        Violation.EFFECT_LOST,
-        Violation.EFFECT_REPEATED,
-        Violation.FOREIGN_RESULT,
-        Violation.EXCHANGED_RESULT,
-        Violation.NEEDLESS_QUESTION,
-        Violation.STALE_READ),
-    /** Without a process name, a finished task in other words is the next task. */
-    FINISHED_TASK_REWORDED(Violation.EFFECT_REPEATED),
-    /** Nothing in equal requests says which conversation sent which. */
-    INTERCHANGEABLE_REQUESTS(Violation.EXCHANGED_RESULT),
-    /** An equal request may be a poll, unless the process and the prompts tell them apart. */
-    POLL_OR_SECOND_REQUEST(Violation.NEEDLESS_QUESTION),
-    /** Without model requests, an equal request may be a repetition. The result must say so. */
-    REPETITION_WITHOUT_MODEL(
-        Violation.EFFECT_LOST,
-        Violation.FOREIGN_RESULT,
-        Violation.EXCHANGED_RESULT,
-        Violation.STALE_READ),
-    /** Without model requests, a call during a pending one may be its rewording. */
-    REWORDING_OR_SECOND_CALL(Violation.NEEDLESS_QUESTION),
-    /** Without model requests or any identity, each request may come from a restarted process. */
-    UNKNOWN_SENDER_WITHOUT_MODEL(Violation.NEEDLESS_QUESTION);
-
-    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
-    private final Set<Violation> consequences;
-
-    Undecidable(Violation... consequences) {
-      this.consequences = Set.of(consequences);
-    }
-
-    boolean appliesTo(History history) {
-      AgentScenario scenario = history.scenario();
-      AgentScenario.Client client = scenario.client();
-      boolean named = client.identity() == Identity.PROCESS_HEADER;
-      boolean unknown =
-          client.identity() == Identity.NONE || client.identity() == Identity.SESSION_PER_CALL;
-      boolean identical = scenario.prompts() == Prompts.IDENTICAL;
-      return switch (this) {
-        case IDENTICAL_CONVERSATIONS ->
-            identical
-                && !named
-                && (unknown || scenario.isConcurrent())
-                && history.starts().stream().anyMatch(it -> it.replayedOwnReply);
-        case FINISHED_TASK_REWORDED ->
-            scenario.prompts() == Prompts.REWORDED_AT_EACH_START
-                && !named
-                && history.starts().reversed().stream()
-                    .skip(1)
-                    .anyMatch(it -> it.reachedLastResponse);
-        case INTERCHANGEABLE_REQUESTS ->
-            scenario.hasRestart()
-                && scenario.isConcurrent()
-                && (identical || !client.callIds() || !client.modelInJob());
-        case POLL_OR_SECOND_REQUEST ->
-            client.modelInJob()
-                && !client.callIds()
-                && scenario.isConcurrent()
-                && (unknown
-                    || client.identity() == Identity.SESSION
-                    || (identical && client.waiting() == AgentScenario.Waiting.CLIENT_POLLS));
-        case REPETITION_WITHOUT_MODEL ->
-            !client.modelInJob()
-                && (unknown
-                    || scenario.isConcurrent()
-                    || (scenario.hasRestart() && (client.callIds() || !named)))
-                && history.starts().stream()
-                    .flatMap(it -> it.received.stream())
-                    .anyMatch(Received::noticed);
-        case REWORDING_OR_SECOND_CALL ->
-            !client.modelInJob() && client.callIds() && !unknown && scenario.slowPercent() > 0;
-        case UNKNOWN_SENDER_WITHOUT_MODEL -> !client.modelInJob() && unknown;
-      };
-    }
+    REPLY_PAID_TWICE,
+    NEEDLESS_NOTICE,
+    NOTICE_NOT_IN_HISTORY
   }
 
   private record History(AgentScenario scenario, SimulatedJob job, List<SimulatedProcess> starts) {
@@ -126,6 +49,10 @@ class JobHistoriesTest {
       history.start(random);
       history.job().runToEnd();
       return history;
+    }
+
+    Stream<Received> received() {
+      return starts.stream().flatMap(it -> it.received.stream());
     }
 
     private void start(Random random) {
@@ -144,7 +71,7 @@ class JobHistoriesTest {
   }
 
   @Test
-  void everyWantedEffectHappensOnceOrAPersonIsAsked() {
+  void everyWantedEffectHappensOnceOrAPersonIsAskedOrTheResultSaysSo() {
     check(0, 1_000);
   }
 
@@ -160,12 +87,7 @@ class JobHistoriesTest {
     for (int seed = firstSeed; seed < firstSeed + count; seed++) {
       History history = History.play(seed);
       Set<Violation> violations = judge(history);
-      counts.merge(violations.isEmpty() ? "flawless" : "flawed", 1, Integer::sum);
-      for (Undecidable kind : Undecidable.values()) {
-        if (kind.appliesTo(history) && violations.removeAll(kind.consequences)) {
-          counts.merge(kind.name(), 1, Integer::sum);
-        }
-      }
+      counts.merge(outcome(history), 1, Integer::sum);
       if (!violations.isEmpty()) {
         failures.add(
             "%s in seed %d: %s%n%s"
@@ -174,62 +96,188 @@ class JobHistoriesTest {
       }
     }
     System.out.println("Histories by outcome: " + counts);
-    failures.stream().limit(10).forEach(it -> System.out.println("Wrong history: " + it));
+    failures.stream()
+        .sorted(Comparator.comparingInt(String::length))
+        .limit(10)
+        .forEach(it -> System.out.println("Wrong history: " + it));
     assertThat(failures.stream().min(Comparator.comparingInt(String::length)))
         .as("the shortest of %d wrong histories; all histories: %s", failures.size(), counts)
         .isEmpty();
+  }
+
+  private static String outcome(History history) {
+    if (!history.job().askedAbout.isEmpty()) {
+      return history.scenario().hasRestart() ? "asked after a restart" : "asked without a restart";
+    }
+    if (history.received().noneMatch(JobHistoriesTest::hasNotice)) {
+      return "flawless";
+    }
+    return judgeResults(history, false).isEmpty()
+        ? "notice only, on right results"
+        : "notice only, on a wrong result";
+  }
+
+  private static boolean hasNotice(Received it) {
+    return it.answer().replayed().isPresent() || it.answer().mayRepeat();
   }
 
   private static Set<Violation> judge(History history) {
     AgentScenario scenario = history.scenario();
     SimulatedJob job = history.job();
     SimulatedProcess last = history.starts().getLast();
-    Set<Violation> found = new TreeSet<>();
+    Set<Violation> found = judgeResults(history, true);
     if (last.finished < scenario.work().size() || last.refusals > 0) {
       found.add(Violation.UNFINISHED);
     }
+    if (!scenario.hasRestart()
+        && !job.askedAbout.isEmpty()
+        && !mayBeAskedWithoutRestart(scenario)) {
+      found.add(Violation.NEEDLESS_QUESTION);
+    }
+    if (needsNoNotice(scenario) && history.received().anyMatch(JobHistoriesTest::hasNotice)) {
+      found.add(Violation.NEEDLESS_NOTICE);
+    }
+    if (history
+        .received()
+        .map(Received::answer)
+        .anyMatch(
+            it ->
+                (it.replayed().isPresent() && !job.hasNotice(it.call(), JobNotice.REPLAYED))
+                    || it.mayRepeat() != job.hasNotice(it.call(), JobNotice.MAY_REPEAT))) {
+      found.add(Violation.NOTICE_NOT_IN_HISTORY);
+    }
+    // A repeated effect has a new result, so the model requests after it are new as well.
+    if (hasRepeatableRequests(scenario)
+        && job.effects.size() == scenario.wanted(10) + scenario.wanted(20)
+        && job.modelCalls > scenario.work().stream().mapToInt(it -> it.size() + 1).sum()) {
+      found.add(Violation.REPLY_PAID_TWICE);
+    }
+    return found;
+  }
+
+  /** Finds wrong effects and results. A notice excuses only the call or result that carries it. */
+  private static Set<Violation> judgeResults(History history, boolean noticesExcuse) {
+    AgentScenario scenario = history.scenario();
+    SimulatedJob job = history.job();
+    Predicate<Received> isSilent = it -> !noticesExcuse || it.answer().replayed().isEmpty();
+    List<Received> last = history.starts().getLast().received;
+    Set<Violation> found = new TreeSet<>();
     for (int amount : List.of(10, 20)) {
       List<SimulatedJob.Effect> made =
           job.effects.stream()
               .filter(it -> it.arguments().path("amount").asInt() == amount)
               .toList();
-      if (made.size() < scenario.wanted(amount)) {
+      long replays =
+          last.stream().filter(it -> it.amount() == amount).filter(isSilent.negate()).count();
+      if (made.size() + replays < scenario.wanted(amount)) {
         found.add(Violation.EFFECT_LOST);
       }
-      if (made.stream().filter(it -> !it.approved()).count() > scenario.wanted(amount)) {
+      if (made.stream()
+              .filter(
+                  it ->
+                      !it.approved()
+                          && !(noticesExcuse && job.hasNotice(it.call(), JobNotice.MAY_REPEAT)))
+              .count()
+          > scenario.wanted(amount)) {
+        found.add(Violation.EFFECT_REPEATED);
+      }
+      if (noticesExcuse
+          && made.size() > scenario.wanted(amount)
+          && hasSilentRepetition(history, made, amount)) {
         found.add(Violation.EFFECT_REPEATED);
       }
     }
-    Map<String, Integer> owners = new HashMap<>();
+    Map<String, Received> firstReceived = new HashMap<>();
     for (SimulatedProcess process : history.starts()) {
       List<Received> receipts = process.received.stream().filter(it -> it.amount() > 0).toList();
-      if (receipts.stream().map(Received::text).distinct().count() < receipts.size()) {
+      List<Received> silent = receipts.stream().filter(isSilent).toList();
+      if (silent.stream().map(Received::text).distinct().count() < silent.size()) {
         found.add(Violation.FOREIGN_RESULT);
       }
-      if (receipts.stream()
+      if (silent.stream()
           .anyMatch(
-              it ->
-                  owners.computeIfAbsent(it.text(), _ -> it.conversation()) != it.conversation())) {
+              it -> !isSameConversation(scenario, firstReceived.getOrDefault(it.text(), it), it))) {
         found.add(Violation.EXCHANGED_RESULT);
       }
+      silent.forEach(it -> firstReceived.putIfAbsent(it.text(), it));
+      receipts.forEach(it -> firstReceived.putIfAbsent(it.text(), it));
     }
-    if (!scenario.hasRestart()) {
-      if (last.received.stream()
-          .anyMatch(
-              it ->
-                  it.amount() == 0
-                      && Integer.parseInt(it.text().replaceAll("\\D", "")) < it.paidBefore())) {
-        found.add(Violation.STALE_READ);
-      }
-      if (!job.askedAbout.isEmpty()) {
-        found.add(Violation.NEEDLESS_QUESTION);
-      }
-    }
-    if (hasRepeatableRequests(scenario)
-        && job.modelCalls > scenario.work().stream().mapToInt(it -> it.size() + 1).sum()) {
-      found.add(Violation.REPLY_PAID_TWICE);
+    if (!scenario.hasRestart()
+        && last.stream()
+            .filter(isSilent)
+            .anyMatch(
+                it ->
+                    it.amount() == 0
+                        && Integer.parseInt(it.text().replaceAll("\\D", "")) < it.paidBefore())) {
+      found.add(Violation.STALE_READ);
     }
     return found;
+  }
+
+  /** Returns whether one conversation got more unremarked effects than it wanted. */
+  private static boolean hasSilentRepetition(
+      History history, List<SimulatedJob.Effect> made, int amount) {
+    Map<Integer, Integer> counts = new HashMap<>();
+    for (SimulatedJob.Effect effect : made) {
+      List<Received> all =
+          history.received().filter(it -> it.answer().call() == effect.call()).toList();
+      if (!effect.approved()
+          && !all.isEmpty()
+          && all.stream().noneMatch(JobHistoriesTest::hasNotice)) {
+        counts.merge(all.getFirst().conversation(), 1, Integer::sum);
+      }
+    }
+    List<List<List<Integer>>> work = history.scenario().work();
+    return counts.entrySet().stream()
+        .anyMatch(
+            it ->
+                it.getValue()
+                    > work.get(it.getKey()).stream()
+                        .flatMap(List::stream)
+                        .filter(each -> each == amount)
+                        .count());
+  }
+
+  /**
+   * A named process gets each response once. If its conversations have the same prompt, the
+   * responses that they continue are all that identifies them after a restart.
+   */
+  private static boolean isSameConversation(
+      AgentScenario scenario, Received first, Received later) {
+    return scenario.prompts() == Prompts.IDENTICAL
+            && scenario.client().identity() == Identity.PROCESS_HEADER
+        ? first.lineage().contains(later.lineage().getLast())
+            || later.lineage().contains(first.lineage().getLast())
+            || first.conversation() == later.conversation()
+        : first.conversation() == later.conversation();
+  }
+
+  /** A call id identifies a call after a restart only if its response is replayed. */
+  private static boolean needsNoNotice(AgentScenario scenario) {
+    AgentScenario.Client client = scenario.client();
+    return client.identity() == Identity.PROCESS_HEADER
+        && client.callIds()
+        && (client.modelInJob()
+            ? !scenario.hasRestart() || scenario.prompts() != Prompts.TIMESTAMPED
+            : !scenario.hasRestart() && !scenario.isConcurrent());
+  }
+
+  /** Returns whether a request can look like a poll, a rewording or a restart without being one. */
+  private static boolean mayBeAskedWithoutRestart(AgentScenario scenario) {
+    AgentScenario.Client client = scenario.client();
+    boolean unknown =
+        client.identity() == Identity.NONE || client.identity() == Identity.SESSION_PER_CALL;
+    boolean identical = scenario.prompts() == Prompts.IDENTICAL;
+    if (!client.modelInJob()) {
+      return unknown || (client.callIds() && scenario.slowPercent() > 0);
+    }
+    if (identical && client.identity() != Identity.PROCESS_HEADER) {
+      return unknown || scenario.isConcurrent();
+    }
+    return !client.callIds()
+        && scenario.isConcurrent()
+        && (client.identity() != Identity.PROCESS_HEADER
+            || (identical && client.waiting() == AgentScenario.Waiting.CLIENT_POLLS));
   }
 
   /** Returns whether each start sends the same model requests if it gets the same results. */

@@ -8,6 +8,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
@@ -77,7 +78,7 @@ final class SimulatedJob {
           Map.of());
 
   /** A payment that took place. */
-  record Effect(JsonNode arguments, String receipt, boolean approved) {}
+  record Effect(long call, JsonNode arguments, String receipt, boolean approved) {}
 
   private record Step(long at, long order, Runnable action) {}
 
@@ -175,6 +176,16 @@ final class SimulatedJob {
     }
   }
 
+  /** Returns whether the history has this notice for the call. */
+  boolean hasNotice(long call, JobNotice notice) {
+    return journal.stream()
+        .anyMatch(
+            event ->
+                event instanceof RunEvent.JobRecalled it
+                    && it.id() == call
+                    && it.recordedNotice().equals(Optional.of(notice)));
+  }
+
   void whenSettled(long call, Consumer<RunReply.IsCall> onSettled) {
     followers.add(new Follower(call, onSettled));
     notifyFollowers();
@@ -220,7 +231,8 @@ final class SimulatedJob {
                 + "receipt "
                 + call.id()
                 + " issued";
-        effects.add(new Effect(call.arguments(), result, askedAbout.contains(call.id())));
+        effects.add(
+            new Effect(call.id(), call.arguments(), result, askedAbout.contains(call.id())));
       }
       log("executes " + call.id() + " " + call.target() + call.arguments());
       settle(

@@ -27,26 +27,49 @@ final class SimulatedProcess {
   /**
    * A result that a conversation received.
    *
-   * @param noticed whether the result said that it belongs to an earlier call
+   * @param lineage the model responses of the conversation so far
    * @param paidBefore the payments that had taken place when the conversation asked
    */
-  record Received(int conversation, int amount, String text, boolean noticed, int paidBefore) {}
+  record Received(int conversation, List<Long> lineage, int amount, Answer answer, int paidBefore) {
+    String text() {
+      return answer.text().orElseThrow();
+    }
+  }
 
-  /** The answer to a tool request: a result, or else the call that is not done yet. */
-  private record Answer(long call, Optional<String> text, boolean noticed) {}
+  /**
+   * The answer to a tool request: a result, or else the call that is not done yet.
+   *
+   * @param replayed present if the answer said that it belongs to an earlier call
+   * @param mayRepeat whether the result said that an equal call was made earlier
+   */
+  record Answer(
+      long call, Optional<String> text, Optional<JobDelivery.Notice> replayed, boolean mayRepeat) {
+    static Answer of(RunReply.IsCall settled, Optional<JobDelivery.Notice> replayed) {
+      return new Answer(
+          settled.call(),
+          Optional.of(result(settled).asText()),
+          replayed,
+          settled.toolCall().orElseThrow().mayRepeat());
+    }
+
+    String inTranscript() {
+      return (replayed.filter(it -> it != JobDelivery.Notice.METADATA).isPresent()
+              ? JobDelivery.REPEATED + "\n"
+              : "")
+          + text.orElseThrow()
+          + (mayRepeat ? "\n" + JobDelivery.MAY_REPEAT : "");
+    }
+  }
 
   final List<Received> received = new ArrayList<>();
   int finished;
   int refusals;
-  boolean replayedOwnReply;
-  boolean reachedLastResponse;
 
   private final SimulatedJob job;
   private final AgentScenario scenario;
   private final AgentScenario.Client client;
   private final Random random;
   private final int start;
-  private final List<Long> replies = new ArrayList<>();
   private boolean killed;
   private int requestId;
 
@@ -80,15 +103,20 @@ final class SimulatedProcess {
   private Optional<String> process(boolean isTool) {
     return switch (client.identity()) {
       case PROCESS_HEADER -> Optional.of(JobRequest.PROCESS + start);
-      case SESSION -> Optional.of("session:" + start).filter(_ -> isTool);
+      case SESSION, SESSION_BEHIND_PROXY -> Optional.of("session:" + start).filter(_ -> isTool);
       case SESSION_PER_CALL -> Optional.of("session:" + job.newId()).filter(_ -> isTool);
-      case CONNECTION, NONE -> Optional.empty();
+      case CONNECTION, PROXY, NONE -> Optional.empty();
     };
   }
 
   private JobRequest.Sender sender() {
-    boolean keepsConnection = client.identity() == AgentScenario.Identity.CONNECTION;
-    return new JobRequest.Sender(Optional.of(keepsConnection ? "of " + start : job.newId()), false);
+    String connection =
+        switch (client.identity()) {
+          case CONNECTION -> "of " + start;
+          case PROXY, SESSION_BEHIND_PROXY -> "of the proxy";
+          case PROCESS_HEADER, SESSION, SESSION_PER_CALL, NONE -> job.newId();
+        };
+    return new JobRequest.Sender(Optional.of(connection), false);
   }
 
   /** One tool request, which is held until it has a result or its time is over. */
@@ -98,7 +126,7 @@ final class SimulatedProcess {
     private final JobRequest.Tool request;
     private final Consumer<Answer> onAnswer;
     private long call;
-    private boolean noticed;
+    private Optional<JobDelivery.Notice> notice = Optional.empty();
     private boolean answered;
 
     HeldRequest(ModelToolCall wanted, Consumer<Answer> onAnswer) {
@@ -122,7 +150,7 @@ final class SimulatedProcess {
 
     long send() {
       submit(request);
-      job.after(HOLD_MILLIS, () -> answer(Optional.empty()));
+      job.after(HOLD_MILLIS, () -> answer(new Answer(call, Optional.empty(), notice, false)));
       return call;
     }
 
@@ -133,9 +161,14 @@ final class SimulatedProcess {
         answered = true;
         return;
       }
+      notice = notice.filter(_ -> call == reply.get().call());
       call = reply.get().call();
       JobDelivery delivery = reply.get().delivery().orElseThrow();
-      noticed |= delivery.notice().isPresent();
+      notice =
+          notice
+              .filter(it -> it != JobDelivery.Notice.METADATA)
+              .or(delivery::notice)
+              .or(() -> notice);
       delivery
           .confirmSince()
           .ifPresentOrElse(
@@ -147,13 +180,13 @@ final class SimulatedProcess {
                           submit(request.collecting(new JobRequest.Collection(call, since)));
                         }
                       }),
-              () -> answer(Optional.of(result(reply.get()).asText())));
+              () -> answer(Answer.of(reply.get(), notice)));
     }
 
-    private void answer(Optional<String> text) {
+    private void answer(Answer answer) {
       if (!answered) {
         answered = true;
-        later(30, () -> onAnswer.accept(new Answer(call, text, noticed)));
+        later(30, () -> onAnswer.accept(answer));
       }
     }
   }
@@ -169,6 +202,7 @@ final class SimulatedProcess {
     private final List<Integer> missing = new ArrayList<>();
     private int round = -1;
     private int paidBefore;
+    private final List<Long> lineage = new ArrayList<>();
 
     Conversation(int number) {
       this.number = number;
@@ -191,9 +225,10 @@ final class SimulatedProcess {
             (int)
                 received.stream()
                     .filter(it -> it.conversation() == number && it.amount() > 0)
+                    .map(Received::text)
+                    .distinct()
                     .count();
       }
-      reachedLastResponse |= missing.isEmpty();
       ObjectNode response = Json.object();
       ObjectNode message =
           response.putArray("choices").addObject().putObject("message").put("role", "assistant");
@@ -232,8 +267,7 @@ final class SimulatedProcess {
           .ifPresentOrElse(
               it -> {
                 job.log("conversation " + number + " gets response " + it.call());
-                replayedOwnReply |= replies.contains(it.call());
-                replies.add(it.call());
+                lineage.add(it.call());
                 job.whenSettled(
                     it.call(),
                     done -> later(30, () -> act(result(done).at(ChatFormat.MESSAGE_POINTER))));
@@ -279,7 +313,7 @@ final class SimulatedProcess {
                   wanted,
                   answer -> {
                     if (answer.text().isPresent()) {
-                      onText.accept(receive(wanted, answer.text().get(), answer.noticed()));
+                      onText.accept(receive(wanted, answer));
                       return;
                     }
                     switch (client.waiting()) {
@@ -293,19 +327,27 @@ final class SimulatedProcess {
                                       5,
                                       () ->
                                           onText.accept(
-                                              receive(wanted, result(it).asText(), false))));
+                                              receive(
+                                                  wanted,
+                                                  Answer.of(
+                                                      it,
+                                                      answer
+                                                          .replayed()
+                                                          .map(
+                                                              _ ->
+                                                                  JobDelivery.Notice.METADATA))))));
                     }
                   })
               .send();
       job.log("conversation " + number + " requests " + wanted.arguments() + ": call " + call);
     }
 
-    private String receive(ModelToolCall wanted, String text, boolean noticed) {
+    private String receive(ModelToolCall wanted, Answer answer) {
       int amount = wanted.arguments().path("amount").asInt();
-      job.log("conversation " + number + " receives " + text + (noticed ? " with a notice" : ""));
+      job.log("conversation " + number + " receives " + answer);
       missing.remove(Integer.valueOf(amount));
-      received.add(new Received(number, amount, text, noticed, paidBefore));
-      return noticed ? JobDelivery.REPEATED + "\n" + text : text;
+      received.add(new Received(number, List.copyOf(lineage), amount, answer, paidBefore));
+      return answer.inTranscript();
     }
   }
 }

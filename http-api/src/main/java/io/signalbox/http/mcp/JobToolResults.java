@@ -2,6 +2,7 @@ package io.signalbox.http.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobDelivery;
@@ -27,9 +28,13 @@ public final class JobToolResults {
    */
   public static JsonNode format(Outcome outcome, Optional<JobToolCallView> call, boolean raw) {
     JsonNode result = format(outcome, raw);
-    return call.flatMap(JobToolCallView::editedArguments)
-        .map(it -> withEditedArguments(result, it))
-        .orElse(result);
+    JsonNode edited =
+        call.flatMap(JobToolCallView::editedArguments)
+            .map(it -> withNote(result, EDITED + it, "io.signalbox/editedArguments", it))
+            .orElse(result);
+    return call.filter(JobToolCallView::mayRepeat).isPresent()
+        ? withNote(edited, JobDelivery.MAY_REPEAT, "io.signalbox/mayRepeat", BooleanNode.TRUE)
+        : edited;
   }
 
   private static JsonNode format(Outcome outcome, boolean raw) {
@@ -53,7 +58,7 @@ public final class JobToolResults {
         && content.path(0) instanceof ObjectNode first
         && first.has("text")) {
       first.put("text", JobDelivery.REPEATED + "\n" + first.path("text").asText());
-    } else {
+    } else if (notice != JobDelivery.Notice.METADATA) {
       content.addObject().put("type", "text").put("text", JobDelivery.REPEATED);
     }
     (noted.get("_meta") instanceof ObjectNode own ? own : noted.putObject("_meta"))
@@ -62,16 +67,16 @@ public final class JobToolResults {
   }
 
   /** The note is a block of its own, so the tool's blocks and structured content stay the same. */
-  private static JsonNode withEditedArguments(JsonNode result, JsonNode arguments) {
+  private static JsonNode withNote(JsonNode result, String text, String field, JsonNode value) {
     ObjectNode noted = Json.object().setAll((ObjectNode) result);
     ArrayNode content = noted.putArray("content");
     result.path("content").forEach(content::add);
-    content.addObject().put("type", "text").put("text", EDITED + arguments);
+    content.addObject().put("type", "text").put("text", text);
     ObjectNode meta = noted.putObject("_meta");
     if (result.get("_meta") instanceof ObjectNode own) {
       meta.setAll(own);
     }
-    meta.set("io.signalbox/editedArguments", arguments);
+    meta.set(field, value);
     return noted;
   }
 }

@@ -80,13 +80,21 @@ final class PendingJobToolCall {
   }
 
   private void accept(RunReply.IsCall current) {
+    if (callState.filter(it -> it.call() != current.call()).isPresent()) {
+      notice = Optional.empty();
+    }
     callState = Optional.of(current);
     current
         .delivery()
         .ifPresent(
             it -> {
               confirmSince = it.confirmSince();
-              notice = it.notice().or(() -> notice);
+              // A notice in the text is not replaced by one in the metadata.
+              notice =
+                  notice
+                      .filter(old -> old != JobDelivery.Notice.METADATA)
+                      .or(it::notice)
+                      .or(() -> notice);
             });
   }
 
@@ -159,7 +167,10 @@ final class PendingJobToolCall {
         .set(
             "io.signalbox/pending",
             callState.flatMap(RunReply.IsCall::waitsFor).map(Json::tree).orElseGet(Json::object));
-    return result;
+    // The model endpoint may supply the result, so this can be the client's only answer.
+    return notice.isPresent()
+        ? JobToolResults.withNotice(result, JobDelivery.Notice.METADATA)
+        : result;
   }
 
   private JsonNode toResult(Outcome outcome) {

@@ -14,11 +14,17 @@ public record JobDelivery(Optional<Long> confirmSince, Optional<Notice> notice) 
   public static final String REPEATED =
       "This call was not made again. The result is that of an equal, earlier call in this job.";
 
+  /** Every result of such a call ends with this text, so replayed transcripts stay the same. */
+  public static final String MAY_REPEAT =
+      "This call was made, and an equal call was made earlier in this job. If the work was started again, it has now been done twice.";
+
   /** The place of {@link #REPEATED} in a result. */
   public enum Notice {
     /** The notice starts the result's text. */
     LEADING,
     /** The notice is a last block of its own, because a recovering program may parse the first. */
-    TRAILING
+    TRAILING,
+    /** Only {@code _meta} has the notice, because an ordinary recovery must get the same text. */
+    METADATA
   }
 }

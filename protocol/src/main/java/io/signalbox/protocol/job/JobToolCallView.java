@@ -10,6 +10,11 @@ import java.util.Optional;
  * @param tool the tool's name in the catalog, or the model of a model call
  * @param arguments the arguments that the client sent
  * @param editedArguments the arguments with which an approver replaced them
+ * @param mayRepeat whether the call was executed although it may repeat an equal one
  */
 public record JobToolCallView(
-    String reference, String tool, JsonNode arguments, Optional<JsonNode> editedArguments) {}
+    String reference,
+    String tool,
+    JsonNode arguments,
+    Optional<JsonNode> editedArguments,
+    boolean mayRepeat) {}

@@ -17,6 +17,7 @@ import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
@@ -938,6 +939,11 @@ public sealed interface RunEvent {
     /** Returns whether the event only records that the result was handed to a client. */
     public boolean recordsDelivery() {
       return facts.flatMap(JobRequestFacts::deliveredTo).isPresent();
+    }
+
+    /** Returns the notice, if the event only records that the result carries one. */
+    public Optional<JobNotice> recordedNotice() {
+      return facts.flatMap(JobRequestFacts::notice);
     }
   }
 }

@@ -133,6 +133,7 @@ public final class HistoryEventMapper {
       case RunEvent.RunFrozen _ -> "workflow.frozen";
       case RunEvent.RunThawed _ -> "workflow.thawed";
       case RunEvent.JobAsked _ -> "job.asked";
+      case RunEvent.JobRecalled it when it.recordedNotice().isPresent() -> "job.noticed";
       case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";
       case RunEvent.CallHeld _ -> "tool.held";
       case RunEvent.RunMigrated _ -> "workflow.migrated";

@@ -152,11 +152,14 @@ public final class JobHandler {
         || recorded
             .filter(it -> it.isOpen() && isKnown(sender, it) && !history.isSuperseded(it))
             .isPresent()) {
+      if (resent.isEmpty()) {
+        new JobNoticeRecorder(context, history).onJoin(recorded.orElseThrow(), sender);
+      }
       return answer(job, new JobAnswer(recorded.orElseThrow().id(), true, Optional.empty()));
     }
     JobModelCallMatcher.Position position = matcher.position();
     JobRequestFacts facts =
-        new JobRequestFacts(sender.connection(), List.of(), position.shown(), Optional.empty());
+        JobRequestFacts.matched(sender.connection(), List.of(), position.shown());
     if (recorded.isPresent()) {
       recall(input, job, recorded.get(), facts);
       return answer(job, new JobAnswer(recorded.get().id(), true, Optional.empty()));
@@ -201,16 +204,18 @@ public final class JobHandler {
       JobToolRequest request,
       JobCallMatch match) {
     JobRequest.Tool tool = request.tool();
+    JobNoticeRecorder notices = new JobNoticeRecorder(context, history);
     return switch (match) {
       case JobCallMatch.Polled(JobCall call) -> {
         if (!isKnown(request.sender(), call) || JobRestartCheck.isExplainedByPoll(history, call)) {
           recall(input, job, call, facts(request, List.of()));
         }
-        yield answer(job, toolAnswer(tool, call.id(), true, Optional.empty()));
+        yield answer(job, toolAnswer(tool, call.id(), true, notices.onPoll(call, request)));
       }
       case JobCallMatch.Replayed it -> {
         recall(input, job, it.call(), facts(request, it.slots()));
-        yield answer(job, toolAnswer(tool, it.call().id(), true, it.notice()));
+        var notice = notices.onReplay(it.call(), request, it.slots(), it.notice());
+        yield answer(job, toolAnswer(tool, it.call().id(), true, notice));
       }
       case JobCallMatch.Started _ when job.children().size() >= MAX_CALLS -> tooManyCalls();
       case JobCallMatch.Started it -> {
@@ -240,11 +245,7 @@ public final class JobHandler {
             input,
             job,
             call,
-            new JobRequestFacts(
-                request.sender().connection(),
-                List.of(),
-                List.of(),
-                Optional.of(request.requestId())));
+            JobRequestFacts.delivered(request.sender().connection(), request.requestId()));
       } else {
         Optional<JobCallMatch> replacement = matcher.findReplacement(call);
         if (replacement.isPresent()) {
@@ -253,6 +254,7 @@ public final class JobHandler {
         notice = Optional.of(JobDelivery.Notice.LEADING).filter(_ -> matcher.needsNotice(call));
       }
     }
+    notice = new JobNoticeRecorder(context, history).onReplay(call, request, List.of(), notice);
     return answer(
         job,
         new JobAnswer(call.id(), true, Optional.of(new JobDelivery(Optional.empty(), notice))));
@@ -279,7 +281,7 @@ public final class JobHandler {
   }
 
   private static JobRequestFacts facts(JobToolRequest request, List<JobRequestFacts.Slot> slots) {
-    return new JobRequestFacts(request.sender().connection(), slots, List.of(), Optional.empty());
+    return JobRequestFacts.matched(request.sender().connection(), slots, List.of());
   }
 
   /** A key identifies its call by itself, so the delivery of such a call is not recorded. */

@@ -103,6 +103,7 @@ final class JobToolCallHandler {
           context.state().get(id), "", request.tool(), request.arguments(), decision);
     }
     if (!(decision instanceof PolicyDecision.Refused)) {
+      new JobNoticeRecorder(context, history()).onRelease(id);
       context.calls.applyPolicy(context.state().get(id), decision, request.arguments());
     }
     return id;
@@ -143,7 +144,11 @@ final class JobToolCallHandler {
     if (decision instanceof PolicyDecision.Refused refusal) {
       context.approvals.refuse(execution, refusal);
     } else {
-      context.calls.applyPolicy(execution, decision, call.arguments());
+      // A person who is asked about the earlier calls needs no notice of them.
+      if (earlier.isEmpty() || decision instanceof PolicyDecision.Allowed) {
+        new JobNoticeRecorder(context, history).onRelease(call.id());
+      }
+      context.calls.applyPolicy(context.state().get(call.id()), decision, call.arguments());
     }
   }
 

@@ -154,6 +154,21 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
     return delivery().flatMap(it -> it.to().ticket()).equals(Optional.of(ticket));
   }
 
+  /** Returns whether the history has the notice of a replay for the request with this ticket. */
+  public boolean wasNoticedWith(Optional<String> ticket) {
+    return received.tracking().filter(it -> it.noticed().equals(ticket)).isPresent();
+  }
+
+  /** Returns whether the history says that a request got the result of this call as a replay. */
+  public boolean hasReplayNotice() {
+    return received.tracking().flatMap(JobCallRequests.Tracking::noticed).isPresent();
+  }
+
+  /** Returns whether the call was requested more than once. */
+  public boolean wasReplayed() {
+    return received.requests().size() > 1 || hasReplayNotice();
+  }
+
   boolean isDeliveredTo(JobCallRequests.Request sender) {
     return !isOwed() && delivery().filter(it -> it.to().isFromSameProcess(sender)).isPresent();
   }

@@ -106,7 +106,7 @@ public final class JobCallMatcher {
   }
 
   private boolean hasCallId(Slot slot) {
-    return request.callId().filter(history.requestedAt(slot).id()::equals).isPresent();
+    return request.hasCallId(history.requestedAt(slot).id());
   }
 
   private boolean hasContinued(Slot slot) {

@@ -209,6 +209,10 @@ public final class JobHistory {
     return owners;
   }
 
+  Stream<JobCall> calls() {
+    return calls.values().stream();
+  }
+
   Stream<JobCallRequests.Request> requests() {
     return calls.values().stream().flatMap(it -> it.received().requests().stream());
   }

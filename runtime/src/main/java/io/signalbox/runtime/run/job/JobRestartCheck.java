@@ -193,10 +193,20 @@ public final class JobRestartCheck {
         .anyMatch(it -> own.stream().anyMatch(it::isFromSameProcess));
   }
 
+  /** Returns whether the call looks like the request, and no name or session ties the two. */
+  private boolean mayShareProxy(JobCall call) {
+    return !path.isEmpty()
+        && !sender.isNamed()
+        && !call.received().includes(sender.process())
+        && (isEqual(call)
+            || ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast())));
+  }
+
   private boolean isDistinct(JobCall call) {
     boolean sharesProcess = sharesProcess(call);
     // One process may also start its work again, so an identical prompt needs more evidence.
-    if (sharesProcess && !isTwin(call)) {
+    // A proxy may keep a connection open across a restart, so a similar call needs more too.
+    if (sharesProcess && !isTwin(call) && (!mayShareProxy(call) || ownersOf(call).isEmpty())) {
       return true;
     }
     long began =
@@ -209,7 +219,7 @@ public final class JobRestartCheck {
     }
     return ownersOf(call).stream()
         .filter(history::hasEnded)
-        .anyMatch(it -> sharesProcess || !mayHaveRestarted(call, it));
+        .anyMatch(it -> sharesProcess ? !hasLostSession(call, it) : !mayHaveRestarted(call, it));
   }
 
   /** An agent can also be killed after its last response, and then starts the same task again. */
@@ -217,6 +227,21 @@ public final class JobRestartCheck {
     return owner.lastRequest().isFromOtherProcess(sender)
         || !owner.about().has(JobCall.TASK)
         || path.isEmpty()
-        || owner.shares(isEqual(call) ? JobCall.SHAPE : JobCall.TASK, path.getLast());
+        || owner.shares(isEqual(call) ? JobCall.SHAPE : JobCall.TASK, path.getLast())
+        || hasLostSession(call, owner)
+        || (isEqual(call) && evidence(owner).hasLostConnection() && !hasKeptSession());
+  }
+
+  private boolean hasKeptSession() {
+    return history.toolCalls().stream()
+        .anyMatch(it -> it.id() < path.getFirst().id() && it.received().includes(sender.process()));
+  }
+
+  private boolean hasLostSession(JobCall call, JobCall owner) {
+    return mayShareProxy(call) && evidence(owner).hasLostSession();
+  }
+
+  private JobSenderEvidence evidence(JobCall owner) {
+    return new JobSenderEvidence(history, owner, path.getFirst(), sender);
   }
 }

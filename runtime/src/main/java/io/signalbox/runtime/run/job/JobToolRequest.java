@@ -18,6 +18,10 @@ public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readO
     return tool.client().flatMap(JobRequest.ToolClient::callId);
   }
 
+  boolean hasCallId(String id) {
+    return callId().filter(id::equals).isPresent();
+  }
+
   /** Returns the client's id for the call, or else its id for the request. */
   public String requestId() {
     return callId()

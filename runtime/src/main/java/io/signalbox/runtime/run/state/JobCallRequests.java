@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
 import java.util.ArrayList;
@@ -36,12 +37,15 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
       return isNamed() && other.isNamed() && !process.equals(other.process);
     }
 
-    /** Returns whether both requests have the same process name, MCP session or connection. */
+    /**
+     * Returns whether both requests have the same process name, MCP session or connection. Two
+     * sessions on one connection indicate a proxy, so that connection does not count.
+     */
     public boolean isFromSameProcess(Request other) {
       return (!process.isEmpty() && process.equals(other.process))
           || (connection.isPresent()
               && connection.equals(other.connection)
-              && !isFromOtherProcess(other));
+              && (process.isEmpty() || other.process.isEmpty() || isNamed() != other.isNamed()));
     }
   }
 
@@ -51,9 +55,17 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
    * @param claims the tool calls of model responses that this call answers
    * @param delivery the latest time that a client received the result
    * @param approvalAsked whether the call has waited for a person
+   * @param mayRepeat whether the call was executed although it may repeat an equal one
+   * @param noticed the ticket of the latest request that was told that the result is a replay
    */
-  public record Tracking(List<Claim> claims, Optional<Delivery> delivery, boolean approvalAsked) {
-    static final Tracking NONE = new Tracking(List.of(), Optional.empty(), false);
+  public record Tracking(
+      List<Claim> claims,
+      Optional<Delivery> delivery,
+      boolean approvalAsked,
+      boolean mayRepeat,
+      Optional<String> noticed) {
+    static final Tracking NONE =
+        new Tracking(List.of(), Optional.empty(), false, false, Optional.empty());
 
     public Tracking {
       claims = List.copyOf(claims);
@@ -63,15 +75,23 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
       List<Claim> all = new ArrayList<>(claims);
       all.removeIf(it -> slots.contains(it.slot()));
       slots.forEach(it -> all.add(new Claim(it, request)));
-      return new Tracking(all, delivery, approvalAsked);
+      return new Tracking(all, delivery, approvalAsked, mayRepeat, noticed);
     }
 
     Tracking delivered(Delivery latest) {
-      return new Tracking(claims, Optional.of(latest), approvalAsked);
+      return new Tracking(claims, Optional.of(latest), approvalAsked, mayRepeat, noticed);
     }
 
     Tracking withApprovalAsked() {
-      return new Tracking(claims, delivery, true);
+      return new Tracking(claims, delivery, true, mayRepeat, noticed);
+    }
+
+    Tracking withNotice(JobNotice notice, String ticket) {
+      return switch (notice) {
+        case MAY_REPEAT -> new Tracking(claims, delivery, approvalAsked, true, noticed);
+        case REPLAYED ->
+            new Tracking(claims, delivery, approvalAsked, mayRepeat, Optional.of(ticket));
+      };
     }
   }
 

@@ -4,6 +4,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -63,6 +64,11 @@ public final class JobEventApplier {
   }
 
   static RunState recalled(RunState state, RunEvent.JobRecalled event, Instant at) {
+    Optional<JobNotice> notice = event.recordedNotice();
+    if (notice.isPresent()) {
+      return update(
+          state, event.id(), it -> it.track(old -> old.withNotice(notice.get(), event.ticket())));
+    }
     JobCallRequests.Request request =
         request(state, event.process(), event.ticket(), event.facts());
     if (event.recordsDelivery()) {

@@ -26,6 +26,10 @@ final class JobToolCallViews {
                             .put("startedAt", execution.startedAt().toEpochMilli())),
                     it.tool(),
                     it.arguments(),
-                    it.edited()));
+                    it.edited(),
+                    it.told()
+                        .flatMap(JobCallRequests::tracking)
+                        .filter(JobCallRequests.Tracking::mayRepeat)
+                        .isPresent()));
   }
 }
