@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.jobs.ModelRequestFingerprint;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.RunReply;
@@ -40,6 +41,9 @@ class JobRulesTest {
         .putObject("function")
         .put("name", SimulatedJob.WRITE)
         .put("arguments", "{\"amount\":" + amount + "}");
+    if (finishReason.equals("stop")) {
+      response.withObject(ChatFormat.MESSAGE_POINTER).remove("tool_calls");
+    }
     ModelRequestFingerprint print =
         ModelRequestFingerprint.of(Json.object().<ObjectNode>set("messages", messages), job.now());
     RunReply.IsCall reply =
@@ -92,6 +96,43 @@ class JobRulesTest {
 
     assertThat(job.askedAbout).containsExactly(reworded);
     assertThat(job.effects).hasSize(1);
+  }
+
+  /**
+   * Finishes a task with these payments in one MCP session, and pays 40 for another in a second.
+   */
+  private long payAgainInANewSession(int... amounts) {
+    for (int amount : amounts) {
+      ask(amount, "tool_calls");
+      process = Optional.of("session:one");
+      pay(amount);
+      process = Optional.empty();
+      job.runToEnd();
+      show(job.effects.getLast().receipt());
+    }
+    ask(0, "stop");
+    messages = Json.MAPPER.createArrayNode();
+    messages.addObject().put("role", "user").put("content", "Make the payment");
+    ask(40, "tool_calls");
+    process = Optional.of("session:two");
+    long call = pay(40);
+    job.runToEnd();
+    return call;
+  }
+
+  @Test
+  void anEqualWriteNeedsAPersonIfTheSessionWasLost() {
+    long call = payAgainInANewSession(40, 41);
+
+    assertThat(job.askedAbout).containsExactly(call);
+  }
+
+  @Test
+  void anEqualWriteHasANoticeIfNothingSuggestsARestart() {
+    long call = payAgainInANewSession(40);
+
+    assertThat(job.askedAbout).isEmpty();
+    assertThat(job.hasNotice(call, JobNotice.MAY_REPEAT)).isTrue();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.model.ChatFormat;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,34 +29,10 @@ final class SimulatedProcess {
    * @param lineage the model responses of the conversation so far
    * @param paidBefore the payments that had taken place when the conversation asked
    */
-  record Received(int conversation, List<Long> lineage, int amount, Answer answer, int paidBefore) {
+  record Received(
+      int conversation, List<Long> lineage, int amount, SimulatedAnswer answer, int paidBefore) {
     String text() {
       return answer.text().orElseThrow();
-    }
-  }
-
-  /**
-   * The answer to a tool request: a result, or else the call that is not done yet.
-   *
-   * @param replayed present if the answer said that it belongs to an earlier call
-   * @param mayRepeat whether the result said that an equal call was made earlier
-   */
-  record Answer(
-      long call, Optional<String> text, Optional<JobDelivery.Notice> replayed, boolean mayRepeat) {
-    static Answer of(RunReply.IsCall settled, Optional<JobDelivery.Notice> replayed) {
-      return new Answer(
-          settled.call(),
-          Optional.of(result(settled).asText()),
-          replayed,
-          settled.toolCall().orElseThrow().mayRepeat());
-    }
-
-    String inTranscript() {
-      return (replayed.filter(it -> it != JobDelivery.Notice.METADATA).isPresent()
-              ? JobDelivery.REPEATED + "\n"
-              : "")
-          + text.orElseThrow()
-          + (mayRepeat ? "\n" + JobDelivery.MAY_REPEAT : "");
     }
   }
 
@@ -124,12 +99,12 @@ final class SimulatedProcess {
     private final String ticket = job.newId();
     private final Optional<String> process = process(true);
     private final JobRequest.Tool request;
-    private final Consumer<Answer> onAnswer;
+    private final Consumer<SimulatedAnswer> onAnswer;
     private long call;
     private Optional<JobDelivery.Notice> notice = Optional.empty();
     private boolean answered;
 
-    HeldRequest(ModelToolCall wanted, Consumer<Answer> onAnswer) {
+    HeldRequest(ModelToolCall wanted, Consumer<SimulatedAnswer> onAnswer) {
       this.onAnswer = onAnswer;
       int id = client.identity() == AgentScenario.Identity.SESSION_PER_CALL ? 1 : ++requestId;
       request =
@@ -150,7 +125,8 @@ final class SimulatedProcess {
 
     long send() {
       submit(request);
-      job.after(HOLD_MILLIS, () -> answer(new Answer(call, Optional.empty(), notice, false)));
+      job.after(
+          HOLD_MILLIS, () -> answer(new SimulatedAnswer(call, Optional.empty(), notice, false)));
       return call;
     }
 
@@ -180,19 +156,15 @@ final class SimulatedProcess {
                           submit(request.collecting(new JobRequest.Collection(call, since)));
                         }
                       }),
-              () -> answer(Answer.of(reply.get(), notice)));
+              () -> answer(SimulatedAnswer.of(reply.get(), notice)));
     }
 
-    private void answer(Answer answer) {
+    private void answer(SimulatedAnswer answer) {
       if (!answered) {
         answered = true;
         later(30, () -> onAnswer.accept(answer));
       }
     }
-  }
-
-  private static JsonNode result(RunReply.IsCall call) {
-    return ((Outcome.Succeeded) call.outcome().orElseThrow()).result();
   }
 
   /** A conversation whose model asks for each round's calls until it has seen their results. */
@@ -270,7 +242,11 @@ final class SimulatedProcess {
                 lineage.add(it.call());
                 job.whenSettled(
                     it.call(),
-                    done -> later(30, () -> act(result(done).at(ChatFormat.MESSAGE_POINTER))));
+                    done ->
+                        later(
+                            30,
+                            () ->
+                                act(SimulatedAnswer.result(done).at(ChatFormat.MESSAGE_POINTER))));
               },
               () -> refusals++);
     }
@@ -329,7 +305,7 @@ final class SimulatedProcess {
                                           onText.accept(
                                               receive(
                                                   wanted,
-                                                  Answer.of(
+                                                  SimulatedAnswer.of(
                                                       it,
                                                       answer
                                                           .replayed()
@@ -342,7 +318,7 @@ final class SimulatedProcess {
       job.log("conversation " + number + " requests " + wanted.arguments() + ": call " + call);
     }
 
-    private String receive(ModelToolCall wanted, Answer answer) {
+    private String receive(ModelToolCall wanted, SimulatedAnswer answer) {
       int amount = wanted.arguments().path("amount").asInt();
       job.log("conversation " + number + " receives " + answer);
       missing.remove(Integer.valueOf(amount));
