@@ -56,6 +56,9 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
   /** A client that gave up on a request does not send it again sooner than this. */
   private static final long PARALLEL_MILLIS = 2_000;
 
+  /** The SDKs ask for a hold of one second if an approval is to interrupt the agent. */
+  private static final long INTERRUPT_HOLD_MILLIS = 2_000;
+
   private static final long CLOCK_SKEW_MILLIS = 1_000;
 
   static JobCall of(TaskExecution execution) {
@@ -184,6 +187,15 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
   /** Returns whether the first request may have been answered with "not done yet". */
   boolean wasReportedPending(Instant now) {
     return isOwed() && now.toEpochMilli() >= about().path(HELD_UNTIL).asLong();
+  }
+
+  /** Returns whether an SDK left the call at its approval, to start the agent again later. */
+  boolean wasInterrupted() {
+    return hasAskedApproval()
+        && isOwed()
+        && about().has(HELD_UNTIL)
+        && about().path(HELD_UNTIL).asLong()
+            < execution.startedAt().toEpochMilli() + INTERRUPT_HOLD_MILLIS;
   }
 
   /** Returns whether both model calls have this detail, with the same value. */

@@ -187,6 +187,7 @@ public final class JobCallMatcher {
     Request earlier = binding.claim().by();
     return binding.call().isTracked()
         && !binding.call().isOwed()
+        && !history.wasInterrupted(reply)
         && earlier.isFromSameProcess(sender)
         && (history.hasEnded(reply)
             || (!sender.process().isEmpty()

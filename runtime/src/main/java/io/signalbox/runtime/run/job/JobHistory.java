@@ -180,6 +180,18 @@ public final class JobHistory {
         .isPresent();
   }
 
+  /**
+   * Returns whether an approval interrupted the conversation at or after this response. Some
+   * frameworks resume by starting the conversation again in the same process.
+   */
+  boolean wasInterrupted(JobCall reply) {
+    return toolCalls.stream()
+        .filter(JobCall::wasInterrupted)
+        .flatMap(it -> it.claims().stream())
+        .flatMap(it -> path(get(it.slot().reply())).stream())
+        .anyMatch(it -> it.id() == reply.id());
+  }
+
   /** Returns the calls that have answered a slot, oldest first. */
   List<Binding> bindings(Slot slot) {
     return bindings.getOrDefault(slot, List.of());

@@ -38,8 +38,8 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
 
   /**
    * Returns the response to replay or join. A named process gets each response once, because its
-   * second request comes from a second conversation. The exceptions are a declared retry and a
-   * request that had to wait for a person.
+   * second request comes from a second conversation. The exceptions are a declared retry, a request
+   * that had to wait for a person, and a conversation that an approval interrupted.
    */
   public Optional<JobCall> findRecorded() {
     List<JobCall> usable =
@@ -56,7 +56,11 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
     boolean isRetry = request.sender().filter(JobRequest.Sender::retry).isPresent();
     return usable.stream()
         .filter(it -> it.received().includes(sender.process()))
-        .filter(it -> !it.isTracked() || ((isRetry || it.hasAskedApproval()) && !isUsed(it)))
+        .filter(
+            it ->
+                !it.isTracked()
+                    || history.wasInterrupted(it)
+                    || ((isRetry || it.hasAskedApproval()) && !isUsed(it)))
         .findFirst()
         .or(
             () ->
