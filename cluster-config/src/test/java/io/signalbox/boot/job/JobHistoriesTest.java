@@ -244,12 +244,14 @@ class JobHistoriesTest {
    */
   private static boolean isSameConversation(
       AgentScenario scenario, Received first, Received later) {
-    return scenario.prompts() == Prompts.IDENTICAL
-            && scenario.client().identity() == Identity.PROCESS_HEADER
-        ? first.lineage().contains(later.lineage().getLast())
-            || later.lineage().contains(first.lineage().getLast())
-            || first.conversation() == later.conversation()
-        : first.conversation() == later.conversation();
+    boolean hasOnlyResponses =
+        scenario.prompts() == Prompts.IDENTICAL
+            && scenario.client().identity() == Identity.PROCESS_HEADER;
+    boolean continuesSameResponses =
+        first.lineage().contains(later.lineage().getLast())
+            || later.lineage().contains(first.lineage().getLast());
+    return first.conversation() == later.conversation()
+        || (hasOnlyResponses && continuesSameResponses);
   }
 
   /** A call id identifies a call after a restart only if its response is replayed. */
