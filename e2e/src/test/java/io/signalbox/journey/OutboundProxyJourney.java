@@ -40,7 +40,7 @@ class OutboundProxyJourney {
     Path config =
         Files.writeString(
             data.resolve("gateway.conf"),
-            "signalbox.agents.models.openai.base-url = \"https://service.test/v1\"");
+            "signalbox.agents.models { openai.base-url = \"https://service.test/v1\", providers.barred.base-url = \"https://unknown.test/v1\" }");
     try (var proxy =
             new StubForwardProxy(
                 "ada:secret", Map.of("service.test:443", port, "impostor.test:443", port));
@@ -76,6 +76,14 @@ class OutboundProxyJourney {
         assertThat(client.ended(run).path("status").asText()).as(host).isEqualTo("faulted");
         assertThat(client.types(run)).as(host).noneMatch(type -> type.contains("unknown"));
       }
+      assertThat(
+              client
+                  .post(
+                      "/v1/chat/completions",
+                      "{model: barred/m, messages: [{role: user, content: hi}]}")
+                  .response()
+                  .body())
+          .contains("the proxy", "answered 403");
       assertThat(received).hasSize(2);
       assertThat(proxy.tunnels())
           .containsOnly("service.test:443", "unknown.test:443", "impostor.test:443");

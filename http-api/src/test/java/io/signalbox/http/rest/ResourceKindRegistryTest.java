@@ -30,7 +30,10 @@ class ResourceKindRegistryTest {
   @Test
   void registeringAKindLeavesTheOriginalRegistryUnchanged() {
     NamedKind kind = new NamedKind("runbook", "/v1/runbooks");
-    assertThat(builtIn.with(kind).kinds()).containsAll(builtIn.kinds()).contains(kind);
+    assertThat(builtIn.with(kind).kinds())
+        .contains(kind)
+        .<String>extracting(ResourceKind::name)
+        .containsAll(builtIn.kinds().stream().map(ResourceKind::name).toList());
     assertThat(builtIn.kinds()).doesNotContain(kind);
   }
 

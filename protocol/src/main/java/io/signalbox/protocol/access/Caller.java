@@ -1,5 +1,7 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,6 +24,11 @@ public record Caller(
   /** Creates a caller of which only the id is known. */
   public static Caller named(String id) {
     return new Caller(id, Optional.empty(), Optional.empty());
+  }
+
+  /** Reads a caller from its JSON form. */
+  public static Caller fromJson(JsonNode json) {
+    return Json.MAPPER.convertValue(json, Caller.class);
   }
 
   /** Creates a caller without scopes. */

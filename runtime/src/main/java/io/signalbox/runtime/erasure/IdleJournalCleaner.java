@@ -1,10 +1,10 @@
 package io.signalbox.runtime.erasure;
 
+import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.conversation.ConversationId;
-import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.runtime.erasure.JournalRemover.Requester;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;

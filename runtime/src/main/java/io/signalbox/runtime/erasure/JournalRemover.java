@@ -1,6 +1,7 @@
 package io.signalbox.runtime.erasure;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -9,7 +10,6 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.ConversationId;
-import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.conversation.ConversationService;

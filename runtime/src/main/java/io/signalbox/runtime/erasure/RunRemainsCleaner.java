@@ -1,12 +1,12 @@
 package io.signalbox.runtime.erasure;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.conversation.ConversationId;
-import io.signalbox.protocol.journal.JournalDeletion;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;

@@ -189,7 +189,15 @@ public final class OutboundHttpTransport implements AutoCloseable {
     }
     if (failedBeforeSending(cause)) {
       return CallException.failed(
-              "communication", 503, safeAddress(outbound) + " is not reachable: " + describe(cause))
+              "communication",
+              503,
+              safeAddress(outbound)
+                  + " is not reachable"
+                  + OutboundProxy.serverFor(outbound.uri())
+                      .map(it -> " through the proxy " + it)
+                      .orElse("")
+                  + ": "
+                  + describe(cause))
           .withCode(ErrorCode.SERVICE_UNREACHABLE);
     }
     return noResponse(outbound, "communication", 502, "connection lost: " + describe(cause));

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,6 +8,7 @@ import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.journal.JsonSnapshotSerializer;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.UnsettledCall;
 
 /**
  * Serializes run snapshots as JSON under a logical name. The state classes need no JSON
@@ -18,7 +20,14 @@ public final class RunSnapshotSerializer extends JsonSnapshotSerializer {
       StorageJson.MAPPER
           .copy()
           .addMixIn(TaskState.class, TaskStateMixin.class)
-          .addMixIn(RunPhase.class, RunPhaseMixin.class);
+          .addMixIn(RunPhase.class, RunPhaseMixin.class)
+          .addMixIn(UnsettledCall.class, UnsettledCallMixin.class);
+
+  private interface UnsettledCallMixin {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    @SuppressWarnings("unused") // Jackson reads the annotation.
+    boolean continuable();
+  }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "work")
   @JsonSubTypes({

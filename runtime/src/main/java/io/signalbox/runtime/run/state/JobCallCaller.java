@@ -22,8 +22,7 @@ public final class JobCallCaller {
 
   /** Returns the caller in the details of a call, if it has one of its own. */
   public static Optional<Caller> read(JsonNode callDetails) {
-    return Optional.ofNullable(callDetails.get(FIELD))
-        .map(it -> Json.MAPPER.convertValue(it, Caller.class));
+    return Optional.ofNullable(callDetails.get(FIELD)).map(Caller::fromJson);
   }
 
   /** Returns the caller of an execution, if it is a job's call that has one of its own. */

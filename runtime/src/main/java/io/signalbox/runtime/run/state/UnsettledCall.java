@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -27,11 +26,7 @@ import org.pcollections.PMap;
  * @param continuable whether it is a child run that every retry continues
  */
 public record UnsettledCall(
-    long id,
-    String task,
-    TaskState.Calling call,
-    Optional<JsonNode> result,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable) {
+    long id, String task, TaskState.Calling call, Optional<JsonNode> result, boolean continuable) {
 
   // Retaining calls
 

@@ -176,6 +176,14 @@ public final class ProviderHttpClient {
           exchange.accept(
               ScopedValue.where(ConnectionInput.CURRENT, exchange.input())
                   .call(() -> http.executeOpen(host, request, context)));
+          if (http == proxied
+              && "https".equals(host.getSchemeName())
+              && context.getSSLSession() == null) {
+            // The library returns the proxy's refusal as if it were the provider's response.
+            throw new IOException(
+                "the proxy %s answered %d. Check its login and its rules."
+                    .formatted(routes.getFirst().address(), exchange.status()));
+          }
           return exchange;
         } catch (IOException | IllegalStateException e) {
           // The library throws IllegalStateException if it is aborted while it connects.

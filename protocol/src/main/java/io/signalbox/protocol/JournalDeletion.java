@@ -1,4 +1,4 @@
-package io.signalbox.protocol.journal;
+package io.signalbox.protocol;
 
 /** Marks a row that deletes all earlier rows of its session or conversation. */
 public enum JournalDeletion {
