@@ -39,7 +39,6 @@ final class SimulatedProcess {
   final List<Received> received = new ArrayList<>();
   int finished;
   int refusals;
-
   private final SimulatedJob job;
   private final AgentScenario scenario;
   private final AgentScenario.Client client;

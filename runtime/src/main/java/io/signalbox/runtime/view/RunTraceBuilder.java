@@ -133,7 +133,8 @@ final class RunTraceBuilder {
               new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
         }
       }
-      case RunEvent.JobRecalled it when it.recordsDelivery() -> {}
+      case RunEvent.JobRecalled it
+          when it.recordsDelivery() || it.recordedNotice().isPresent() -> {}
       case RunEvent.JobRecalled it ->
           increment(
               calls.getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id())), "recalled");
