@@ -27,6 +27,15 @@ final class ConversationFingerprint {
       Pattern.compile(
           "(?i)\\b([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{8,64}(\\.\\d{1,9})?)\\b");
 
+  /**
+   * Matches an id that its label ties to one start of the agent. Any other id may name a customer,
+   * so prompts that differ in it are never taken for the same task.
+   */
+  private static final Pattern EXECUTION_ID =
+      Pattern.compile(
+          "(?i)\\b(run|request|trace|invocation|execution|correlation|time|timestamp)[ _-]?(id)?(\\W{1,4}|\\sis\\s)"
+              + ID.pattern());
+
   private ConversationFingerprint() {}
 
   /** Digests the chat messages of a request that was made at the given time. */
@@ -51,7 +60,11 @@ final class ConversationFingerprint {
       }
       String timeless = TIMESTAMP.matcher(CurrentTimeMasker.mask(text, now)).replaceAll("<time>");
       String anonymous = ID.matcher(timeless).replaceAll("<id>");
-      task.add(heading + (role.equals("user") ? timeless : anonymous));
+      task.add(
+          heading
+              + (role.equals("user")
+                  ? timeless
+                  : EXECUTION_ID.matcher(timeless).replaceAll("<id>")));
       shape.add(heading + anonymous);
     }
     return new JobRequest.Conversation(
