@@ -10,6 +10,9 @@ export const summary = read('/v1/summary')
 
 export const me = { ...read('/v1/me'), staleTime: 60_000 }
 
+/** The diagnosis of a run. It reads the run's whole journal, so it is not retried. */
+export const diagnosis = (id: string) => ({ ...read('/v1/runs/{id}/diagnosis', { path: { id } }), retry: false })
+
 /** Workflow versions are immutable, so each is fetched once. */
 export const definition = ({ namespace, name, version }: { namespace: string; name: string; version: string }) =>
   ({ ...read('/v1/workflows/{namespace}/{name}/{version}', { path: { namespace, name, version } }), staleTime: Infinity })

@@ -3,7 +3,8 @@ import { Link, useParams } from '@tanstack/react-router'
 import { useRef, useState } from 'react'
 import { Input, Label, TextArea, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
-import { definition, myApprovals } from '../api/reads'
+import { definition, diagnosis, myApprovals } from '../api/reads'
+import { describeLoss } from '../run/loss'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button, ButtonLink } from '../ui/Button'
 import { Check, Note, Warning } from '../ui/icons'
@@ -87,6 +88,8 @@ function ApprovalDetails({ id }: { id: string }) {
   const field = useRef<HTMLInputElement>(null)
   const run = useQuery(read('/v1/runs/{id}', { path: { id: approval.run } })).data
   const workflow = useQuery({ ...definition(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run }).data?.definition
+  const suspended = run?.status === 'suspended'
+  const loss = describeLoss(useQuery({ ...diagnosis(approval.run), enabled: suspended }).data)
 
   const given = (seen.arguments ?? {}) as Arguments
   const values: Arguments = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, draft?.[key] === undefined ? value : parseArgument(value, draft[key])]))
@@ -125,6 +128,12 @@ function ApprovalDetails({ id }: { id: string }) {
         <p>{describeRequest(approval)}</p>
       </header>
 
+      {suspended && loss && (
+        <section className={css.moved} role="alert">
+          <h3><Warning size={16} aria-hidden />This request may have been decided before</h3>
+          <p>{loss} Check in the external systems which calls took effect before you decide.</p>
+        </section>
+      )}
       {approval.tool && <section aria-label="Arguments">
         {draft ? (
           <div className={css.values}>

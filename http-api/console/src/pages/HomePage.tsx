@@ -10,6 +10,7 @@ import { dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { heading } from '../workflow/names'
+import { AffectedRuns, useAffectedRuns } from './AffectedRuns'
 import { name, summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
 
@@ -32,6 +33,7 @@ export default function HomePage() {
   const way = counts ? counts.running + counts.waiting : 0
   return (
     <Page title={questions.length === 0 ? 'No approvals are waiting for you' : questions.length === 1 ? 'One approval is waiting for you' : `${number(questions.length)} approvals are waiting for you`} lead={counts && <Lead counts={counts} />}>
+      <AffectedRuns />
       {questions.length > 0 && (
         <section className={css.mine} aria-label="Pending approvals">
           {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (
@@ -69,7 +71,8 @@ function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Sum
   const last = useQuery({ ...read('/v1/approvals', { query: { status: 'approved', limit: 1 } }), enabled: approvals === 0 }).data?.items[0]?.decisions.at(-1)
   const lost = unknownOutcomes > 0 && <>{number(unknownOutcomes)} {unknownOutcomes === 1 ? 'call' : 'calls'} {unknownOutcomes === 1 ? 'has' : 'have'} an unknown outcome. </>
   const failed = faulted > 0 && <><Link to="/runs" search={{ status: 'faulted' } as never}>{number(faulted)} {faulted === 1 ? 'run has' : 'runs have'} failed</Link> since yesterday. </>
-  return <>{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!lost && !failed && 'No runs need attention.'}</>
+  const affected = useAffectedRuns() && 'A database failover has affected runs. '
+  return <>{affected}{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!affected && !lost && !failed && 'No runs need attention.'}</>
 }
 
 function Spending({ spent, models }: { spent: Summary['spentToday']; models: Summary['modelsToday'] }) {

@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { Input, Label, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
+import { useAffectedRuns } from './AffectedRuns'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { RunLine } from '../ui/RunLine'
 import { Page } from '../ui/Shell'
@@ -52,7 +53,7 @@ export default function RunsPage() {
 
   const way = counts && counts.running + counts.waiting + counts.suspended
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && describeProblems(counts)}>
+    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} />}>
       <div className={css.filter}>
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
           {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
@@ -82,8 +83,13 @@ function SearchBox({ words, find }: { words: string; find: (words: string) => vo
   return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Search runs</Label><Input placeholder="Name, label or ID" /></SearchField>
 }
 
-function describeProblems({ faulted, unknownOutcomes, approvals }: Summary): string {
+function Problems({ counts }: { counts: Summary }) {
+  return <>{describeProblems(counts, useAffectedRuns() !== undefined)}</>
+}
+
+function describeProblems({ faulted, unknownOutcomes, approvals }: Summary, affected: boolean): string {
   const said = [
+    affected && 'A database failover has affected runs, which are listed on the home page',
     faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
     unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
     approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,

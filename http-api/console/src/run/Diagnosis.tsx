@@ -1,16 +1,21 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { read } from '../api/gateway'
+import { diagnosis } from '../api/reads'
 import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
 import { stepHeading, formatMessage } from './describe'
 
 const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', well: '' }
 
+/** Shows the suggested action of a diagnosis, with the commands between backticks as code. */
+export function Advice({ text }: { text: string }) {
+  return <>{[...formatMessage(text).matchAll(/`([^`]+)`|[^`]+|`/g)].map((part) => (part[1] ? <code key={part.index}>{part[1]}</code> : part[0]))}</>
+}
+
 /** Shows the root cause of a failed or stalled run, the chain of events, and a suggested action. */
 export function Diagnosis({ id, status, find }: { id: string; status: string; find: (task: string) => void }) {
   const wanted = ['faulted', 'waiting', 'suspended'].includes(status)
-  const found = useQuery({ ...read('/v1/runs/{id}/diagnosis', { path: { id } }), enabled: wanted, retry: false }).data
+  const found = useQuery({ ...diagnosis(id), enabled: wanted }).data
   const [first, ...others] = found?.causes ?? []
   if (!wanted || !found || found.state === 'well' || !first) return null
   const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>{stepHeading(task)}</button> : null)
@@ -18,7 +23,7 @@ export function Diagnosis({ id, status, find }: { id: string; status: string; fi
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>
       <p className={css.cause}>{place(first.task)} {formatMessage(first.why)}</p>
-      {found.next && <p><b>Suggested action:</b> {formatMessage(found.next)}</p>}
+      {found.next && <p><b>Suggested action:</b> <Advice text={found.next} /></p>}
       {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ul></details>}
       {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}

@@ -2,8 +2,8 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { useMemo, useState, type ReactNode } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { gateway, unwrap, read } from '../api/gateway'
-import { workflowYaml } from '../api/reads'
+import { gateway, unwrap, read, ApiError } from '../api/gateway'
+import { diagnosis, workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
 import { Conversation } from '../crews/Conversation'
 import { formatRequester } from '../pages/decision'
@@ -15,10 +15,12 @@ import { about } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
-import { Diagnosis } from './Diagnosis'
+import { Advice, Diagnosis } from './Diagnosis'
+import { describeLoss } from './loss'
 import { AgentMessages, ExternalCalls, Timeline } from './Panels'
 import css from './RunPage.module.css'
 import { ResolveOutcome } from './ResolveOutcome'
+import { ResumeButton } from './ResumeButton'
 import { states } from './states'
 import { StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
@@ -39,6 +41,10 @@ function RunLoader({ id }: { id: string }) {
   const { data: run, error } = useQuery(query)
   const source = useQuery({ ...workflowYaml(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run })
   const history = useHistory(id, !!run && !ENDED.includes(run.status), () => void cache.invalidateQueries({ queryKey: query.queryKey }))
+  const missing = error instanceof ApiError && error.problem.status === 404
+  const found = useQuery({ ...diagnosis(id), enabled: missing }).data
+  const loss = missing && describeLoss(found)
+  if (loss) return <Page title="This run was lost in a database failover" lead={loss} actions={<ButtonLink href="/">Home</ButtonLink>}><p><Advice text={found?.next ?? ''} /></p></Page>
   if (run && source.data !== undefined) return <RunView run={run} text={source.data} history={history} />
   const failure = error ?? source.error
   return failure ? <ErrorPage error={failure} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />
@@ -95,16 +101,15 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const body = reason.trim() ? { reason: reason.trim() } : {}
   const onSettled = () => cache.invalidateQueries()
   const suspend = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/suspend', { params: path, body: {} })), onSettled })
-  const resume = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/resume', { params: path, body: {} })), onSettled })
   const cancel = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body })), onSettled })
   const retry = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: {} })), onSettled })
-  const error = suspend.error ?? resume.error ?? retry.error
+  const error = suspend.error ?? retry.error
   const ended = ENDED.includes(run.status)
   return (
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
       <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
-      {run.status === 'suspended' ? <Button look="main" onPress={() => resume.mutate()}>Resume</Button> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
+      {run.status === 'suspended' ? <ResumeButton id={run.id} /> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
         <ActionDialog button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
           <p>Completed steps are not undone unless the workflow defines compensation. A cancelled run cannot be resumed.</p>

@@ -43,6 +43,7 @@ final class ApprovalsCommand extends ServerCommand {
         printJson(approval);
       } else {
         print(approval);
+        printFailoverWarning(client, approval);
       }
       return 0;
     }
@@ -109,6 +110,30 @@ final class ApprovalsCommand extends ServerCommand {
     }
     for (JsonNode decision : approval.path("decisions")) {
       printField(decision.path("decision").asText(), decision.path("by").asText());
+    }
+  }
+
+  /** Warns if a database failover has reopened the request, which then looks like a new one. */
+  private void printFailoverWarning(GatewayClient client, JsonNode approval) {
+    if (!approval.path("status").asText().equals("open") || !approval.hasNonNull("run")) {
+      return;
+    }
+    JsonNode diagnosis;
+    try {
+      String run = CliPathEncoder.encode(approval.path("run").asText());
+      diagnosis = client.get("/v1/runs/" + run + "/diagnosis");
+    } catch (CliException e) {
+      // An approver does not need the permission to read the run.
+      if (e.status() != 403 && e.status() != 404) {
+        printField("warning", "The run's diagnosis could not be read: " + e.summary());
+      }
+      return;
+    }
+    // The outage of a data source has the same kind, but it belongs to an event of the run.
+    JsonNode cause = diagnosis.path("causes").path(0);
+    if (cause.path("kind").asText().equals("lostDatabase") && cause.path("seq").asLong() == 0) {
+      printField(
+          "warning", "This request may have been decided before. " + cause.path("why").asText());
     }
   }
 

@@ -13,6 +13,24 @@ class AffectedRunsCommandTest {
       """;
 
   @Test
+  void anApprovalOfAnAffectedRunNamesTheCallsThatMayBeRepeated() throws Exception {
+    String diagnosis =
+        """
+        {"state":"stuck","causes":[{"kind":"lostDatabase","seq":0,"why":"May be repeated: pay."}]}
+        """;
+    try (CliHarness server =
+        new CliHarness()
+            .at("/v1/approvals/a-2", 200, "{\"status\":\"open\",\"run\":\"a\"}")
+            .at("/v1/runs/a/diagnosis", 200, diagnosis)
+            .at("/v1/approvals/b-2", 200, "{\"status\":\"open\",\"run\":\"b\"}")
+            .at("/v1/runs/b/diagnosis", 403, "{}")) {
+      assertThat(server.run("approvals", "a-2").out())
+          .contains("may have been decided before. May be repeated: pay.");
+      assertThat(server.run("approvals", "b-2").out()).contains("open").doesNotContain("warning");
+    }
+  }
+
+  @Test
   void eachRunIsShownWithTheCallsThatMayBeRepeated() throws Exception {
     try (CliHarness server =
         new CliHarness()

@@ -19,6 +19,7 @@ import io.signalbox.runtime.policy.DeniedTools;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
+import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -649,7 +650,7 @@ public final class AccessActor {
 
   private Reply unavailable(Throwable failure) {
     context.getLog().warn("Could not read API keys or idempotency keys.", failure);
-    return busy("The database does not answer. Retry later.");
+    return busy(DatabaseFailureMessage.of(failure));
   }
 
   private static Reply busy(String reason) {

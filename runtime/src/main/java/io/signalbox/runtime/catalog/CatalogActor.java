@@ -4,6 +4,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -82,8 +83,7 @@ final class CatalogActor {
             return new Answered(command.replyTo(), reply);
           }
           context.getLog().warn("The catalog could not answer a request.", failure);
-          return new Answered(
-              command.replyTo(), busy("The database does not answer. Retry later."));
+          return new Answered(command.replyTo(), busy(DatabaseFailureMessage.of(failure)));
         });
     return Behaviors.same();
   }

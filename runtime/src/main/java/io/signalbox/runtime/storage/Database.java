@@ -67,7 +67,7 @@ public record Database(DataSource pool, Executor threads, ServerChanges serverCh
       return callBlocking(work);
     } catch (SQLException e) {
       LoggerFactory.getLogger(Database.class).warn("A database operation failed: {}", e.toString());
-      throw RefusalException.busy("The database is unreachable. Retry later.")
+      throw RefusalException.busy(DatabaseFailureMessage.of(e))
           .withCode(ErrorCode.DATABASE_UNAVAILABLE);
     }
   }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -215,7 +216,7 @@ public final class PostgresThreadStore implements ThreadStore {
     }
     if (cause instanceof SQLException) {
       log.warn("A model call could not be stored: {}", cause.toString());
-      return RefusalException.busy("The database is unreachable. Retry later.")
+      return RefusalException.busy(DatabaseFailureMessage.of(cause))
           .withCode(ErrorCode.DATABASE_UNAVAILABLE);
     }
     return cause;
