@@ -73,8 +73,7 @@ class Job:
                 return Result(text, result.get("isError", False))
             if interrupt and pending.get("kind") == "approval":
                 self.interrupted[pending["id"]] = (tool, dict(arguments))
-                # Without its marker, the model sees this text and repeats the call, which ends the interrupt.
-                return Result(text.partition(" (signalbox-call-")[0], False, pending["id"])
+                return Result(text, False, pending["id"])
 
     def events(self) -> Iterator[HistoryEvent]:
         """Yields the events of the job's history until the job ends."""

@@ -196,7 +196,12 @@ record JobToolEndpoint(
             Optional.empty());
     PendingJobToolCall pending =
         new PendingJobToolCall(
-            jobs, call, request, McpTasks.isRaw(startRequest.labels()), deadline);
+            jobs,
+            call,
+            request,
+            McpTasks.isRaw(startRequest.labels()),
+            deadline,
+            interrupts(call, params));
     Optional<JsonNode> earlyResult =
         pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL);
     if (earlyResult.isPresent()) {
@@ -224,5 +229,11 @@ record JobToolEndpoint(
                                                 .put("progress", polls.get())
                                                 .put("message", pending.statusMessage())
                                                 .set("progressToken", token))))));
+  }
+
+  /** The Python SDK sends a hold of one second, and its key field, if an approval interrupts it. */
+  private static boolean interrupts(ApiCall call, JsonNode params) {
+    return call.query("hold").filter("1"::equals).isPresent()
+        && params.path("_meta").has("io.signalbox/key");
   }
 }

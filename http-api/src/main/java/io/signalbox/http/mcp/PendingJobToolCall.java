@@ -34,6 +34,7 @@ final class PendingJobToolCall {
   private final JobRequest.Tool request;
   private final boolean raw;
   private final long deadline;
+  private final boolean interrupts;
   private Optional<RunReply.IsCall> callState = Optional.empty();
   private String statusMessage = "It is still running.";
   private final String ticket = UUID.randomUUID().toString();
@@ -43,10 +44,18 @@ final class PendingJobToolCall {
 
   /**
    * Creates a pending call. {@code raw} means that the result is already in MCP format. {@code
-   * deadline} is a {@link System#nanoTime} value.
+   * deadline} is a {@link System#nanoTime} value. A client that {@code interrupts} its agent at an
+   * approval expects the model to repeat the call, so its result gets no marker for the model
+   * endpoint.
    */
   PendingJobToolCall(
-      JobService jobs, ApiCall call, JobRequest.Tool request, boolean raw, long deadline) {
+      JobService jobs,
+      ApiCall call,
+      JobRequest.Tool request,
+      boolean raw,
+      long deadline,
+      boolean interrupts) {
+    this.interrupts = interrupts;
     this.jobs = jobs;
     this.call = call;
     this.request = request;
@@ -154,6 +163,10 @@ final class PendingJobToolCall {
   private JsonNode pendingResult() {
     String text =
         callState
+            .filter(
+                state ->
+                    !interrupts
+                        || state.waitsFor().filter(it -> it.kind().equals("approval")).isEmpty())
             .flatMap(
                 state ->
                     state
