@@ -218,6 +218,11 @@ class ModelEndpointJourney {
   }
 
   @Test
+  void aFailedAgentThatHasCalledAToolIsContinuedInsteadOfResent() throws Exception {
+    FailedAgentScenario.check(client, MODEL);
+  }
+
+  @Test
   void anAgentAndAWorkflowAskToo() throws Exception {
     crews.put("agents/clerk", "model: openai/m");
     assertThat(said("agent:clerk", "a")).isEqualTo("reply 1");

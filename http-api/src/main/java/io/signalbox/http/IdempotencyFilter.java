@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Executes a request with an Idempotency-Key once and replays its response for a day. Each
  * principal has its own keys, whichever of its credentials it uses. Only final responses are
- * stored, so a retry after a 429 or 5xx executes the request again.
+ * stored, so a retry after a 429 or 5xx is handled again. It finds any run that the first request
+ * started.
  */
 final class IdempotencyFilter {
   private static final Logger LOG = LoggerFactory.getLogger(IdempotencyFilter.class);

@@ -247,8 +247,8 @@ public enum ErrorCode {
       "Correct the schema, the tool or the agent's instructions."),
   TOOL_CHANGED(
       Category.CALLS,
-      "An MCP server changed a tool after it was accepted.",
-      "Review the change and accept it."),
+      "An MCP server changed a tool after it was accepted, or a tool was changed while its call waited.",
+      "Review the change, accept it if an MCP server made it, and request the call again."),
   EGRESS_DENIED(
       Category.CALLS,
       "The egress rules do not allow the destination address.",
@@ -461,7 +461,7 @@ public enum ErrorCode {
       case "budget" -> BUDGET_EXCEEDED;
       case "freeze" -> FROZEN;
       case "permission", "role" -> PERMISSION_DENIED;
-      case "mcp-pin" -> TOOL_CHANGED;
+      case "mcp-pin", "tool-changed" -> TOOL_CHANGED;
       case "tool-known" -> TOOL_NOT_FOUND;
       case "agent-known" -> AGENT_NOT_FOUND;
       case "tool-approvers" -> APPROVAL_DENIED;

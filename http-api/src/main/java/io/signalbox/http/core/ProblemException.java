@@ -123,6 +123,12 @@ public final class ProblemException extends RuntimeException {
     return new ProblemException(status, code, detail(), errors, updated, extensions);
   }
 
+  /** Returns a copy with another status and detail, and the same error code. */
+  public ProblemException restated(int otherStatus, String otherDetail) {
+    return new ProblemException(otherStatus, code, otherDetail, errors, headers, extensions)
+        .withMember(CODE_MEMBER, TextNode.valueOf(errorCodeId()));
+  }
+
   /** Adds an extension member to the document. */
   public ProblemException withMember(String member, JsonNode value) {
     Map<String, JsonNode> updated = new LinkedHashMap<>(extensions);

@@ -202,6 +202,7 @@ public final class ModelErrors {
           case 403 -> "PERMISSION_DENIED";
           case 404 -> "NOT_FOUND";
           case 409 -> "ABORTED";
+          case 424 -> "FAILED_PRECONDITION";
           case 429 -> "RESOURCE_EXHAUSTED";
           case 502, 503 -> "UNAVAILABLE";
           case 504 -> "DEADLINE_EXCEEDED";

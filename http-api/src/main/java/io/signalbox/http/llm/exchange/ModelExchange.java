@@ -7,6 +7,7 @@ import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
@@ -39,8 +40,10 @@ final class ModelExchange implements ExchangeChannel {
    */
   private static final Duration MAX_WAIT_FOR_STATUS = Duration.ofSeconds(48);
 
+  static final String SEND_AGAIN = " Send the request again.";
+
   static final String REPEATED =
-      "The model's response was interrupted and made again. Send the request again.";
+      "The model's response was interrupted and made again." + SEND_AGAIN;
 
   /** After this much silence, no failed write can be expected to reveal a disconnect. */
   private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -63,6 +66,7 @@ final class ModelExchange implements ExchangeChannel {
   private volatile boolean begun;
   private volatile boolean begunByKeepAlive;
   private volatile Optional<ExchangeResult> result = Optional.empty();
+  private volatile Optional<RunId> agentRun = Optional.empty();
 
   /**
    * Creates an exchange.
@@ -147,6 +151,15 @@ final class ModelExchange implements ExchangeChannel {
     headers.put(name, value);
   }
 
+  /** Sets the run whose tool calls a second request could repeat, if there is one. */
+  void setAgentRun(Optional<RunId> run) {
+    agentRun = run;
+  }
+
+  Optional<RunId> agentRun() {
+    return agentRun;
+  }
+
   /** Notes that the client's connection has closed. */
   void onClientGone() {
     buffer.close();
@@ -169,8 +182,8 @@ final class ModelExchange implements ExchangeChannel {
   void abort() {
     fail(
         ProblemException.notReady(
-            "The gateway node stopped before the model finished (signalbox.stop-timeout). Send the"
-                + " request again.",
+            "The gateway node stopped before the model finished (signalbox.stop-timeout)."
+                + SEND_AGAIN,
             RETRY_AFTER));
   }
 
@@ -256,9 +269,10 @@ final class ModelExchange implements ExchangeChannel {
   /**
    * Ends the exchange with a failure, and cancels a call to which its client cannot return. A whole
    * response that has begun under status 200 is aborted after the error, because a client would
-   * otherwise take the error for a reply.
+   * otherwise take the error for a reply. SDKs resend an aborted request, so the response of an
+   * agent instead ends with a body that is not JSON.
    */
-  synchronized void fail(ProblemException problem) {
+  synchronized void fail(ProblemException cause) {
     if (ended.isDone()) {
       return;
     }
@@ -266,11 +280,16 @@ final class ModelExchange implements ExchangeChannel {
       cancel();
     }
     ClientRequest request = admitted.request();
+    Optional<RunId> run = agentRun;
+    ProblemException problem =
+        run.map(it -> AgentFailures.withoutRetry(cause, request.api(), it)).orElse(cause);
     if (begun) {
       ObjectNode error = ModelErrors.convert(request.api(), problem.toResponse("")).body();
       if (request.stream()) {
         buffer.complete(
             continuing(ByteString.fromString(ClientCodecs.of(request.api()).errorEvents(error))));
+      } else if (run.isPresent()) {
+        buffer.complete(ByteString.fromString("Error: " + error));
       } else {
         buffer.abort(ByteString.fromString(error.toString()));
       }

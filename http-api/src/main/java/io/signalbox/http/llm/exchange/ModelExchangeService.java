@@ -111,17 +111,34 @@ public record ModelExchangeService(
     CompletionStage<Done> closed = exchange.closed();
     live.register(run, id, exchange, exchange::abort, closed);
     connections.watch(call.request(), exchange::isSilent, exchange::onClientGone, closed);
+    boolean hasOutcome = false;
     try {
       AdmittedRequest complete = hold.map(it -> await(it, admitted, exchange)).orElse(admitted);
       JsonNode with = input.orElseGet(() -> store(call, complete, target, exchange));
+      // A request with an idempotency key joins its run, so it can be resent until that has ended.
+      if (admitted.isForAgent() && delivery != Delivery.IDEMPOTENT) {
+        exchange.setAgentRun(Optional.of(run));
+      }
       Concluded concluded =
           inJob
               ? askInJob(call, complete, with, exchange)
               : askInOwnRun(call, run, complete, with, exchange);
+      hasOutcome = true;
+      if (admitted.isForAgent()) {
+        exchange.setAgentRun(Optional.of(agentRun(run, concluded.call())));
+      }
       exchange.cancel();
       deliver(run, complete, concluded, exchange);
     } catch (RuntimeException | Error e) {
-      exchange.fail(ProblemMapper.toProblem(e).withMember("run", TextNode.valueOf(run.id())));
+      ProblemException problem = ProblemMapper.toProblem(e);
+      if ((!hasOutcome && AgentFailures.isRefusal(problem))
+          || exchange
+              .agentRun()
+              .filter(it -> AgentFailures.endedWithoutTools(jobs.modules(), it))
+              .isPresent()) {
+        exchange.setAgentRun(Optional.empty());
+      }
+      exchange.fail(problem.withMember("run", TextNode.valueOf(run.id())));
     }
   }
 
@@ -215,6 +232,9 @@ public record ModelExchangeService(
                 Optional.empty()),
             JobService.FAILOVER_TIMEOUT);
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
+    if (admitted.isForAgent()) {
+      exchange.setAgentRun(Optional.of(agentRun(JobService.runId(call), accepted.call())));
+    }
     return new Concluded(
         follower(JobService.runId(call), admitted, exchange).followCall(accepted), accepted.call());
   }
@@ -283,12 +303,17 @@ public record ModelExchangeService(
         : body;
   }
 
-  /** An agent's reply has no usage. In a job, it is that of the child run named after the call. */
+  /** In a job, an agent works in a child run that is named after the call. */
+  private static RunId agentRun(RunId run, long call) {
+    return call == 0 ? run : new RunId(run.tenant(), run.id() + "-" + call);
+  }
+
+  /** An agent's reply has no usage, so that of its run is reported. */
   private Usage agentUsage(RunId run, long call) {
     return Blocking.await(
         jobs.modules()
             .runs()
-            .get(call == 0 ? run : new RunId(run.tenant(), run.id() + "-" + call))
+            .get(agentRun(run, call))
             .thenApply(RunView::usage)
             .exceptionally(_ -> Usage.NONE));
   }

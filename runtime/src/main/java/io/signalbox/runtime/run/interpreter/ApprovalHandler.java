@@ -144,6 +144,10 @@ public final class ApprovalHandler {
     granted.addAll(approval.termsOrDefault().granted());
     switch (context.policy.decideAgain(
         execution, approval.tool().orElseThrow(), arguments, granted)) {
+      case PolicyDecision.Allowed allowed when ApprovedTools.hasChanged(approval, allowed.tool()) ->
+          refuse(execution, ApprovedTools.refusal(allowed.tool().name()));
+      case PolicyDecision.Held held when ApprovedTools.hasChanged(approval, held.tool()) ->
+          refuse(execution, ApprovedTools.refusal(held.tool().name()));
       case PolicyDecision.Allowed allowed ->
           context.calls.dispatch(execution, allowed.tool(), arguments, granted);
       case PolicyDecision.Held heldAgain ->

@@ -79,6 +79,7 @@ public final class GuardrailHoldHandler {
     ObjectNode details = Json.object();
     details.set("findings", Json.tree(guarded.findings()));
     details.set(CallEventApplier.HELD_FIELD, held);
+    call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     List<String> rules =
         guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
@@ -144,6 +145,11 @@ public final class GuardrailHoldHandler {
     }
     Optional<TaskState.Calling> unknownCall =
         CallEventApplier.heldUnknownCall(context.state(), approval);
+    Optional<ToolDefinition> toSend = unknownCall.flatMap(TaskState.Calling::tool).or(() -> tool);
+    if (toSend.filter(it -> ApprovedTools.hasChanged(approval, it)).isPresent()) {
+      context.approvals.refuse(execution, ApprovedTools.refusal(target));
+      return;
+    }
     if (unknownCall.isPresent()) {
       context.calls.resend(execution, unknownCall.get(), "an approver released it");
       return;

@@ -162,7 +162,7 @@ final class HeldCallHandler {
                 ? AgentMessageBuilder.withResolvedSession(
                     context.run, context.state(), call.arguments())
                 : call.arguments(),
-            Optional.empty(),
+            unlessRecorded(call.tool()),
             call.onUnknownOutcome(),
             call.rule(),
             call.why(),
@@ -177,8 +177,12 @@ final class HeldCallHandler {
    */
   private boolean stillAllowed(TaskExecution execution, TaskState.Held call) {
     Set<String> granted = Set.copyOf(call.granted().orElse(List.of()));
-    return switch (context.policy.decideAgain(
-        execution, call.target(), call.arguments(), granted)) {
+    PolicyDecision decision =
+        context.policy.decideAgain(execution, call.target(), call.arguments(), granted);
+    if (hasToolChanged(call) && mayBeApproved(execution, call, decision)) {
+      decision = ApprovedTools.refusal(call.target());
+    }
+    return switch (decision) {
       case PolicyDecision.Allowed _ -> true;
       case PolicyDecision.Refused refusal when call.doubts() > 0 -> {
         context.unknownOutcomes.referToPerson(
@@ -195,6 +199,32 @@ final class HeldCallHandler {
       }
       case PolicyDecision.Held _ -> true; // It was already dispatched once and reached a limit.
     };
+  }
+
+  /** A call that may have taken effect is sent with its old definition, so no change affects it. */
+  private boolean hasToolChanged(TaskState.Held call) {
+    return call.doubts() == 0
+        && call.tool()
+            .flatMap(
+                old ->
+                    context.rules.tool(old.name()).filter(it -> ApprovedTools.hasChanged(old, it)))
+            .isPresent();
+  }
+
+  /**
+   * A call that reached a limit has no record of its approvals. An agent's call may have needed one
+   * because of what the agent had read, which the decision does not show.
+   */
+  private static boolean mayBeApproved(
+      TaskExecution execution, TaskState.Held call, PolicyDecision decision) {
+    return call.cleared().isPresent()
+        || call.granted()
+            .map(rules -> !rules.isEmpty())
+            .orElseGet(
+                () ->
+                    decision instanceof PolicyDecision.Held
+                        || execution.asked().isPresent()
+                        || call.tool().filter(it -> !it.approvers().isEmpty()).isPresent());
   }
 
   /** Sends the call if nothing holds it any more and the current rules allow it. */

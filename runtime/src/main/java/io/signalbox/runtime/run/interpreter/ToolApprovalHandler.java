@@ -35,7 +35,8 @@ final class ToolApprovalHandler {
 
   /**
    * Uses a covering grant, or else requests approval. Rules with the same approvers share one
-   * request, and the others follow it. The approval is bound to the hash of the arguments.
+   * request, and the others follow it. The approval is bound to the hash of the arguments and to
+   * the tool.
    *
    * @param granted the rules that are already approved
    */
@@ -128,6 +129,7 @@ final class ToolApprovalHandler {
       ToolDefinition tool, String agent, List<PolicyCheckResult.RequireApproval> approvals) {
     var details = Json.object().put("description", tool.description());
     details.set("reasons", PolicyDecision.reasons(approvals));
+    ApprovedTools.recordIn(details, tool);
     return agent.isEmpty() ? details : details.put("agent", agent);
   }
 }
