@@ -18,6 +18,7 @@ import { AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
 import { Mailbox } from './Mailbox'
 import { editedArguments, resultOf, stateOf, type Turn } from './transcript'
+import { usePendingApprovals } from './usePendingApprovals'
 
 type Agent = Schemas['Agent']
 
@@ -60,10 +61,10 @@ function Chat({ agent, session, open }: { agent: string; session: string; open: 
   const say = useMutation({
     mutationFn: ({ to, content }: { to: string; content: string }) => unwrap<unknown>(gateway.POST('/v1/agents/{name}/sessions/{session}/messages', { params: { path: { name: agent, session: to } }, body: { content } })),
     onSuccess: (_, { to }) => { write(''); if (to !== session) open(to) },
-    onSettled: () => cache.invalidateQueries({ queryKey: query.queryKey }),
+    onSettled: () => cache.invalidateQueries(),
   })
   const turns = talk?.transcript ?? []
-  const pending = (say.data as Schemas['Pending'] | undefined)?.waitingFor?.[0]
+  const approvals = usePendingApprovals(agent, session || (say.variables?.to ?? ''))
   const end = useRef<HTMLLIElement>(null)
   useEffect(() => { void end.current?.scrollIntoView({ block: 'nearest' }) }, [turns.length, say.isPending])
   return (
@@ -77,7 +78,7 @@ function Chat({ agent, session, open }: { agent: string; session: string; open: 
           </li>
         )))}
         {say.isPending && <><li className={css.said} data-you><p className="quiet">You, now</p><p className={css.words}>{say.variables.content}</p></li><li><StatusBadge state="running" word={`${heading(agent)} is working`} small /></li></>}
-        {pending?.id && <li><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id: pending.id }}>{pending.what}</Link></li>}
+        {approvals.map(({ id, what }) => <li key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></li>)}
         {talk?.heldBy && <li><StatusBadge state="caution" word={`Blocked by ${talk.heldBy.replace(':', ' ')}`} small /></li>}
         <li ref={end} />
       </ol>

@@ -4,6 +4,7 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
 import css from './AgentPage.module.css'
+import { usePendingApprovals } from './usePendingApprovals'
 
 interface Act { action: 'pause' | 'resume' | 'step' | 'edit' | 'drop'; key?: string; message?: string }
 const STATES = { waiting: ['waits', 'Queued'], working: ['running', 'Processing'], undelivered: ['failed', 'Undelivered'] } as const
@@ -15,14 +16,15 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
   const box = useQuery(read('/v1/agents/{name}/sessions/{session}/mailbox', { path })).data
   const send = (body: Act) => unwrap(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params: { path }, body }))
   const act = useMutation({ mutationFn: send, onSettled: () => cache.invalidateQueries() })
+  const approvals = usePendingApprovals(agent, session)
   if (!box) return null
   return (
     <section className={css.mailbox} aria-label="Mailbox">
       <header><h2>{box.paused ? 'Mailbox (paused)' : 'Mailbox'}</h2><Button onPress={() => act.mutate({ action: box.paused ? 'resume' : 'pause' })}>{box.paused ? 'Resume' : 'Pause'}</Button></header>
       {box.messages.length === 0 && <p className="quiet">No queued messages.</p>}
-      {box.messages.map(({ key, from, state, message, cut, why }) => (
+      {box.messages.map(({ key, run, from, state, message, cut, why }) => (
         <article key={key}>
-          <p><StatusBadge state={STATES[state][0]} word={STATES[state][1]} small /> {from && <span className="quiet">from {from}</span>}</p>
+          <p>{state === 'working' && approvals.some((each) => each.run === run) ? <StatusBadge state="asks" word="Waiting for approval" small /> : <StatusBadge state={STATES[state][0]} word={STATES[state][1]} small />} {from && <span className="quiet">from {from}</span>}</p>
           <p className={css.words}>{message}</p>
           {why && <p className={css.fault}>{why}</p>}
           {state !== 'working' && <div className={css.acts}>

@@ -3,6 +3,9 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,5 +101,132 @@ class DelegationJourney {
         .put("/v1/agents/mine", "{model: scripted/x, tools: [echo], script: [{reply: done}]}")
         .expect(403);
     author.put("/v1/agents/mine", "{model: scripted/x, script: [{reply: done}]}").expect(201);
+  }
+
+  private String ask(String agent, String scopes) throws Exception {
+    String secret =
+        admin
+            .post(
+                "/v1/keys",
+                "{principal: 'user:sam'%s}"
+                    .formatted(
+                        scopes.isEmpty()
+                            ? ""
+                            : ", scopes: ['agent:*:message', 'tool:memory.*:call', "
+                                + scopes
+                                + "]"))
+            .expect(201)
+            .json()
+            .path("secret")
+            .asText();
+    return admin
+        .as(secret)
+        .post(
+            "/v1/agents/%s/sessions/%s/messages".formatted(agent, UUID.randomUUID()),
+            "{content: hello}")
+        .expect(200)
+        .json()
+        .toString();
+  }
+
+  @Test
+  void anAgentUsesOnlyTheMemoryThatTheScopesOfAKeyAllow() throws Exception {
+    String agent =
+        "{model: scripted/x, memory: [person, agent], %s script: [{tool: memory.%s}, {reply: '{{result}}'}]}";
+    admin
+        .put(
+            "/v1/agents/reader",
+            agent.formatted("record: agent,", "search, arguments: {query: salary}"))
+        .expect(201);
+    admin
+        .put("/v1/agents/writer", agent.formatted("", "add, arguments: {text: planted}"))
+        .expect(201);
+    admin.post("/v1/memory/person:sam", "{text: salary 9000 euros}").expect(201);
+
+    assertThat(ask("reader", "'run:read'"))
+        .contains("memory:person:sam:read")
+        .doesNotContain("euros");
+    assertThat(ask("reader", "'memory:agent:reader:read'")).doesNotContain("euros");
+    assertThat(ask("reader", "'memory:person:sam:read'")).contains("euros");
+    assertThat(admin.get("/v1/memory/agent:reader").expect(200).json().path("items")).isEmpty();
+    assertThat(ask("reader", "")).contains("euros");
+    assertThat(admin.get("/v1/memory/agent:reader").expect(200).json().path("items")).isNotEmpty();
+
+    assertThat(ask("writer", "'memory:*:read', 'memory:agent:*:write'"))
+        .contains("memory:person:sam:write");
+    assertThat(admin.get("/v1/memory/agent:writer").expect(200).json().path("items")).isEmpty();
+    assertThat(admin.get("/v1/memory/person:sam").json().toString()).doesNotContain("planted");
+    ask("writer", "'memory:person:sam:write'");
+    assertThat(admin.get("/v1/memory/person:sam").json().toString()).contains("planted");
+  }
+
+  @Test
+  void aMisspelledPermissionOrFreezeTargetGetsANotice() throws Exception {
+    assertThat(
+            admin
+                .put("/v1/roles/typo", "{permissions: ['run:raed']}")
+                .expect(201)
+                .json()
+                .path("notice")
+                .asText())
+        .contains("Did you mean 'run:read'?");
+    assertThat(
+            admin
+                .post("/v1/keys", "{principal: 'user:typo', scopes: ['tool:pay']}")
+                .expect(201)
+                .json()
+                .path("notice")
+                .asText())
+        .contains("Did you mean 'tool:pay:call'?");
+    assertThat(
+            admin
+                .post("/v1/keys", "{principal: 'user:typo', scopes: []}")
+                .expect(201)
+                .json()
+                .path("scopes")
+                .isArray())
+        .isTrue();
+    for (String scope :
+        List.of("tool:pya", "agent:pya", "namespace:pya", "tool:echo", "agent:clerk")) {
+      JsonNode freeze =
+          admin
+              .post("/v1/freezes", "{scope: '%s', reason: test}".formatted(scope))
+              .expect(201)
+              .json();
+      admin.send("DELETE", "/v1/freezes/" + freeze.path("id").asText(), "").expect(204);
+      assertThat(freeze.has("notice")).as(scope).isEqualTo(scope.endsWith("pya"));
+    }
+  }
+
+  @Test
+  void argumentsAndDataBeyondTheDepthLimitAreRefused() throws Exception {
+    Map<String, String> requests =
+        Map.of(
+            "/v1/tools/echo/call", "{\"arguments\": {\"a\": %s}}",
+            "/v1/agents/clerk/sessions/deep/messages",
+                "{\"content\": \"x\", \"data\": {\"a\": %s}}");
+    for (var request : requests.entrySet()) {
+      String atLimit = "[".repeat(498) + "1" + "]".repeat(498);
+      admin
+          .send(
+              "POST",
+              request.getKey(),
+              request.getValue().formatted(atLimit),
+              "Content-Type",
+              "application/json")
+          .expect(200);
+      assertThat(
+              admin
+                  .send(
+                      "POST",
+                      request.getKey(),
+                      request.getValue().formatted("[" + atLimit + "]"),
+                      "Content-Type",
+                      "application/json")
+                  .expect(422)
+                  .json()
+                  .toString())
+          .contains("depth limit of 500");
+    }
   }
 }

@@ -3708,7 +3708,7 @@ components:
     Freeze:
       type: object
       required: [id, scope, reason, by, at]
-      properties: {id: {type: string}, scope: {type: string}, reason: {type: string}, by: {type: string}, at: {type: string, format: date-time}}
+      properties: {id: {type: string}, scope: {type: string}, reason: {type: string}, by: {type: string}, at: {type: string, format: date-time}, notice: {type: string, description: "Present in the response to a new freeze whose target does not exist."}}
     Revocation:
       type: object
       required: [id, revokedAt, by, reason]
@@ -3723,8 +3723,9 @@ components:
       properties:
         id: {type: string}
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
-        notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
+        notice: {type: string, description: "Explains the default role, undefined roles, scopes that can never match or the absence of any permission."}
         principal: {type: string}
         roles: {type: array, items: {type: string}}
+        scopes: {type: array, description: The permissions that limit the key. Absent if it has no such limit., items: {$ref: "#/components/schemas/Permission"}}
         createdAt: {type: string, format: date-time}
         expires: {type: string, format: date-time}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.PermissionKinds;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +58,15 @@ class ApiDocumentTest {
                 .map(it -> it.permission(Map.of()))
                 .filter(it -> !PermissionKinds.BUILT_IN.contains(it)))
         .as("permissions whose kind is missing from PermissionKinds")
+        .isEmpty();
+    assertThat(
+            SERVED.stream()
+                .filter(
+                    it ->
+                        it.access() == HttpEndpoint.Access.KEY
+                            || it.access() == HttpEndpoint.Access.ADMIN)
+                .flatMap(it -> PermissionActions.describe(it.permission(Map.of())).stream()))
+        .as("permissions whose action is missing from PermissionActions")
         .isEmpty();
   }
 

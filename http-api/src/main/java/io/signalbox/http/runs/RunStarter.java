@@ -151,6 +151,7 @@ public final class RunStarter {
       StartRequest startRequest,
       CatalogReply.Found found,
       Optional<Duration> maxWait) {
+    InputDepthGuard.requireShallow(startRequest);
     CatalogResource workflow = found.resource();
     StartRun command =
         new StartRun(

@@ -12,11 +12,17 @@ import java.util.Set;
  * @param id the principal's id, such as {@code user:carol}
  * @param roles absent if no credential started the run, as with a timer, an event or another run
  * @param behalf the principal on whose behalf the run was started, with its roles
- * @param scopes a limit on what the roles allow: the scopes of the credential, and the rights of
- *     the authors of the workflows that led to the run; absent if there is no limit
+ * @param scopes the scopes of the credential, which limit what the roles allow; absent if it has
+ *     none
+ * @param delegated the rights of the authors of the workflows that led to the run, which are a
+ *     further limit; absent if there is none
  */
 public record Caller(
-    String id, Optional<Set<String>> roles, Optional<Behalf> behalf, Optional<Permissions> scopes) {
+    String id,
+    Optional<Set<String>> roles,
+    Optional<Behalf> behalf,
+    Optional<Permissions> scopes,
+    Optional<Permissions> delegated) {
   public Caller {
     roles = roles.map(Set::copyOf);
   }
@@ -31,24 +37,35 @@ public record Caller(
     return Json.MAPPER.convertValue(json, Caller.class);
   }
 
+  /** Creates a caller that no workflow's author limits. */
+  public Caller(
+      String id,
+      Optional<Set<String>> roles,
+      Optional<Behalf> behalf,
+      Optional<Permissions> scopes) {
+    this(id, roles, behalf, scopes, Optional.empty());
+  }
+
   /** Creates a caller without scopes. */
   public Caller(String id, Optional<Set<String>> roles, Optional<Behalf> behalf) {
     this(id, roles, behalf, Optional.empty());
   }
 
   /**
-   * Returns the caller's current permissions: those that its roles, its scopes and the principal
+   * Returns the caller's current permissions: those that its roles, its limits and the principal
    * for which it acts all allow. The result is empty if nothing limits the caller, as with a timer.
    */
   public Optional<Permissions> rights(TenantRoles tenantRoles) {
     Optional<Permissions> own =
         intersect(roles.map(it -> tenantRoles.rights(tenantRoles.rolesOf(id, it))), scopes);
-    return intersect(own, behalf.map(it -> it.rights(tenantRoles)));
+    return intersect(intersect(own, delegated), behalf.map(it -> it.rights(tenantRoles)));
   }
 
   /** Returns a caller that may do only what the limit also allows. */
   public Caller limitedTo(Optional<Permissions> limit) {
-    return limit.isEmpty() ? this : new Caller(id, roles, behalf, intersect(scopes, limit));
+    return limit.isEmpty()
+        ? this
+        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit));
   }
 
   private static Optional<Permissions> intersect(

@@ -35,8 +35,17 @@ public final class PlainCredentials {
   private static final Pattern AMBIGUOUS_NAME =
       Pattern.compile(".*((?<!idempotency)key|auth|pat|jwt|credentials?|session|sessionid)");
 
+  /** Matches names with {@code auth}, except those that describe how to authenticate. */
+  private static final Pattern AUTH_NAME =
+      Pattern.compile(
+          "(?!authentications?$).*auth(?!or).*(?<!type|method|mode|scheme|version|provider|enabled|required"
+              + "|url|uri|endpoint|host|domain|realm|region|scope|scopes|audience|issuer|header|name|file|path|id|user|email)");
+
   private static final Pattern RANDOM =
-      Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[\\w+/=%.~-]{16,}+");
+      Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[\\w+/=%.~-]{12,}+");
+
+  private static final Pattern SCHEME =
+      Pattern.compile("(?i)\\s*+(?:bearer|basic)(?: |%20|\\+)++(\\S++)\\s*+");
 
   /** Matches a part of a name such as {@code report-2024-q1.csv}, which is not random. */
   private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]*+|[A-Z]++|\\d++|\\w{1,3}");
@@ -80,17 +89,17 @@ public final class PlainCredentials {
 
   /** Returns a copy of connection settings, such as a tool's config, with credentials masked. */
   public static JsonNode maskSettings(JsonNode settings) {
-    return new PlainCredentials(_ -> {}).settings("", settings);
+    return new PlainCredentials(_ -> {}).settings("", settings, false);
   }
 
   /** Returns the credentials in connection settings. */
   public static List<String> findIn(JsonNode settings) {
     List<String> found = new ArrayList<>();
-    var _ = new PlainCredentials(found::add).settings("", settings);
+    var _ = new PlainCredentials(found::add).settings("", settings, false);
     return found;
   }
 
-  private JsonNode settings(String name, JsonNode value) {
+  private JsonNode settings(String name, JsonNode value, boolean inHeaders) {
     if (value.isObject()) {
       ObjectNode copy = JsonNodeFactory.instance.objectNode();
       value
@@ -102,7 +111,7 @@ public final class PlainCredentials {
                       REFERENCES.contains(it.getKey())
                               || (it.getKey().equals("use") && it.getValue().isTextual())
                           ? it.getValue()
-                          : settings(it.getKey(), it.getValue())));
+                          : settings(it.getKey(), it.getValue(), name.equals("headers"))));
       return copy;
     }
     if (value.isArray()) {
@@ -110,12 +119,16 @@ public final class PlainCredentials {
       String option = name;
       for (JsonNode element : value) {
         boolean isOption = element.asText().startsWith("-");
-        copy.add(settings(isOption ? name : option, element));
+        copy.add(settings(isOption ? name : option, element, inHeaders));
         option = isOption && !element.asText().contains("=") ? element.asText() : name;
       }
       return copy;
     }
-    if ((value.isTextual() || value.isNumber()) && isCredential(name, value.asText())) {
+    if ((value.isTextual() || value.isNumber())
+        && (isCredential(name, value.asText())
+            || (inHeaders
+                && SCHEME.matcher(value.asText()).matches()
+                && isLiteral(value.asText().strip())))) {
       return TextNode.valueOf(mask(value.asText()));
     }
     return value.isTextual()
@@ -159,10 +172,26 @@ public final class PlainCredentials {
             || (TOKEN_NAME.matcher(word).matches() && value.length() > 5)
             || (AMBIGUOUS_NAME.matcher(word).matches()
                 && !value.startsWith("/")
-                && RANDOM.matcher(value).matches()
-                && !Stream.of(value.split("[_/.-]")).allMatch(WORD.asMatchPredicate()))
+                && (word.endsWith("key") || value.length() >= 16)
+                && isRandom(value))
+            || (AUTH_NAME.matcher(word).matches()
+                && value.length() > 6
+                && !value.startsWith("/")
+                && !value.contains("://"))
+            || hasSchemeAndToken(value)
             || (word.equals("code") && value.length() >= 40);
     return isNamed && isLiteral(value);
+  }
+
+  /** Outside headers, text such as {@code Basic plan} is not a credential. */
+  private static boolean hasSchemeAndToken(String value) {
+    Matcher scheme = SCHEME.matcher(value);
+    return scheme.matches() && isRandom(scheme.group(1));
+  }
+
+  private static boolean isRandom(String value) {
+    return RANDOM.matcher(value).matches()
+        && !Stream.of(value.split("[_/.-]")).allMatch(WORD.asMatchPredicate());
   }
 
   private static boolean isLiteral(String value) {

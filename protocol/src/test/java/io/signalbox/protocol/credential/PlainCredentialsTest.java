@@ -62,4 +62,26 @@ final class PlainCredentialsTest {
       assertThat(PlainCredentials.maskSettings(json(settings))).isEqualTo(json(settings));
     }
   }
+
+  @Test
+  void aShortCredentialIsFoundByItsSchemeOrName() throws IOException {
+    for (String settings :
+        List.of(
+            "{'headers': {'X-Auth': 'Bearer abc123def456'}}",
+            "{'headers': {'X-Other': 'bearer abc'}}",
+            "{'headers': {'X-Other': ['Basic YTpi']}}",
+            "{'headers': {'X-Auth-Code': 'opensesame'}}",
+            "{'args': ['--header', 'X-Other: Bearer abc123def456']}",
+            "{'url': 'https://example.com?auth=opensesame'}",
+            "{'url': 'https://example.com?key=abc123def456'}")) {
+      assertThat(PlainCredentials.findIn(json(settings))).as(settings).hasSize(1);
+    }
+    assertThat(
+            PlainCredentials.findIn(
+                json(
+                    "{'headers': {'X-Auth': 'Bearer {token}', 'X-Other': 'Basic ${ .login }', 'X-Auth-Method': 'password'},"
+                        + " 'body': {'author': 'Ada Lovelace', 'plan': 'Basic plan', 'key': 'PROJECT-12345'},"
+                        + " 'client': {'authentication': 'client_secret_post'}}")))
+        .isEmpty();
+  }
 }

@@ -12,6 +12,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
@@ -130,8 +131,15 @@ public final class ApiKeyRoutes {
   }
 
   private static ObjectNode toJson(AccessCommand.Key key, TenantRoles tenantRoles) {
-    return MemberDefaultNotice.addTo(
-        (ObjectNode) Json.tree(key), tenantRoles, key.principal(), key.roles());
+    ObjectNode json =
+        MemberDefaultNotice.addTo(
+            (ObjectNode) Json.tree(key), tenantRoles, key.principal(), key.roles());
+    List<String> unmatchable =
+        key.scopes().map(PermissionActions::describeUnmatchable).orElse(List.of());
+    return unmatchable.isEmpty()
+        ? json
+        : json.put(
+            "notice", (String.join(" ", unmatchable) + " " + json.path("notice").asText()).strip());
   }
 
   private static ApiResponse createdResponse(Reply.Created created, TenantRoles tenantRoles) {

@@ -3,9 +3,13 @@ package io.signalbox.http.rest.access;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,9 +24,11 @@ final class RoleJson {
     Set<String> holder = Set.of(resource.name());
     json.set("implied", Json.tree(roles.impliedGrants(holder)));
     json.put("memberDefault", roles.appliesMemberDefault(holder));
+    List<String> sentences = new ArrayList<>();
+    Optional.ofNullable(roles.roles().get(resource.name()))
+        .ifPresent(it -> sentences.addAll(PermissionActions.describeUnmatchable(it.grants())));
     if (roles.restricts(holder)) {
-      json.put(
-          "notice",
+      sentences.add(
           roles.roles().containsKey(Role.MEMBER)
               ? "Holders of this role also have the permissions of the role member, as all callers"
                   + " do."
@@ -30,6 +36,6 @@ final class RoleJson {
                   + " member, or define a role named member with the permissions that all callers"
                   + " have.");
     }
-    return json;
+    return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
   }
 }

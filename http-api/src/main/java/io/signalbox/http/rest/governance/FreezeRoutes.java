@@ -6,20 +6,24 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The routes of the kill switch, which create, list and lift freezes. */
@@ -62,7 +66,51 @@ public final class FreezeRoutes {
         .ask(
             CatalogReply.Saved.class,
             replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, Json.tree(freeze), replyTo))
-        .thenApply(stored -> ApiResponse.created("/v1/freezes/" + id, toJson(stored.resource())));
+        .thenCompose(stored -> addNotice(call, freeze, toJson(stored.resource())))
+        .thenApply(json -> ApiResponse.created("/v1/freezes/" + id, json));
+  }
+
+  /**
+   * Reports a target that does not exist. The freeze already holds, so a failed lookup is no error.
+   */
+  private CompletionStage<ObjectNode> addNotice(ApiCall call, Freeze freeze, ObjectNode json) {
+    String missing =
+        freeze.what().equals(Freeze.NAMESPACE) ? "workflow in the namespace" : freeze.what();
+    return targetExists(call, freeze)
+        .exceptionally(failure -> ProblemMapper.toProblem(failure).status() != 404)
+        .thenApply(
+            exists ->
+                exists
+                    ? json
+                    : json.put(
+                        "notice",
+                        "There is no %s '%s'. The freeze applies if one is created. If the name is misspelled, lift this freeze and create another."
+                            .formatted(missing, freeze.target())));
+  }
+
+  private CompletionStage<Boolean> targetExists(ApiCall call, Freeze freeze) {
+    String target = freeze.target();
+    if (freeze.what().equals(Freeze.EVERYTHING)
+        || freeze.covers(Freeze.NAMESPACE, MessageOrigin.SYSTEM_NAMESPACE)
+        || (freeze.what().equals(Freeze.TOOL) && InternalTools.find(target).isPresent())) {
+      return CompletableFuture.completedStage(true);
+    }
+    if (freeze.what().equals(Freeze.NAMESPACE)) {
+      return modules
+          .catalog()
+          .ask(
+              CatalogReply.Page.class,
+              replyTo ->
+                  new CatalogCommand.ListWorkflows(
+                      call.tenant(),
+                      Optional.of(target),
+                      Optional.empty(),
+                      1,
+                      Optional.empty(),
+                      replyTo))
+          .thenApply(page -> !page.items().isEmpty());
+    }
+    return new NamedResourceHandler(modules, freeze.what()).find(call, target).thenApply(_ -> true);
   }
 
   /**

@@ -130,10 +130,7 @@ public final class AgentMessageBuilder {
                             .filter(it -> it.id() < execution.id())
                             .reduce((_, last) -> last)
                             .map(it -> run.id() + "-" + it.id()))),
-        agent
-            .abilities()
-            .record()
-            .map(it -> MemoryScopeResolver.resolve(state.startInfo(), Optional.of(session), it)),
+        MemoryScopeResolver.recordingScope(state.startInfo(), execution, session, agent),
         ConversationProgress.forkPoint(run, state, session),
         text(with, "whenBusy"),
         Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))

@@ -49,7 +49,7 @@ final class BuiltInToolCalls {
             execution,
             new PolicyDecision.Refused(
                 "memory-scope",
-                "access to the scope '" + with.path("scope").asText() + "' is not allowed here",
+                MemoryScopeResolver.describeRefusal(context, execution, with, writes),
                 List.of()));
         return Optional.empty();
       }

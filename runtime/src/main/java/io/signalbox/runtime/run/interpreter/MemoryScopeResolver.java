@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
@@ -47,7 +48,7 @@ final class MemoryScopeResolver {
 
   /**
    * Returns the scopes that the call may use; empty if access is denied. An agent has the scopes of
-   * its definition.
+   * its definition that the caller's credential also allows.
    */
   static List<String> allowedScopes(
       DecisionContext context, TaskExecution execution, JsonNode arguments, boolean writes) {
@@ -69,13 +70,73 @@ final class MemoryScopeResolver {
           .stream()
           .toList();
     }
-    return Optional.ofNullable(context.rules.agents().get(session.get().agent())).stream()
+    Caller caller = RunCallers.of(context, execution);
+    return definedScopes(context, session.get(), requested, writes)
+        .filter(it -> missingFromCredential(startInfo, caller, it, writes).isEmpty())
+        .toList();
+  }
+
+  /** Explains why {@link #allowedScopes} is empty. */
+  static String describeRefusal(
+      DecisionContext context, TaskExecution execution, JsonNode arguments, boolean writes) {
+    RunStartInfo startInfo = context.state().startInfo();
+    Optional<SessionId> session = execution.asked().map(TaskExecution.ToolCallOrigin::session);
+    Optional<String> requested =
+        Optional.ofNullable(arguments.path("scope").textValue())
+            .map(it -> resolve(startInfo, session, it));
+    return session
+        .flatMap(it -> definedScopes(context, it, requested, writes).findFirst())
+        .flatMap(
+            it -> missingFromCredential(startInfo, RunCallers.of(context, execution), it, writes))
+        .map(it -> "the scopes of the caller's key do not include " + it)
+        .orElse(
+            "access to the scope '" + arguments.path("scope").asText() + "' is not allowed here");
+  }
+
+  /**
+   * Returns the scope that records an agent's exchange, if the caller's credential may write it.
+   */
+  static Optional<String> recordingScope(
+      RunStartInfo startInfo, TaskExecution execution, SessionId session, AgentDefinition agent) {
+    return agent
+        .abilities()
+        .record()
+        .map(it -> resolve(startInfo, Optional.of(session), it))
+        .filter(
+            scope ->
+                JobCallCaller.of(execution)
+                    .or(startInfo::caller)
+                    .flatMap(it -> missingFromCredential(startInfo, it, scope, true))
+                    .isEmpty());
+  }
+
+  /**
+   * Returns the permission that a credential with scopes lacks. Roles do not limit an agent's
+   * memory.
+   */
+  private static Optional<String> missingFromCredential(
+      RunStartInfo startInfo, Caller caller, String scope, boolean writes) {
+    String action = writes ? "write" : "read";
+    return caller
+        .scopes()
+        .flatMap(
+            it ->
+                MemoryScope.isValidName(scope)
+                    ? new MemoryScope("", scope).missingPermission(person(startInfo), it, action)
+                    : Optional.of("memory:" + scope + ":" + action));
+  }
+
+  /** A write has one scope, so that a refused text never goes to another scope instead. */
+  private static Stream<String> definedScopes(
+      DecisionContext context, SessionId session, Optional<String> requested, boolean writes) {
+    RunStartInfo startInfo = context.state().startInfo();
+    return Optional.ofNullable(context.rules.agents().get(session.agent())).stream()
         .map(AgentDefinition::abilities)
         .flatMap(it -> (writes ? it.memory() : readableScopes(it)).stream())
-        .map(it -> resolve(startInfo, session, it))
+        .map(it -> resolve(startInfo, Optional.of(session), it))
         .filter(it -> requested.map(it::equals).orElse(true))
         .distinct()
-        .toList();
+        .limit(writes ? 1 : Long.MAX_VALUE);
   }
 
   /** A workflow may use the scopes of its namespace and those of the principal that started it. */

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { describeKeyAccess } from './keyAccess'
+
+const notice = 'The default role member applies, which allows everything except administration.'
+
+test('a key with scopes is not described as allowed to do everything', () => {
+  expect(describeKeyAccess({ memberDefault: true, notice, scopes: [{ namespace: 'hr', permission: 'run:read' }] })).toEqual(['Limited to the scopes run:read in hr', 'Member by default, within these scopes'])
+  expect(describeKeyAccess({ memberDefault: true, notice, scopes: [] })).toEqual(['No permissions, because its list of scopes is empty'])
+})
+
+test('an undefined role is shown together with the default role', () => {
+  expect(describeKeyAccess({ memberDefault: true, notice: `The role 'ops' is not defined. ${notice}` })).toEqual(['Member by default: everything except administration', "The role 'ops' is not defined."])
+})

@@ -1,0 +1,39 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.MessageOrigin;
+import java.util.Set;
+
+/** Refuses a direct call whose input is too deep for the expressions of its built-in workflow. */
+final class InputDepthGuard {
+  /** The highest value of {@code signalbox.runtime.expressions.depth}. */
+  private static final int MAX_DEPTH = 500;
+
+  private static final Set<String> WORKFLOWS = Set.of("call-tool", "ask-agent");
+
+  private InputDepthGuard() {}
+
+  static void requireShallow(RunStarter.StartRequest request) {
+    if (request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && WORKFLOWS.contains(request.name())
+        && isDeeperThan(request.input(), MAX_DEPTH)) {
+      throw RefusalException.invalid(
+          "The arguments or data exceed the depth limit of "
+              + MAX_DEPTH
+              + " levels, which includes the request itself. Send a flatter value.");
+    }
+  }
+
+  private static boolean isDeeperThan(JsonNode value, int levels) {
+    if (levels == 0 && !value.isEmpty()) {
+      return true;
+    }
+    for (JsonNode child : value) {
+      if (isDeeperThan(child, levels - 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
