@@ -19,6 +19,14 @@ import java.util.Set;
 final class RoleJson {
   private RoleJson() {}
 
+  /** Converts a role, with a notice about its permissions that can never match. */
+  static ObjectNode toJson(CatalogResource resource) {
+    Role role = Json.MAPPER.convertValue(resource.body(), Role.class);
+    List<String> sentences = PermissionActions.describeUnmatchable(role.grants());
+    ObjectNode json = NamedResourceHandler.toJson(resource);
+    return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
+  }
+
   static ObjectNode toJson(CatalogResource resource, TenantRoles roles) {
     ObjectNode json = NamedResourceHandler.toJson(resource);
     Set<String> holder = Set.of(resource.name());

@@ -36,6 +36,11 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
   }
 
   @Override
+  public ObjectNode toJson(CatalogResource stored) {
+    return RoleJson.toJson(stored);
+  }
+
+  @Override
   public CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ResourceContext context) {
     return MemberDefaultNotice.loadRoles(context.resources().modules(), context.call())
         .thenApply(roles -> it -> RoleJson.toJson(it, roles));
