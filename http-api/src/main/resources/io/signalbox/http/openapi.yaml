@@ -2957,7 +2957,6 @@ components:
         detail: {type: string}
         instance: {type: string, format: json-pointer}
         code: {$ref: "#/components/schemas/ErrorCode"}
-        retryRepeatsCalls: {type: boolean, description: It is true if a retry starts a crew or child run again whose agents may have made calls.}
     ErrorCode:
       type: string
       description: A stable error code, listed in docs/reference/errors.md. Later versions may add codes. Errors that were stored before codes existed have none.

@@ -114,6 +114,7 @@ public sealed interface RunEvent {
    *     has no secrets
    * @param caller the credential that started the run, with its roles; absent if there was none
    * @param trace the parent span; absent if the run has its own trace
+   * @param inherited the calls of the child run that this run replaces
    */
   record RunStarted(
       WorkflowRef workflow,
@@ -127,7 +128,8 @@ public sealed interface RunEvent {
       Optional<ParentRun> parent,
       Optional<String> secretTag,
       Optional<Caller> caller,
-      Optional<SpanId> trace)
+      Optional<SpanId> trace,
+      Optional<InheritedCalls> inherited)
       implements RunEvent {
     public RunStarted {
       labels = Map.copyOf(labels);
@@ -154,6 +156,7 @@ public sealed interface RunEvent {
           hidden,
           deadline,
           parent,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());

@@ -1,10 +1,12 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.trace.SpanId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param parent the run whose {@code run: workflow} task this run executes, if any
  * @param catalog the minimum catalog version; a node with older tools and rules reloads them
  * @param trace the parent span; without one the run has its own trace
+ * @param replaces the children of earlier attempts of the parent's task, newest first
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -28,9 +31,54 @@ public record StartRun(
     Optional<ParentRun> parent,
     Optional<Caller> caller,
     Optional<Long> catalog,
-    Optional<SpanId> trace) {
+    Optional<SpanId> trace,
+    Optional<List<String>> replaces) {
+  @JsonCreator
   public StartRun {
     labels = Map.copyOf(labels);
+    replaces = replaces.filter(it -> !it.isEmpty()).map(List::copyOf);
+  }
+
+  /** Creates a run that replaces no other run. */
+  public StartRun(
+      WorkflowRef workflow,
+      String digest,
+      JsonNode input,
+      Map<String, String> labels,
+      String startedBy,
+      boolean hidden,
+      Optional<ParentRun> parent,
+      Optional<Caller> caller,
+      Optional<Long> catalog,
+      Optional<SpanId> trace) {
+    this(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        hidden,
+        parent,
+        caller,
+        catalog,
+        trace,
+        Optional.empty());
+  }
+
+  /** Returns a copy that starts with the calls of the newest of these runs that has started. */
+  public StartRun replacing(List<String> runs) {
+    return new StartRun(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        hidden,
+        parent,
+        caller,
+        catalog,
+        trace,
+        Optional.of(runs));
   }
 
   /** Returns a copy that requires at least this version of the tools and rules. */
@@ -45,7 +93,8 @@ public record StartRun(
         parent,
         caller,
         Optional.of(catalogVersion),
-        trace);
+        trace,
+        replaces);
   }
 
   /** Returns a copy whose caller may do only what the limit also allows. */
@@ -64,13 +113,15 @@ public record StartRun(
         parent,
         Optional.of(limited),
         catalog,
-        trace);
+        trace,
+        replaces);
   }
 
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
     return new StartRun(
-        workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span);
+        workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span,
+        replaces);
   }
 
   /**
@@ -95,6 +146,7 @@ public record StartRun(
         hidden,
         parent,
         caller,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -1,7 +1,6 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.encryption.ErasableContent;
@@ -14,8 +13,6 @@ import java.util.Optional;
  * @param instance the JSON pointer of the task that failed
  * @param retryAfter the suggested delay before a retry, if any
  * @param rule the rule that refused the call, if any
- * @param retryRepeatsCalls whether a retry starts a child run again whose agents may have made
- *     calls
  */
 public record WorkflowError(
     String type,
@@ -25,28 +22,9 @@ public record WorkflowError(
     String instance,
     Optional<Duration> retryAfter,
     Optional<String> rule,
-    Optional<String> code,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean retryRepeatsCalls) {
+    Optional<String> code) {
   @JsonCreator
   public WorkflowError {}
-
-  /** Creates an error after which a retry repeats no calls of agents. */
-  public WorkflowError(
-      String type,
-      int status,
-      String title,
-      Optional<String> detail,
-      String instance,
-      Optional<Duration> retryAfter,
-      Optional<String> rule,
-      Optional<String> code) {
-    this(type, status, title, detail, instance, retryAfter, rule, code, false);
-  }
-
-  /** Returns a copy that warns that a retry can repeat the calls of agents. */
-  public WorkflowError withRetryWarning() {
-    return new WorkflowError(type, status, title, detail, instance, retryAfter, rule, code, true);
-  }
 
   /** Creates an error without a retry delay or rule. */
   public WorkflowError(
@@ -64,22 +42,13 @@ public record WorkflowError(
 
   /** Returns a copy with the given retry delay. */
   public WorkflowError withRetryAfter(Optional<Duration> delay) {
-    return new WorkflowError(
-        type, status, title, detail, instance, delay, rule, code, retryRepeatsCalls);
+    return new WorkflowError(type, status, title, detail, instance, delay, rule, code);
   }
 
   /** Returns a copy with a more specific code. */
   public WorkflowError withCode(ErrorCode specific) {
     return new WorkflowError(
-        type,
-        status,
-        title,
-        detail,
-        instance,
-        retryAfter,
-        rule,
-        specific.asField(),
-        retryRepeatsCalls);
+        type, status, title, detail, instance, retryAfter, rule, specific.asField());
   }
 
   /**
@@ -104,8 +73,7 @@ public record WorkflowError(
         instance,
         retryAfter,
         Optional.of(refusingRule),
-        ErrorCode.forRule(refusingRule).asField(),
-        retryRepeatsCalls);
+        ErrorCode.forRule(refusingRule).asField());
   }
 
   /**

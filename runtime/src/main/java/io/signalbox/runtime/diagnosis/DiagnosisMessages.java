@@ -7,10 +7,6 @@ import java.util.Optional;
 
 /** The texts that describe causes and recommend a remedy for each kind. */
 final class DiagnosisMessages {
-  static final String REPEATED_CALLS =
-      " A retry can repeat effects: a crew or child run with agents cannot continue, so it starts"
-          + " again without its earlier calls. Check in that run's history what it did first.";
-
   private static final int MAX_LENGTH = 500;
 
   private DiagnosisMessages() {}

@@ -43,8 +43,7 @@ public final class RunDiagnoser {
           chain,
           List.of(),
           similar,
-          DiagnosisMessages.remedy(causes.getFirst().kind())
-              + (error.event().retryRepeatsCalls() ? DiagnosisMessages.REPEATED_CALLS : ""));
+          DiagnosisMessages.remedy(causes.getFirst().kind()));
     }
     if (history.status.ended()) {
       return healthy(history);

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -55,6 +56,12 @@ public final class HistoryEventMapper {
           .or(() -> call.tool().map(ToolDefinition::risk))
           .ifPresent(risk -> tool.put("risk", risk.text()));
       data.remove("risk");
+    }
+    if (event instanceof RunEvent.RunStarted started && started.inherited().isPresent()) {
+      InheritedCalls inherited = started.inherited().get();
+      data.putObject("inherited")
+          .put("run", inherited.run())
+          .put("calls", inherited.calls().size());
     }
     // Only the approvals that guardrails request name a call and have no terms.
     if (event instanceof RunEvent.ApprovalRequested it

@@ -13,6 +13,7 @@ import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.ReplacedChildRuns;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -75,7 +76,8 @@ final class ChildRunEffects {
                 false,
                 Optional.of(parent),
                 JobCallCaller.of(execution).or(startInfo::caller))
-            .withParentSpan(Optional.of(startInfo.span(run))),
+            .withParentSpan(Optional.of(startInfo.span(run)))
+            .replacing(ReplacedChildRuns.of(state, execution, work.key())),
         retry,
         startInfo.digest());
   }

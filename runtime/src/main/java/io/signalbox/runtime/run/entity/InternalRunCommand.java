@@ -115,6 +115,13 @@ sealed interface InternalRunCommand extends RunCommand {
       String key, Optional<DefinitionCache.ResolvedVersion> workflow, boolean hasAgents)
       implements InternalRunCommand {}
 
+  /** The child run that this run replaces was read, or the read failed. */
+  record PredecessorRead(
+      RunCommand.Start command,
+      Optional<ReplacedChildReader.Predecessor> found,
+      Optional<Throwable> failure)
+      implements InternalRunCommand {}
+
   /** A child run was cancelled or had already ended. */
   record ChildStopped(String key, String how) implements InternalRunCommand {}
 

@@ -7,6 +7,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
@@ -375,15 +376,16 @@ public final class RunEntity
       return handleWhileSetAside(persisted, command, recoveryGuard.refusal().get());
     }
     return switch (command) {
-      case RunCommand.Start request -> {
-        if (request.settled()) {
-          responder.deferUntilSettled(request.replyTo());
-        }
-        yield submit(
-            persisted,
-            new RunInput.Start(request.order(), SecretTagGenerator.generate()),
-            Optional.of(request.replyTo()));
-      }
+      case RunCommand.Start request
+          when request.order().replaces().isPresent() && persisted.state().begun().isEmpty() ->
+          readPredecessor(request);
+      case RunCommand.Start request -> start(persisted, request, Optional.empty());
+      // "Not found" would tell a cancelling parent that this run will never start.
+      case RunCommand.Control request
+          when responder.isReadInProgress() && persisted.state().begun().isEmpty() ->
+          refuse(
+              request.replyTo(),
+              new Refusal.TooBusy("The run is starting. Retry shortly.", Duration.ofSeconds(1)));
       case RunCommand.Control request ->
           submit(
               persisted,
@@ -484,6 +486,7 @@ public final class RunEntity
       case InternalRunCommand.MigrationCheckFailed failed ->
           onReadFailed(failed.command().replyTo(), failed.cause());
       case RunCommand.Fork request -> fork(persisted, request, () -> forker.begin(request));
+      case InternalRunCommand.PredecessorRead read -> onPredecessorRead(persisted, read);
       case InternalRunCommand.ForkSourceRead source -> onForkSourceRead(persisted, source);
       case InternalRunCommand.ForkBlobsFetched fetched -> {
         blobCache.cache(fetched.values());
@@ -952,6 +955,51 @@ public final class RunEntity
         unjournalled.markJournalled(pending.key(), pending.attempt());
       }
     }
+  }
+
+  // Starting
+
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> start(
+      PersistedRun persisted, RunCommand.Start request, Optional<InheritedCalls> inherited) {
+    if (request.settled()) {
+      responder.deferUntilSettled(request.replyTo());
+    }
+    return submit(
+        persisted,
+        new RunInput.Start(
+            request.order(), SecretTagGenerator.generate(), Optional.empty(), inherited),
+        Optional.of(request.replyTo()));
+  }
+
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> readPredecessor(
+      RunCommand.Start request) {
+    responder.onReadStarted(request.replyTo());
+    context.pipeToSelf(
+        new ReplacedChildReader(run, dependencies).read(request.order()),
+        (found, failure) ->
+            new InternalRunCommand.PredecessorRead(
+                request, Optional.ofNullable(found), Optional.ofNullable(failure)));
+    return Effect().noReply();
+  }
+
+  /**
+   * Starts the run once the child that it replaces has ended. Until then, its parent asks again.
+   */
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onPredecessorRead(
+      PersistedRun persisted, InternalRunCommand.PredecessorRead read) {
+    ActorRef<RunReply> replyTo = read.command().replyTo();
+    if (read.failure().isPresent()) {
+      return onReadFailed(replyTo, read.failure().get());
+    }
+    responder.onReadEnded(replyTo);
+    ReplacedChildReader.Predecessor found = read.found().orElseThrow();
+    return found.ended()
+        ? start(persisted, read.command(), found.calls())
+        : refuse(
+            replyTo,
+            new Refusal.TooBusy(
+                "The run that this run replaces has not ended. Retry shortly.",
+                Duration.ofSeconds(2)));
   }
 
   // Migration and forks

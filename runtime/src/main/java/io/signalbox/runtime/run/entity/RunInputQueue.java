@@ -141,7 +141,8 @@ final class RunInputQueue {
         pending ->
             pending.input() instanceof RunInput.Start start
                 ? new PendingInput(
-                    new RunInput.Start(start.command(), start.tag(), Optional.of(lost)),
+                    new RunInput.Start(
+                        start.command(), start.tag(), Optional.of(lost), start.inherited()),
                     pending.replyTo())
                 : pending);
   }

@@ -166,7 +166,6 @@ public final class ChildRunHandler {
         task,
         error.retryAfter(),
         error.rule(),
-        error.code(),
-        error.retryRepeatsCalls());
+        error.code());
   }
 }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.definition.WorkflowTask.OnFailure;
+import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEvent.Shape;
@@ -149,7 +150,7 @@ public final class DecisionContext {
     return new Decision(events, Optional.empty(), false);
   }
 
-  void begin(StartRun request, String secretTag) {
+  void begin(StartRun request, String secretTag, Optional<InheritedCalls> inherited) {
     Optional<String> tag =
         SecretBindings.needsTag(definition) && !secretTag.isEmpty()
             ? Optional.of(secretTag)
@@ -184,7 +185,8 @@ public final class DecisionContext {
             request.parent(),
             tag,
             request.caller(),
-            request.trace()));
+            request.trace(),
+            inherited));
     error.ifPresentOrElse(
         failure -> record(new RunEvent.RunFaulted(failure)), () -> schedule(RunState.ROOT));
   }

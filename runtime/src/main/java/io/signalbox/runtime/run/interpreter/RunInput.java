@@ -9,6 +9,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecalledMessage;
 import io.signalbox.protocol.run.RunCommand.Handling;
@@ -27,10 +28,17 @@ public sealed interface RunInput {
    *
    * @param tag the random tag of the run's secret markers
    */
-  record Start(StartRun command, String tag, Optional<RowsLost> lost) implements RunInput {
+  record Start(
+      StartRun command, String tag, Optional<RowsLost> lost, Optional<InheritedCalls> inherited)
+      implements RunInput {
     /** Starts a run whose id no run that was lost in a failover had. */
     public Start(StartRun command, String tag) {
       this(command, tag, Optional.empty());
+    }
+
+    /** Starts a run that replaces no child run. */
+    public Start(StartRun command, String tag, Optional<RowsLost> lost) {
+      this(command, tag, lost, Optional.empty());
     }
 
     /** Starts a run without a tag. If its definition had secrets, none would be sent. */

@@ -223,7 +223,7 @@ public final class RunInterpreter {
           new Refusal.Conflict("A run with this id was started before.")
               .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
-    context.begin(start.command(), start.tag());
+    context.begin(start.command(), start.tag(), start.inherited());
     start.lost().ifPresent(lost -> RunControlHandler.suspendAfterLoss(context, lost));
     FreezeRules.applyFreezes(context);
     return context.runScheduled();

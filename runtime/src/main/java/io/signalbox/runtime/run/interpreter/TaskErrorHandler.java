@@ -53,21 +53,18 @@ final class TaskErrorHandler {
    * @param retryAfter the minimum delay before a retry, as the remote side requested
    */
   void raise(TaskExecution failed, WorkflowError error, Optional<Duration> retryAfter) {
-    RunState before = context.state();
     context.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
       context.recordUnknownOutcome(failed, "the task failed");
       context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error));
     }
-    propagate(before, failed.parent(), error, retryAfter);
+    propagate(failed.parent(), error, retryAfter);
   }
 
   /** Fails an attempt of a try's body that exceeded its timeout. */
   void onAttemptTimeout(TaskExecution trying) {
-    RunState before = context.state();
     context.cancelBelow(trying.id(), "the time for this attempt is over");
     propagate(
-        before,
         trying.id(),
         WorkflowError.standard(
             "timeout",
@@ -79,8 +76,7 @@ final class TaskErrorHandler {
         Optional.empty());
   }
 
-  private void propagate(
-      RunState before, long from, WorkflowError error, Optional<Duration> retryAfter) {
+  private void propagate(long from, WorkflowError error, Optional<Duration> retryAfter) {
     WorkflowError current = error;
     long inner = from;
     for (TaskExecution execution = findLive(from);
@@ -88,7 +84,6 @@ final class TaskErrorHandler {
         execution = findLive(execution.parent())) {
       if (execution.work() instanceof TaskState.Trying trying && trying.handling().isEmpty()) {
         WorkflowTask.Try task = (WorkflowTask.Try) context.step(execution.task()).task();
-        current = RetryWarnings.forCancelledChildren(before, execution.id(), current);
         try {
           if (catches(task.caught(), current, execution)) {
             clearFailedBranch(execution, inner, current);
@@ -110,7 +105,7 @@ final class TaskErrorHandler {
       }
       inner = execution.id();
     }
-    faultRun(RetryWarnings.forCancelledChildren(before, RunState.ROOT, current));
+    faultRun(current);
   }
 
   /** Faults a run that exceeds a memory limit. No try can catch this error. */
@@ -154,8 +149,7 @@ final class TaskErrorHandler {
    * Faults the run. Waiting and in-flight tasks are cancelled, and composite tasks stay for a
    * retry.
    */
-  void faultRun(WorkflowError cause) {
-    WorkflowError error = RetryWarnings.forFaultedRun(context, cause);
+  void faultRun(WorkflowError error) {
     if (context.compensations.isRequired()) {
       context.compensations.fault(error);
       return;
@@ -193,11 +187,9 @@ final class TaskErrorHandler {
       TaskExecution execution,
       TaskState.Trying trying,
       CatchClause spec,
-      WorkflowError caught,
+      WorkflowError error,
       Optional<Duration> after) {
-    boolean withheld = spec.retry().filter(it -> RetryWarnings.withholds(it, caught)).isPresent();
-    WorkflowError error = withheld ? RetryWarnings.explained(caught) : caught;
-    if (spec.retry().isPresent() && !withheld) {
+    if (spec.retry().isPresent()) {
       Optional<Instant> retryAt =
           nextRetryTime(execution, trying, spec.retry().get(), spec.as(), error, after);
       if (retryAt.isPresent()) {

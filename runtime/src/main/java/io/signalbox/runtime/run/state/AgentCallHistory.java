@@ -60,21 +60,38 @@ public final class AgentCallHistory {
     RunState next = rest;
     for (TaskExecution execution : removed) {
       if (execution.asked().isPresent() && !isInJob(before, execution)) {
-        String path = path(before, execution);
-        List<RetainedAgentCall> calls = new ArrayList<>(all(next).getOrDefault(path, List.of()));
-        calls.add(RetainedAgentCall.of(before, execution));
-        calls.sort(Comparator.comparingLong(RetainedAgentCall::id));
-        if (calls.size() > MAX_CALLS) {
-          calls.remove(
-              calls.stream()
-                  .filter(it -> !it.mayHaveTakenEffect())
-                  .findFirst()
-                  .orElse(calls.getFirst()));
-        }
-        next = put(next, path, calls);
+        next = add(next, path(before, execution), RetainedAgentCall.of(before, execution));
       }
     }
     return next;
+  }
+
+  static RunState add(RunState state, String path, RetainedAgentCall call) {
+    List<RetainedAgentCall> calls = new ArrayList<>(all(state).getOrDefault(path, List.of()));
+    calls.add(call);
+    return putLimited(state, path, calls);
+  }
+
+  /** Returns the calls of this execution's task, including those of the current attempt. */
+  static List<RetainedAgentCall> ofAllAttempts(RunState state, TaskExecution execution) {
+    return all(state).getOrDefault(path(state, execution), List.of());
+  }
+
+  /** Replaces the calls of this execution's task. */
+  static RunState replace(RunState state, TaskExecution execution, List<RetainedAgentCall> calls) {
+    return putLimited(state, path(state, execution), new ArrayList<>(calls));
+  }
+
+  private static RunState putLimited(RunState state, String path, List<RetainedAgentCall> calls) {
+    calls.sort(Comparator.comparingLong(RetainedAgentCall::id));
+    if (calls.size() > MAX_CALLS) {
+      calls.remove(
+          calls.stream()
+              .filter(it -> !it.mayHaveTakenEffect())
+              .findFirst()
+              .orElse(calls.getFirst()));
+    }
+    return put(state, path, calls);
   }
 
   /**
@@ -105,11 +122,16 @@ public final class AgentCallHistory {
         : update(state, path(state, state.get(id)), it -> Optional.of(it.asRetried()));
   }
 
-  /** A fork with another input starts a new task. Every other fork continues like a retry. */
+  /**
+   * A fork with another input starts a new task. Every other fork continues like a retry, but
+   * replaces no child run, because its source may still wait for that child.
+   */
   static RunState onForked(RunState state, RunEvent.RunForked event) {
     return event.value().isPresent()
         ? update(state, "", _ -> Optional.empty())
-        : onRetried(state, RunState.ROOT);
+        : onRetried(
+            update(state, "", it -> Optional.of(it).filter(_ -> !ReplacedChildRuns.isChild(it))),
+            RunState.ROOT);
   }
 
   /** Forgets an open call that a new execution has taken over under its key. */
@@ -173,7 +195,7 @@ public final class AgentCallHistory {
     return next;
   }
 
-  private static Map<String, List<RetainedAgentCall>> all(RunState state) {
+  static Map<String, List<RetainedAgentCall>> all(RunState state) {
     TaskExecution root = state.live().get(RunState.ROOT);
     return root == null ? Map.of() : root.agentCalls().orElse(Map.of());
   }

@@ -51,7 +51,9 @@ public final class CallEventApplier {
             && state.get(event.id()).asked().isEmpty()
             && state.get(event.id()).work() instanceof TaskState.Calling;
     return UnsettledCall.remove(
-        restarted ? AgentCallHistory.onRetried(sent, event.id()) : sent,
+        restarted
+            ? AgentCallHistory.onRetried(sent, event.id())
+            : ReplacedChildRuns.onContinued(sent, event),
         event.id(),
         Optional.of(event.key()));
   }

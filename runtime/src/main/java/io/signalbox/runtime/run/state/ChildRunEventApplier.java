@@ -20,17 +20,7 @@ public final class ChildRunEventApplier {
   /** The {@code settledBy} value of a call that a child run settled by ending. */
   public static final String SETTLED_BY_CHILD = "child";
 
-  private static final String HAS_AGENTS = "hasAgents";
-
   private ChildRunEventApplier() {}
-
-  /** Returns whether the task waits for a crew or another child run that calls agents. */
-  public static boolean awaitsAgents(TaskState work) {
-    return work instanceof TaskState.Calling call
-        && awaitedChild(call).isPresent()
-        && (call.arguments().has(HAS_AGENTS)
-            || call.arguments().path("namespace").asText().equals(InternalTools.CREWS));
-  }
 
   /** Records the child's run id and workflow version in the call. */
   static RunState pinned(RunState state, RunEvent.ChildPinned event) {
@@ -45,10 +35,12 @@ public final class ChildRunEventApplier {
     arguments.put("run", event.run());
     arguments.put("version", event.workflow().version());
     arguments.put("digest", event.digest());
-    if (event.hasAgents()) {
-      arguments.put(HAS_AGENTS, true);
-    }
-    return state.put(execution.with(work.withArguments(arguments)));
+    TaskState.Calling call = work.withArguments(arguments);
+    RunState next = state.put(execution.with(call));
+    // A crew that an agent or a job calls is kept with the other calls of that agent or job.
+    return event.hasAgents() && execution.asked().isEmpty() && awaitedChild(call).isPresent()
+        ? ReplacedChildRuns.onPinned(next, execution, event)
+        : next;
   }
 
   /**

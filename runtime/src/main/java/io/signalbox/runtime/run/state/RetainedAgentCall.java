@@ -91,6 +91,10 @@ public record RetainedAgentCall(
     return new RetainedAgentCall(id, parent, task, asked, outcome, open, sideEffects, true);
   }
 
+  RetainedAgentCall asCurrent() {
+    return new RetainedAgentCall(id, parent, task, asked, outcome, open, sideEffects, false);
+  }
+
   RetainedAgentCall settledWith(Outcome late) {
     return new RetainedAgentCall(
         id, parent, task, asked, late, Optional.empty(), sideEffects, retried);

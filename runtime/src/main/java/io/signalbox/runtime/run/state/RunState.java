@@ -90,7 +90,10 @@ public record RunState(
 
   private RunState apply(RunEvent event, Instant at) {
     return switch (event) {
-      case RunEvent.RunStarted started -> TaskEventApplier.begin(this, started, at);
+      case RunEvent.RunStarted started -> {
+        RunState fresh = TaskEventApplier.begin(this, started, at);
+        yield started.inherited().map(it -> ReplacedChildRuns.inherit(fresh, it)).orElse(fresh);
+      }
       case RunEvent.RunSuspended suspended ->
           withPhase(
               new RunPhase.Suspended(

@@ -1,0 +1,57 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the agents of a child run had done when it ended. The child that replaces it in a retry
+ * starts with these calls.
+ *
+ * @param run the id of the replaced child
+ * @param tools the tools that it called, as they were when last called
+ * @param calls its calls, oldest first
+ */
+public record InheritedCalls(String run, List<ToolDefinition> tools, List<Call> calls) {
+  public InheritedCalls {
+    tools = List.copyOf(tools);
+    calls = List.copyOf(calls);
+  }
+
+  /**
+   * One call of an agent, or one child run of the replaced child.
+   *
+   * @param path the position of its task, including the indexes of enclosing iterations
+   * @param edited the arguments with which an approver replaced the requested ones
+   * @param open present if the call was sent and its outcome is unknown
+   */
+  public record Call(
+      String path,
+      String task,
+      SessionId session,
+      String callId,
+      String tool,
+      JsonNode arguments,
+      Optional<JsonNode> edited,
+      Outcome outcome,
+      boolean sideEffects,
+      Optional<OpenCall> open) {}
+
+  /**
+   * What a tool call needs in order to continue under its key.
+   *
+   * @param doubts the number of its attempts whose outcome is unknown
+   */
+  public record OpenCall(
+      String key,
+      int attempt,
+      JsonNode arguments,
+      OnUnknownOutcome onUnknownOutcome,
+      Instant leaseUntil,
+      int doubts,
+      Optional<Instant> sentUntil) {}
+}

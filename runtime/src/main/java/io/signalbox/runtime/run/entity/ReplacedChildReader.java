@@ -1,0 +1,92 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.InheritedCalls;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.run.state.ReplacedChildRuns;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the calls of the child run that a new child replaces, off the actor's thread. */
+record ReplacedChildReader(RunId run, RunDependencies dependencies) {
+  /** The parent cancels the old child and starts the new one at almost the same time. */
+  private static final int MAX_READS = 3;
+
+  private static final long READ_DELAY_MILLIS = 200;
+
+  /**
+   * The result of a read.
+   *
+   * @param ended false if the replaced child can still make calls, so that the new one must wait
+   * @param calls absent if no earlier child has started, or if it was erased or deleted
+   */
+  record Predecessor(boolean ended, Optional<InheritedCalls> calls) {}
+
+  CompletionStage<Predecessor> read(StartRun order) {
+    return read(order.replaces().orElse(List.of()), order.parent().flatMap(ParentRun::root), 1);
+  }
+
+  private CompletionStage<Predecessor> read(List<String> ids, Optional<String> root, int reads) {
+    if (ids.isEmpty()) {
+      return CompletableFuture.completedStage(new Predecessor(true, Optional.empty()));
+    }
+    var replay = new ChildReplay();
+    return dependencies
+        .journal()
+        .read(new RunId(run.tenant(), ids.getFirst()), 1, replay::apply)
+        .thenCompose(
+            _ -> {
+              RunState state = replay.state;
+              // The child never started, was deleted, or its id belongs to an unrelated run.
+              if (!state
+                  .begun()
+                  .flatMap(RunStartInfo::parent)
+                  .flatMap(ParentRun::root)
+                  .equals(root)) {
+                return read(ids.subList(1, ids.size()), root, reads);
+              }
+              if (state.phase() instanceof RunPhase.Erased) {
+                return read(List.of(), root, reads);
+              }
+              if (RunViews.status(state).ended()) {
+                return CompletableFuture.completedStage(
+                    new Predecessor(
+                        true, Optional.of(ReplacedChildRuns.export(ids.getFirst(), replay.last))));
+              }
+              return reads < MAX_READS
+                  ? CompletableFuture.runAsync(
+                          () -> {},
+                          CompletableFuture.delayedExecutor(
+                              READ_DELAY_MILLIS, TimeUnit.MILLISECONDS))
+                      .thenCompose(_ -> read(ids, root, reads + 1))
+                  : CompletableFuture.completedStage(new Predecessor(false, Optional.empty()));
+            });
+  }
+
+  /** Replays a journal and keeps the last state before the end of the run removed its calls. */
+  private static final class ChildReplay {
+    private RunState state = RunState.UNSTARTED;
+    private RunState last = RunState.UNSTARTED;
+
+    boolean apply(RunEventBatch batch) {
+      if (batch.firstSeq() != state.nextSeq() && state.begun().isEmpty()) {
+        return false; // The first rows were in an archive that was removed.
+      }
+      for (RunEvent event : batch.facts()) {
+        state = state.after(event, batch.at());
+        last = state.live().containsKey(RunState.ROOT) ? state : last;
+      }
+      return true;
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static io.signalbox.runtime.run.interpreter.ChildRunsTest.effects;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.InheritedCalls;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.state.ReplacedChildRuns;
+import io.signalbox.runtime.run.state.RunEffect;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A child that a retry starts again knows the calls of the child that it replaces. */
+class ReplacedChildRunsTest {
+  private static final String CHILD =
+      "run: {workflow: {namespace: ns, name: child, version: latest}}";
+  private static final String TIMED = "{c: {" + CHILD + ", timeout: {after: PT1M}}}";
+  private static final Duration TIMEOUT = Duration.ofSeconds(61);
+
+  private static RunSimulator parent(String task, boolean hasAgents) {
+    return pin(
+        RunSimulator.of(
+                "- t: {try: [" + task + "], catch: {retry: {limit: {attempt: {count: 3}}}}}")
+            .start("{}"),
+        hasAgents);
+  }
+
+  private static RunSimulator pin(RunSimulator run, boolean hasAgents) {
+    String key = effects(run, RunEffect.FindChild.class).getLast().key();
+    return run.give(
+            new RunInput.ChildFound(
+                key, Optional.of(new WorkflowRef("ns", "child", "1.0.0")), "sha256:c", hasAgents))
+        .crash();
+  }
+
+  private static RunEffect.StartChild started(RunSimulator parent) {
+    return effects(parent, RunEffect.StartChild.class).getLast();
+  }
+
+  private static StartRun order(RunSimulator parent) {
+    return started(parent).order();
+  }
+
+  private static RunSimulator child(Optional<InheritedCalls> inherited) {
+    return RunSimulator.of(
+            "- a: {call: agent, with: {agent: clerk, message: Pay}, timeout: {after: PT1H}}")
+        .tool("pay", OnUnknownOutcome.ASK)
+        .agent("clerk", "pay")
+        .give(new RunInput.Start(order(parent(TIMED, true)), "", Optional.empty(), inherited))
+        .crash();
+  }
+
+  private static RunSimulator requestPayment(RunSimulator child) {
+    String key = child.facts(RunEvent.CallDispatched.class).getFirst().key();
+    return child.give(
+        new RunInput.ToolRequested(
+            new SessionId("default", "clerk", "s"), key, "c1", "pay", Json.object()));
+  }
+
+  private static RunSimulator replace(RunSimulator child) {
+    child.pass(Duration.ofHours(2));
+    return child(Optional.of(ReplacedChildRuns.export("r0", child.state)));
+  }
+
+  @Test
+  void aTryReplacesAChildThatWasCancelled() {
+    String sibling =
+        "{f: {fork: {branches: [{c: {"
+            + CHILD
+            + "}}, {w: {wait: PT1H, timeout: {after: PT1M}}}]}}}";
+    for (String task : List.of(TIMED, sibling)) {
+      RunSimulator run = parent(task, true);
+      assertThat(order(run).replaces()).isEmpty();
+      String first = started(run).child().id();
+      String second = started(pin(run.pass(TIMEOUT), true)).child().id();
+      assertThat(order(pin(run.pass(TIMEOUT), true)).replaces()).contains(List.of(second, first));
+    }
+  }
+
+  @Test
+  void aRetriedRunReplacesAChildThatWasCancelled() {
+    RunSimulator run = pin(RunSimulator.of("- " + TIMED).start("{}"), true);
+    String first = started(run).child().id();
+    run.pass(TIMEOUT)
+        .give(
+            new RunInput.Control(
+                RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(order(pin(run, true)).replaces()).contains(List.of(first));
+  }
+
+  @Test
+  void aChildWithoutAgentsOrOfALaterIterationReplacesNone() {
+    assertThat(order(pin(parent(TIMED, false).pass(TIMEOUT), false)).replaces()).isEmpty();
+    RunSimulator loop = parent("{l: {for: {in: '${ [1, 2] }'}, do: [" + TIMED + "]}}", true);
+    String first = started(loop).key();
+    pin(loop.succeed(first, 1, "{}"), true);
+    assertThat(started(loop).key()).isNotEqualTo(first);
+    assertThat(order(loop).replaces()).isEmpty();
+  }
+
+  @Test
+  void everyReplacementGetsTheRecordedResult() {
+    RunSimulator child = requestPayment(child(Optional.empty()));
+    child.succeed(child.lastSent().key(), 1, "\"R-7\"");
+    for (int i = 0; i < 3; i++) {
+      child = replace(child);
+      assertThat(effects(child, RunEffect.SendToSession.class).toString()).contains("R-7");
+      assertThat(requestPayment(child).sent()).isEmpty();
+      assertThat(child.facts(RunEvent.CallSettled.class).toString())
+          .contains("R-7", "not made again");
+    }
+  }
+
+  @Test
+  void aCallInFlightIsResolvedUnderItsKey() {
+    RunSimulator first = requestPayment(child(Optional.empty()));
+    RunSimulator second = requestPayment(replace(first)).pass(Duration.ofMinutes(5)).crash();
+    assertThat(second.sent()).isEmpty();
+    assertThat(second.facts(RunEvent.CallUnknown.class).getLast().key())
+        .isEqualTo(first.lastSent().key());
+  }
+
+  @Test
+  void aForkOfAChildKeepsTheNamespacesOfItsAncestors() {
+    RunSimulator child =
+        RunSimulator.of("- w: {wait: PT1H}")
+            .give(new RunInput.Start(order(parent(TIMED, false)), ""));
+
+    var fork =
+        new ForkRun(
+            "r0",
+            child.state.nextSeq() - 1,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            "user:bob",
+            Optional.empty());
+    child.give(new RunInput.Forked(fork, child.now, List.of())).crash();
+    assertThat(child.state.startInfo().parent()).isEmpty();
+    assertThat(FreezeRules.namespaces(child.state.startInfo()))
+        .containsExactly("default", "default");
+  }
+}
