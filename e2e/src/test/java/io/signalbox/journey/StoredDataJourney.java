@@ -29,7 +29,7 @@ class StoredDataJourney {
   private static final int RECORDED_EXCHANGES = 52;
 
   @ParameterizedTest(name = "journal format {0}")
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {1, 2, 3, 4, 5})
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
     restore(format);
@@ -52,9 +52,25 @@ class StoredDataJourney {
       if (format >= 4) {
         theThreadIsReadable(client);
       }
+      if (format >= 5) {
+        theStartersScopesStillApply(client);
+        assertThat(client.types("delivered.job")).contains("job.delivered");
+      }
       JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
       assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
     }
+  }
+
+  private static void theStartersScopesStillApply(Client client) throws Exception {
+    client
+        .post(
+            "/v1/events",
+            "{specversion: '1.0', id: scoped, source: test, type: released.scoped}",
+            "Content-Type",
+            "application/cloudevents+json")
+        .expect(202);
+    client.ended("scoped");
+    assertThat(client.types("scoped")).contains("tool.refused").doesNotContain("tool.called");
   }
 
   private static void restore(int format) throws Exception {
