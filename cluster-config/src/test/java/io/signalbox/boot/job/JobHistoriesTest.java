@@ -112,9 +112,12 @@ class JobHistoriesTest {
     if (history.received().noneMatch(JobHistoriesTest::hasNotice)) {
       return "flawless";
     }
-    return judgeResults(history, false).isEmpty()
-        ? "notice only, on right results"
-        : "notice only, on a wrong result";
+    Set<Violation> unexcused = judgeResults(history, false);
+    if (unexcused.contains(Violation.EFFECT_LOST)
+        || unexcused.contains(Violation.EFFECT_REPEATED)) {
+      return "notice only, on a lost or repeated effect";
+    }
+    return unexcused.isEmpty() ? "notice only, on right results" : "notice only, on a wrong result";
   }
 
   private static boolean hasNotice(Received it) {
@@ -247,11 +250,12 @@ class JobHistoriesTest {
     boolean hasOnlyResponses =
         scenario.prompts() == Prompts.IDENTICAL
             && scenario.client().identity() == Identity.PROCESS_HEADER;
-    boolean continuesSameResponses =
-        first.lineage().contains(later.lineage().getLast())
-            || later.lineage().contains(first.lineage().getLast());
     return first.conversation() == later.conversation()
-        || (hasOnlyResponses && continuesSameResponses);
+        || (hasOnlyResponses && (continues(first, later) || continues(later, first)));
+  }
+
+  private static boolean continues(Received one, Received other) {
+    return !other.lineage().isEmpty() && one.lineage().contains(other.lineage().getLast());
   }
 
   /** A call id identifies a call after a restart only if its response is replayed. */
