@@ -62,7 +62,7 @@ final class TestPostgres implements AutoCloseable {
   }
 
   GatewayDatabase gateway() {
-    return new GatewayDatabase(url(), "owner", ConfiguredSecret.NONE);
+    return new GatewayDatabase(url() + "?targetServerType=primary", "owner", ConfiguredSecret.NONE);
   }
 
   String url() {

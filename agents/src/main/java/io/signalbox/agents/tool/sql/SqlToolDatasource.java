@@ -63,7 +63,9 @@ final class SqlToolDatasource implements AutoCloseable {
       String name, DatasourceSettings settings, Login reader) {
     var config = new HikariConfig();
     config.setPoolName("sql-tools-" + name);
-    config.setJdbcUrl(reader.url());
+    // The driver takes a read-only session for a standby, so it would never find a primary.
+    config.setJdbcUrl(
+        reader.url().replaceAll("(?<=[?&]targetServerType=)(primary|master)\\b", "any"));
     if (!reader.user().isEmpty()) {
       config.setUsername(reader.user());
       reader.password().toOptional().ifPresent(config::setPassword);
