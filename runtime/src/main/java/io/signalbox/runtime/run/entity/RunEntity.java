@@ -650,10 +650,11 @@ public final class RunEntity
     responder.abandonReads();
     handedOver = true;
     List<RunCommand.Performed> remaining = unjournalled.close();
-    // A request may have started a call after the entity asked to be passivated.
+    // A request may have started a call, or retried the run, after the entity asked to be
+    // passivated.
     boolean mustContinue =
         passivation.wasRequested()
-            ? !callsSentFromHere(state).isEmpty()
+            ? passivation.runHadEnded() || !callsSentFromHere(state).isEmpty()
             : hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty();
     if (isActive(state) && mustContinue) {
       Set<String> inFlight =
@@ -1146,7 +1147,7 @@ public final class RunEntity
     if (!events.isEmpty() && !isActive(persisted.state()) && queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
       blobCache.clear();
-      passivation.request();
+      passivation.requestAfterEnd();
     }
   }
 

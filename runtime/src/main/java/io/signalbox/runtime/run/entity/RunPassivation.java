@@ -21,6 +21,7 @@ final class RunPassivation {
   private final Runnable sendPassivate;
   private boolean receivedMessage;
   private boolean requested;
+  private boolean runHadEnded;
   private int stopPolls;
 
   RunPassivation(Duration idleTimeout, TimerScheduler<RunCommand> timers, Runnable sendPassivate) {
@@ -48,6 +49,17 @@ final class RunPassivation {
   void request() {
     requested = true;
     sendPassivate.run();
+  }
+
+  /** Asks the shard to stop the entity because its run has ended. */
+  void requestAfterEnd() {
+    runHadEnded = true;
+    request();
+  }
+
+  /** Returns whether the run had ended when the entity asked to be stopped. */
+  boolean runHadEnded() {
+    return runHadEnded;
   }
 
   /** Returns whether the entity asked to be stopped, as opposed to its shard moving. */
