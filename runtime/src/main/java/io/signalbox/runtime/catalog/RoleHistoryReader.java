@@ -1,12 +1,12 @@
 package io.signalbox.runtime.catalog;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,16 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads a tenant's roles from all their stored versions, because a role that was emptied or deleted
- * still restricts its holders.
+ * still restricts its holders. An unreadable role grants nothing, and unreadable settings switch
+ * the member default off.
  */
 final class RoleHistoryReader {
-  private static final Logger log = LoggerFactory.getLogger(RoleHistoryReader.class);
-
   private RoleHistoryReader() {}
 
   static CompletionStage<CatalogReply> load(Database database, String tenant) {
@@ -48,11 +45,11 @@ final class RoleHistoryReader {
           String name = rows.getString(2);
           if (rows.getString(1).equals(AccessSettings.KIND)) {
             memberDefault =
-                parse(name, rows.getString(3), AccessSettings.class)
+                parse(tenant, rows, AccessSettings.class)
                     .filter(AccessSettings::memberDefault)
                     .isPresent();
           } else {
-            Optional<Role> role = parse(name, rows.getString(3), Role.class);
+            Optional<Role> role = parse(tenant, rows, Role.class);
             if (role.isEmpty()) {
               unreadable.add(name);
             }
@@ -69,16 +66,11 @@ final class RoleHistoryReader {
     return new TenantRoles(roles.roles(), unreadable, roles.restricted(), memberDefault);
   }
 
-  private static <T> Optional<T> parse(String name, String body, Class<T> type) {
-    try {
-      return Optional.ofNullable(Json.MAPPER.readValue(body, type));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
-      log.error(
-          "A version of the {} '{}' cannot be read, so it grants nothing.",
-          type.getSimpleName(),
-          name,
-          e);
-      return Optional.empty();
-    }
+  private static <T> Optional<T> parse(String tenant, ResultSet row, Class<T> type)
+      throws SQLException {
+    return UnreadableRows.read(
+        "resource",
+        String.join("|", tenant, row.getString(1), row.getString(2)),
+        () -> Sql.parseJson(row.getString(3), type));
   }
 }
