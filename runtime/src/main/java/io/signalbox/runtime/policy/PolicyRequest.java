@@ -48,7 +48,8 @@ public record PolicyRequest(
 
   /** Returns a copy in which the call is made for another caller than the run's starter. */
   public PolicyRequest withCaller(Caller caller) {
-    Run other = new Run(run.id(), run.workflow(), caller, run.labels(), run.usage());
+    Run other =
+        new Run(run.id(), run.workflow(), caller, run.labels(), run.usage(), run.ancestors());
     return new PolicyRequest(
         rules, requester, other, tool, arguments, taintContext, granted, at, earlierCalls);
   }
