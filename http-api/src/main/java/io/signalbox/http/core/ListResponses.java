@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,18 +105,9 @@ public final class ListResponses {
   }
 
   private static JsonNode requireShallow(JsonNode item) {
-    if (isDeeperThan(item, MAX_DEPTH)) {
+    if (UntrustedJson.isDeeperThan(item, MAX_DEPTH)) {
       throw new IllegalArgumentException("The value has more than " + MAX_DEPTH + " levels.");
     }
     return item;
-  }
-
-  private static boolean isDeeperThan(JsonNode value, int levels) {
-    for (JsonNode child : value) {
-      if (levels == 0 || (child.isContainerNode() && isDeeperThan(child, levels - 1))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -1,10 +1,8 @@
 package io.signalbox.http.jobs;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -14,9 +12,6 @@ import java.util.stream.Collectors;
  * own spelling. Both requests must have the same digest. All methods are pure.
  */
 final class ToolResultNormalizer {
-
-  private static final ObjectReader READER =
-      Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private static final Set<String> WRAPPER_FIELDS = Set.of("result", "output", "value", "response");
 
@@ -43,7 +38,7 @@ final class ToolResultNormalizer {
       return result;
     }
     try {
-      return unwrap(READER.readTree(result));
+      return unwrap(UntrustedJson.STRICT_READER.readTree(result));
     } catch (JsonProcessingException _) {
       return result;
     }

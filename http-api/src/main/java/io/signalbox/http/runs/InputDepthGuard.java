@@ -1,8 +1,8 @@
 package io.signalbox.http.runs;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Set;
 
 /** Refuses a direct call whose input is too deep for the expressions of its built-in workflow. */
@@ -17,23 +17,11 @@ final class InputDepthGuard {
   static void requireShallow(RunStarter.StartRequest request) {
     if (request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
         && WORKFLOWS.contains(request.name())
-        && isDeeperThan(request.input(), MAX_DEPTH)) {
+        && UntrustedJson.isDeeperThan(request.input(), MAX_DEPTH)) {
       throw RefusalException.invalid(
           "The arguments or data exceed the depth limit of "
               + MAX_DEPTH
               + " levels, which includes the request itself. Send a flatter value.");
     }
-  }
-
-  private static boolean isDeeperThan(JsonNode value, int levels) {
-    if (levels == 0 && !value.isEmpty()) {
-      return true;
-    }
-    for (JsonNode child : value) {
-      if (isDeeperThan(child, levels - 1)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -53,6 +53,7 @@ class ToolResultNormalizerTest {
         RESULT,
         "paid",
         "[]",
+        "{'result': 1e99999999999}",
         "{'paid': 1} and more",
         "{'result':'a','total':2}",
         "{'type':'text','text':'a','author':'b'}",
@@ -60,6 +61,11 @@ class ToolResultNormalizerTest {
       })
   void anyOtherResultStaysAsItIs(String result) {
     assertThat(fingerprint(result).formerDigest()).isEmpty();
+  }
+
+  @Test
+  void aResultBeyondTheLimitsOfUntrustedJsonIsNotParsed() {
+    assertThat(fingerprint("[ ".repeat(513) + "]".repeat(513)).formerDigest()).isEmpty();
   }
 
   @Test

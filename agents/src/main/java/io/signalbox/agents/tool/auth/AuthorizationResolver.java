@@ -6,6 +6,7 @@ import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -86,7 +87,7 @@ public final class AuthorizationResolver {
   /** Some options, such as {@code client}, are JSON objects. */
   private static JsonNode parseJsonOrText(String text) {
     try {
-      return Json.MAPPER.readTree(text);
+      return UntrustedJson.READER.readTree(text);
     } catch (com.fasterxml.jackson.core.JsonProcessingException _) {
       return com.fasterxml.jackson.databind.node.TextNode.valueOf(text);
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,7 +130,7 @@ final class PendingResultText {
 
   private static Optional<JsonNode> parse(String text) {
     try {
-      return Optional.of(Json.MAPPER.readTree(text));
+      return Optional.of(UntrustedJson.READER.readTree(text));
     } catch (JsonProcessingException _) {
       return Optional.empty();
     }

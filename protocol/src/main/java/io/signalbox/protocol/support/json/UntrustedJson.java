@@ -1,15 +1,22 @@
 package io.signalbox.protocol.support.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonModule;
+import java.io.IOException;
 
 /**
  * Parses JSON from callers, models and tools. Its depth and size are limited while it is read, so a
@@ -34,6 +41,8 @@ public final class UntrustedJson {
                   .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
                   .build())
           .registerModule(new JsonModule())
+          .registerModule(
+              new SimpleModule("untrusted").addDeserializer(JsonNode.class, new TreeDeserializer()))
           .reader();
 
   /** Reads a document that must consist of one value. */
@@ -41,6 +50,21 @@ public final class UntrustedJson {
       READER.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private UntrustedJson() {}
+
+  /** Jackson throws an unchecked exception for an exponent that overflows, unlike other errors. */
+  private static final class TreeDeserializer extends JsonNodeDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonNode deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      try {
+        return super.deserialize(parser, context);
+      } catch (NumberFormatException e) {
+        throw new JsonParseException(parser, "The exponent of a number is too large", e);
+      }
+    }
+  }
 
   /** Returns parser limits for an entrance whose documents differ from the usual ones. */
   public static StreamReadConstraints limits(int depth, int tokens, int stringLength) {
@@ -57,6 +81,16 @@ public final class UntrustedJson {
     return failure instanceof StreamConstraintsException
         ? message.replaceFirst(", from `[^`]*`", "")
         : message;
+  }
+
+  /** Returns whether the value has something below this number of levels. */
+  public static boolean isDeeperThan(JsonNode value, int levels) {
+    for (JsonNode child : value) {
+      if (levels == 0 || isDeeperThan(child, levels - 1)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -30,6 +30,21 @@ class UntrustedJsonTest {
     assertThat(UntrustedJson.STRICT_READER.readTree(json)).hasToString(json);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1e99999999999", "[1e-99999999999]", "{\"a\":[0.1e-2147483647]}"})
+  void anExponentThatOverflowsIsMalformedJson(String json) {
+    assertThatThrownBy(() -> UntrustedJson.STRICT_READER.readTree(json))
+        .isInstanceOf(JsonProcessingException.class)
+        .hasMessageContaining("exponent");
+    assertThat(ChatFormat.arguments(TextNode.valueOf(json)).isTextual()).isTrue();
+  }
+
+  @Test
+  void onlyAValueBelowTheLastLevelIsTooDeep() throws Exception {
+    assertThat(UntrustedJson.isDeeperThan(UntrustedJson.READER.readTree("[[1],2]"), 2)).isFalse();
+    assertThat(UntrustedJson.isDeeperThan(UntrustedJson.READER.readTree("[2,[1]]"), 1)).isTrue();
+  }
+
   @Test
   void argumentsThatAModelNestsTooDeeplyStayText() {
     assertThat(ChatFormat.arguments(TextNode.valueOf(nested(998))).isTextual()).isTrue();
