@@ -110,6 +110,14 @@ class WorkflowAuthorsTest {
   }
 
   @Test
+  void anUnreadableRoleGrantsNothingAndStillRestrictsItsHolders() {
+    catalog.ask(to -> new CatalogCommand.Put("a5", "role", "team", Json.tree(List.of(1)), to));
+    var reply = (CatalogReply.Roles) catalog.ask(to -> new CatalogCommand.GetRoles("a5", to));
+    assertThat(reply.roles().rights(Set.of("team")).simplified()).isEmpty();
+    assertThat(reply.roles().rights(Set.of()).simplified()).isNotEmpty();
+  }
+
+  @Test
   void aRestrictedAuthorCannotTakeOverADeletedVersion() {
     catalog.deploy("a4", PAYING);
     catalog.delete("a4", "pay", "1.0.0");
