@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.state.RunEffect;
@@ -61,6 +62,31 @@ final class PendingEffectRepeater {
 
   void repeatAll(TenantRules rules, RunState state) {
     RunEffectDeriver.pending(run, rules, state).forEach(dispatcher::execute);
+  }
+
+  /**
+   * Answers an agent at once, without an event batch, if its tool call is already settled or the
+   * run has abandoned its turn.
+   */
+  void repeatAnswer(RunCommand.RequestTool request, TenantRulesCache rules, RunState state) {
+    RunEffectDeriver.abandonOrphan(state, request.session(), request.agentKey())
+        .ifPresent(dispatcher::execute);
+    state.live().values().stream()
+        .filter(
+            execution ->
+                execution
+                    .asked()
+                    .map(
+                        origin ->
+                            origin.callId().equals(request.callId())
+                                && origin.session().equals(request.session()))
+                    .orElse(false))
+        .flatMap(
+            execution ->
+                RunEffectDeriver.answerAgent(
+                    run, rules.current(run.tenant()), execution.id(), state)
+                    .stream())
+        .forEach(dispatcher::execute);
   }
 
   /** Retries an effect that failed, unless the run no longer waits for it. */

@@ -1,0 +1,108 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.support.cluster.UnjournalledCalls;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
+import io.signalbox.runtime.failover.LostCommitDetector;
+import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
+
+/**
+ * Creates the stateful components of one run's entity. The entity and its handlers each take the
+ * components that they need from it while they are constructed, and do not keep it.
+ */
+final class RunEntityComponents {
+  final RunId run;
+  final String persistenceId;
+  final RunDependencies dependencies;
+  final ActorContext<RunCommand> context;
+  final TimerScheduler<RunCommand> timers;
+  final EffectFactories<JournalRow<RunEventBatch>, PersistedRun> pekkoEffects;
+  final LongSupplier lastRow;
+  final EffectDispatcher dispatcher;
+  final RunResponder responder;
+  final CallFollowers followers;
+  final EntityEncryption cipher;
+  final Runnable sendPassivate;
+  final RunMemoryMonitor memoryMonitor;
+  final DecisionMemoryLimiter.Permit memoryPermit;
+  final RunBlobCache blobCache;
+  final BatchProcessor batchProcessor;
+  final RunInputQueue queue;
+  final InFlightCallTracker calls;
+  final FailoverSuspender suspender;
+  final RunWakeUpTimer wakeUpTimer;
+  final RunPassivation passivation;
+  final PendingEffectRepeater effectRepeater;
+
+  /**
+   * Creates the components.
+   *
+   * @param pekkoEffects builds the results of the entity's command handler
+   * @param lastRow returns the number of the run's last journal row
+   */
+  RunEntityComponents(
+      RunId run,
+      String persistenceId,
+      RunDependencies dependencies,
+      ActorContext<RunCommand> context,
+      TimerScheduler<RunCommand> timers,
+      ActorRef<ClusterSharding.ShardCommand> shard,
+      EffectFactories<JournalRow<RunEventBatch>, PersistedRun> pekkoEffects,
+      LongSupplier lastRow) {
+    this.run = run;
+    this.persistenceId = persistenceId;
+    this.dependencies = dependencies;
+    this.context = context;
+    this.timers = timers;
+    this.pekkoEffects = pekkoEffects;
+    this.lastRow = lastRow;
+    var system = Adapter.toClassic(context.getSystem());
+    UnjournalledCalls.RunCalls unjournalled = UnjournalledCalls.of(system).open(run);
+    this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
+    this.followers = new CallFollowers(run);
+    this.responder =
+        new RunResponder(
+            run,
+            dispatcher,
+            dependencies.settings().maxWaiters(),
+            dependencies.interpreter().bounds().limits().maxListedItems());
+    EntityEncryption cipher = new EntityEncryption(system, persistenceId);
+    this.cipher = cipher;
+    ActorRef<RunCommand> self = context.getSelf();
+    this.sendPassivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
+    this.memoryMonitor =
+        new RunMemoryMonitor(
+            run,
+            dependencies.interpreter().bounds().limits().maxDataBytes(),
+            dependencies.memoryAccounting(),
+            reason -> self.tell(new InternalRunCommand.Evicted(reason)));
+    this.memoryPermit =
+        dependencies
+            .decisionMemory()
+            .newPermit(run.tenant(), () -> self.tell(new InternalRunCommand.Flush()));
+    this.blobCache =
+        new RunBlobCache(
+            run.tenant(),
+            dependencies.blobs(),
+            batch -> cipher.encrypt(batch, batch.previous().isEmpty()));
+    this.batchProcessor = new BatchProcessor(run, dependencies, blobCache);
+    this.queue =
+        new RunInputQueue(
+            dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));
+    this.suspender = new FailoverSuspender(run, LostCommitDetector.of(system).suspensions(), queue);
+    this.wakeUpTimer = new RunWakeUpTimer(dependencies.clock(), timers);
+    this.passivation = new RunPassivation(dependencies.settings().idle(), timers, sendPassivate);
+    this.effectRepeater = new PendingEffectRepeater(run, dispatcher, timers);
+    this.calls = new InFlightCallTracker(run, dependencies, context, timers, queue, unjournalled);
+  }
+}

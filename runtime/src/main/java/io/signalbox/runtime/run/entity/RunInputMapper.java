@@ -1,0 +1,80 @@
+package io.signalbox.runtime.run.entity;
+
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.run.interpreter.RunInput;
+
+/** Translates the commands of a run's entity into the inputs of the interpreter. */
+final class RunInputMapper {
+  private RunInputMapper() {}
+
+  static RunInput toInput(RunCommand.Control request) {
+    return new RunInput.Control(request.verb(), request.by(), request.reason(), request.task());
+  }
+
+  static RunInput toInput(RunCommand.Resolve request) {
+    return new RunInput.Resolved(
+        request.task(),
+        request.call(),
+        request.outcome(),
+        request.result(),
+        request.reason(),
+        request.by());
+  }
+
+  static RunInput toInput(RunCommand.Decide request) {
+    return new RunInput.Decided(
+        request.approvalId(),
+        request.decision(),
+        request.by(),
+        request.reason(),
+        request.arguments(),
+        request.argumentsHash(),
+        request.via());
+  }
+
+  static RunInput toInput(RunCommand.Handle request) {
+    return new RunInput.Handled(
+        request.approvalId(), request.how(), request.by(), request.to(), request.reason());
+  }
+
+  static RunInput toInput(RunCommand.Deliver request) {
+    return new RunInput.Delivered(request.subscription(), request.event());
+  }
+
+  static RunInput toInput(RunCommand.Drive request) {
+    return new RunInput.JobRequested(
+        request.wish(), request.by(), request.process(), request.ticket(), request.caller());
+  }
+
+  static RunInput toInput(RunCommand.RequestTool request) {
+    return new RunInput.ToolRequested(
+        request.session(),
+        request.agentKey(),
+        request.callId(),
+        request.tool(),
+        request.arguments(),
+        request.memory());
+  }
+
+  static RunInput toInput(RunCommand.Performed performed) {
+    return new RunInput.Performed(
+        performed.key(), performed.attempt(), performed.outcome(), performed.guarded());
+  }
+
+  static RunInput toInput(RunCommand.Noticed findings) {
+    return new RunInput.GuardrailFindings(findings.key(), findings.guarded());
+  }
+
+  static RunInput toInput(InternalRunCommand.ChildFound found) {
+    return new RunInput.ChildFound(
+        found.key(),
+        found.workflow().map(DefinitionCache.ResolvedVersion::ref),
+        found.workflow().map(DefinitionCache.ResolvedVersion::digest).orElse(""),
+        found.hasAgents());
+  }
+
+  static RunInput toInput(InternalRunCommand.ChildStopped stopped) {
+    return new RunInput.ChildStopped(stopped.key(), stopped.how());
+  }
+}
