@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -74,12 +75,14 @@ class RunEntityHandoverTest {
           .withFallback(ConfigFactory.load());
   private static final ActorTestKit KIT = ActorTestKit.create(CONFIG);
   private static final TestProbe<RunCommand> NEXT_NODE = KIT.createTestProbe();
+  private static final Outcome SUCCESS = new Outcome.Succeeded(Json.object(), Usage.NONE);
 
   private final RunId run = new RunId("default", UUID.randomUUID().toString());
   private final TestProbe<Perform> executor = KIT.createTestProbe();
   private final TestProbe<ClusterSharding.ShardCommand> shard = KIT.createTestProbe();
   private final TestProbe<RunReply> caller = KIT.createTestProbe();
   private final RunDependencies dependencies = dependencies();
+  private volatile Function<Perform, Optional<Outcome>> inlineExecutor = _ -> Optional.empty();
 
   @BeforeAll
   static void open() {
@@ -123,6 +126,40 @@ class RunEntityHandoverTest {
   }
 
   @Test
+  void aRunThatIsRetriedJustBeforePassivationContinuesAtOnce() {
+    ActorRef<RunCommand> entity = spawn();
+    Perform call = start(entity);
+    var failure =
+        new Outcome.Failed(
+            "validation", 400, "refused", Optional.empty(), Optional.empty(), Optional.empty());
+    entity.tell(new RunCommand.Performed(call.key(), call.attempt(), failure));
+    entity.tell(new RunCommand.Await(caller.ref()));
+    assertThat(caller.expectMessageClass(RunReply.Is.class).run().status())
+        .isEqualTo(RunStatus.FAULTED);
+    shard.receiveMessage();
+    stopBeforeTheNextOutcome(entity);
+
+    entity.tell(
+        new RunCommand.Control(
+            RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty(), caller.ref()));
+
+    assertThat(caller.expectMessageClass(RunReply.Is.class).run().status())
+        .isEqualTo(RunStatus.RUNNING);
+    expectContinuationWithTheOutcome();
+  }
+
+  @Test
+  void anIdleRunThatGetsWorkJustBeforePassivationContinuesAtOnce() {
+    ActorRef<RunCommand> entity = spawn();
+    shard.receiveMessage();
+    stopBeforeTheNextOutcome(entity);
+
+    requestStart(entity);
+
+    expectContinuationWithTheOutcome();
+  }
+
+  @Test
   void aCallWithoutAHandoverIsRepeated() {
     Perform call = startAndStop();
 
@@ -134,11 +171,10 @@ class RunEntityHandoverTest {
   @Test
   void anOutcomeThatArrivesDuringRecoveryEndsItsCall() {
     Perform call = startAndStop();
-    var outcome = new Outcome.Succeeded(Json.object(), Usage.NONE);
 
     spawn(
         new RunCommand.GoOn(Set.of(), Optional.of(List.of())),
-        new RunCommand.Performed(call.key(), call.attempt(), outcome),
+        new RunCommand.Performed(call.key(), call.attempt(), SUCCESS),
         new RunCommand.Await(caller.ref()));
 
     assertThat(caller.expectMessageClass(RunReply.Is.class).run().status())
@@ -155,6 +191,24 @@ class RunEntityHandoverTest {
     previous.stop();
 
     assertThat(executor.receiveMessage().attempt()).isEqualTo(call.attempt() + 1);
+  }
+
+  /**
+   * Makes the next call run inline, so that it is never in flight. An inline call runs on the
+   * entity's thread, so the stop command is certain to arrive between its batch and its outcome.
+   */
+  private void stopBeforeTheNextOutcome(ActorRef<RunCommand> entity) {
+    inlineExecutor =
+        _ -> {
+          entity.tell(RunEntity.stop());
+          return Optional.of(SUCCESS);
+        };
+  }
+
+  private static void expectContinuationWithTheOutcome() {
+    NEXT_NODE.expectMessage(new RunCommand.GoOn(Set.of(), Optional.of(List.of())));
+    assertThat(NEXT_NODE.expectMessageClass(RunCommand.Performed.class).outcome())
+        .isEqualTo(SUCCESS);
   }
 
   private static RunCommand.GoOn handover(Perform call, ActorRef<Perform> executor) {
@@ -174,6 +228,11 @@ class RunEntityHandoverTest {
   }
 
   private Perform start(ActorRef<RunCommand> entity) {
+    requestStart(entity);
+    return executor.receiveMessage();
+  }
+
+  private void requestStart(ActorRef<RunCommand> entity) {
     var workflow =
         dependencies
             .definitions()
@@ -193,7 +252,6 @@ class RunEntityHandoverTest {
             new StartRun(workflow.ref(), workflow.digest(), input, Map.of(), "user:ada", false),
             caller.ref()));
     caller.expectMessageClass(RunReply.Is.class);
-    return executor.receiveMessage();
   }
 
   /** Leaves a journal with one call in flight, and discards the handover. */
@@ -214,7 +272,7 @@ class RunEntityHandoverTest {
         new RunInterpreter(settings.limits(), _ -> false),
         catalog.definitions(),
         catalog.tenantRules(),
-        _ -> Optional.empty(),
+        call -> inlineExecutor.apply(call),
         new QuotaPrefetcher() {
           @Override
           public void prefetch(Perform request) {}

@@ -129,7 +129,7 @@ final class BatchCompleter {
     if (!events.isEmpty() && !RunActivity.isActive(persisted.state()) && queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
       blobCache.clear();
-      passivation.requestAfterEnd();
+      passivation.request();
     }
   }
 

@@ -101,7 +101,8 @@ final class RunEntityComponents {
             dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));
     this.suspender = new FailoverSuspender(run, LostCommitDetector.of(system).suspensions(), queue);
     this.wakeUpTimer = new RunWakeUpTimer(dependencies.clock(), timers);
-    this.passivation = new RunPassivation(dependencies.settings().idle(), timers, sendPassivate);
+    this.passivation =
+        new RunPassivation(dependencies.settings().idle(), timers, sendPassivate, lastRow);
     this.effectRepeater = new PendingEffectRepeater(run, dispatcher, timers);
     this.calls = new InFlightCallTracker(run, dependencies, context, timers, queue, unjournalled);
   }

@@ -142,11 +142,11 @@ final class RunLifecycle {
     }
     responder.abandonReads();
     List<RunCommand.Performed> remaining = calls.close();
-    // A request may have started a call, or retried the run, after the entity asked to be
-    // passivated.
+    // A request may have given the run new work, such as a retry or an approved call, after the
+    // entity asked to be passivated.
     boolean mustContinue =
         passivation.wasRequested()
-            ? passivation.runHadEnded() || !calls.callsSentFromHere(state).isEmpty()
+            ? passivation.hasChangedSinceRequest() || !calls.callsSentFromHere(state).isEmpty()
             : hasTimerSoon(state) || isBusy(state) || !remaining.isEmpty();
     if (RunActivity.isActive(state) && mustContinue) {
       calls.continueAfterStop(state, passivation.wasRequested(), remaining);

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.run.RunCommand;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -19,15 +20,21 @@ final class RunPassivation {
   private final Duration idleTimeout;
   private final TimerScheduler<RunCommand> timers;
   private final Runnable sendPassivate;
+  private final LongSupplier lastRow;
   private boolean receivedMessage;
   private boolean requested;
-  private boolean runHadEnded;
+  private long rowAtRequest;
   private int stopPolls;
 
-  RunPassivation(Duration idleTimeout, TimerScheduler<RunCommand> timers, Runnable sendPassivate) {
+  RunPassivation(
+      Duration idleTimeout,
+      TimerScheduler<RunCommand> timers,
+      Runnable sendPassivate,
+      LongSupplier lastRow) {
     this.idleTimeout = idleTimeout;
     this.timers = timers;
     this.sendPassivate = sendPassivate;
+    this.lastRow = lastRow;
   }
 
   void onCommand(RunCommand command) {
@@ -47,19 +54,16 @@ final class RunPassivation {
 
   /** Asks the shard to stop the entity. */
   void request() {
-    requested = true;
+    if (!requested) {
+      requested = true;
+      rowAtRequest = lastRow.getAsLong();
+    }
     sendPassivate.run();
   }
 
-  /** Asks the shard to stop the entity because its run has ended. */
-  void requestAfterEnd() {
-    runHadEnded = true;
-    request();
-  }
-
-  /** Returns whether the run had ended when the entity asked to be stopped. */
-  boolean runHadEnded() {
-    return runHadEnded;
+  /** Returns whether the run's journal has changed since the entity first asked to be stopped. */
+  boolean hasChangedSinceRequest() {
+    return requested && lastRow.getAsLong() != rowAtRequest;
   }
 
   /** Returns whether the entity asked to be stopped, as opposed to its shard moving. */
