@@ -273,19 +273,22 @@ class AuditJourney {
   @Test
   void exportsAndTheReportTellThePeriod() throws Exception {
     work("reported", 2);
-    found("action=run.start&target=journey/reported");
+    // Other entries still arrive, so the two formats are compared on entries that are complete.
+    String starts = "action=run.start&target=journey/reported";
+    found(2, starts);
     String cef = client.get("/v1/audit/export?format=cef&action=run").expect(200).response().body();
     assertThat(cef.lines()).allMatch(line -> line.startsWith("CEF:0|Signalbox|Signalbox|1|run."));
-    String lines = client.get("/v1/audit/export?action=run").expect(200).response().body();
-    assertThat(lines.lines().count()).isEqualTo(cef.lines().count()).isPositive();
+    cef = client.get("/v1/audit/export?format=cef&" + starts).expect(200).response().body();
+    String lines = client.get("/v1/audit/export?" + starts).expect(200).response().body();
+    assertThat(lines.lines().count()).isEqualTo(cef.lines().count()).isEqualTo(2);
     assertThat(Json.MAPPER.readTree(lines.lines().findFirst().orElseThrow()).has("actor")).isTrue();
+    String period = "/v1/audit/report?from=" + Instant.now().minus(Duration.ofHours(1));
     JsonNode report =
-        client
-            .get("/v1/audit/report?from=" + Instant.now().minus(Duration.ofHours(1)))
-            .expect(200)
-            .json();
+        Eventually.get(
+            "a checkpoint covers the period",
+            () -> client.get(period).expect(200).json(),
+            answer -> answer.at("/checkpoints/0/count").asLong() > 0);
     assertThat(report.path("actions")).isNotEmpty();
     assertThat(report.path("administration")).isNotEmpty();
-    assertThat(report.at("/checkpoints/0/count").asLong()).isPositive();
   }
 }
