@@ -79,6 +79,8 @@ final class AuthorRightsMonitor {
                                 WorkflowAuthorTable.findLatest(connection, tenant)))
                     .exceptionally(
                         failure -> {
+                          reviewedRoles.remove(tenant, roles); // The next review tries again.
+
                           log.warn(
                               "The authors of the workflows of the tenant {} could not be checked: {}",
                               tenant,
