@@ -219,6 +219,9 @@ class DatabaseFailoverJourney {
     Set<String> runs = new LinkedHashSet<>();
     listed.forEach(it -> runs.add(it.path("run").asText()));
     int restarted = 0;
+    // Dismissal must not end the protection of the lost runs that are started again below.
+    JsonNode dismissed = client.post("/v1/affected-runs/dismiss", "{all: true}").expect(200).json();
+    assertThat(dismissed.path("dismissed").asInt()).isPositive();
     for (String run : runs) {
       if (client.get("/v1/runs/" + run).status() == 404) {
         if (++restarted > 5) {

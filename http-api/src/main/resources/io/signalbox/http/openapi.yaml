@@ -628,7 +628,8 @@ paths:
       summary: Dismiss affected runs
       description: >-
         Closes the entries of runs that cannot be resumed or cancelled, because they were lost entirely, have ended or have a gap.
-        A run that is started under a dismissed ID no longer begins suspended. Send either `runs` or `all`. Only administrators may call it.
+        A lost run that is started again within 90 days still begins suspended, which opens its entry again.
+        Send either `runs` or `all`. Only administrators may call it.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -882,7 +883,7 @@ paths:
       operationId: listUnreadableEntities
       summary: List unreadable entities
       description: >-
-        Lists up to 1,000 runs, sessions, conversations and quotas that are set aside because their journal cannot be read. An
+        Lists up to 1,000 runs, sessions, conversations, quotas and audit logs that are set aside because their journal cannot be read. An
         operator sees those of all tenants.
       tags: [audit]
       responses:

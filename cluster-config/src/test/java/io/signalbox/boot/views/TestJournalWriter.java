@@ -36,11 +36,17 @@ final class TestJournalWriter {
   static void write(
       Connection connection, String persistenceId, long sequence, String name, Stored turn)
       throws SQLException {
+    write(connection, persistenceId, sequence, name, JournalRow.of(turn).bytes());
+  }
+
+  static void write(
+      Connection connection, String persistenceId, long sequence, String name, byte[] payload)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
       statement.setString(1, persistenceId);
       statement.setLong(2, sequence);
       statement.setString(3, name);
-      statement.setBytes(4, JournalRow.of(turn).bytes());
+      statement.setBytes(4, payload);
       statement.executeUpdate();
     }
   }

@@ -1,5 +1,6 @@
 package io.signalbox.boot.views;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
@@ -29,12 +30,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ViewsHarness implements AutoCloseable {
   static final ViewSettings SETTINGS = settings("");
 
-  private final ActorTestKit kit =
-      ActorTestKit.create(ConfigFactory.parseString("pekko.loglevel=WARNING"));
+  private final ActorTestKit kit;
   private final Database database;
   private final ActorRef<ViewQuery> actor;
 
   ViewsHarness(Database database) {
+    this(database, ConfigFactory.empty());
+  }
+
+  ViewsHarness(Database database, Config config) {
+    this.kit =
+        ActorTestKit.create(
+            ConfigFactory.parseString("pekko.loglevel=WARNING").withFallback(config));
     this.database = database;
     this.actor = kit.spawn(ViewActor.create(database, SETTINGS));
   }

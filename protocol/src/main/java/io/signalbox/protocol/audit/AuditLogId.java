@@ -29,6 +29,11 @@ public record AuditLogId(String tenant, int number) {
     return new AuditLogId(note.tenant(), Math.floorMod(hash, LOGS_PER_TENANT));
   }
 
+  /** Returns the entity that stores this entity's entries while this one is set aside. */
+  public AuditLogId substitute() {
+    return new AuditLogId(tenant, number + LOGS_PER_TENANT);
+  }
+
   @JsonValue
   public String text() {
     return tenant + "|" + number;

@@ -7,6 +7,8 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.audit.GateReply;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,6 +25,7 @@ import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.Passivate;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.ShardCommand;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -37,6 +40,10 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 /**
  * Records actions outside runs in a hash chain like that of a run. Entries that arrive while a row
  * is being written form the next row.
+ *
+ * <p>If its last row is unreadable, the digest that the next row must carry is unknown. The entity
+ * is then set aside, writes nothing, and passes its entries to its {@link AuditLogId#substitute
+ * substitute}. Its chain is therefore whole again once the row is restored.
  */
 public final class AuditLogEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
@@ -50,12 +57,14 @@ public final class AuditLogEntity
   private final AuditSettings.EntitySettings settings;
   private final AuditLogId id;
   private final RepeatedNoteAggregator repeats;
+  private final RecoveryGuard<AuditLogEventBatch> recovery;
   // Both collections survive a restart after a failed write.
   private final Map<String, PendingNote> writing = new HashMap<>();
   private List<PendingNote> pending = new ArrayList<>();
   private boolean stopping;
 
-  private record PendingNote(AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
+  private record PendingNote(
+      AuditNote note, AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
   private enum InternalCommand implements GateCommand {
@@ -96,6 +105,13 @@ public final class AuditLogEntity
     this.id = id;
     this.repeats =
         new RepeatedNoteAggregator(settings.aggregationWindow(), settings.refusalsPerMinute());
+    // The state depends on the last row only, so every readable row ends an earlier failure.
+    this.recovery =
+        new RecoveryGuard<>(
+            context.getSystem().classicSystem(),
+            persistenceId().id(),
+            () -> lastSequenceNumber(context),
+            _ -> true);
   }
 
   /** Returns the message that stops the entity once everything is written. */
@@ -127,6 +143,10 @@ public final class AuditLogEntity
   }
 
   private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> onEnter(GateCommand.Enter it) {
+    if (recovery.refusal().isPresent()) {
+      passToSubstitute(it);
+      return Effect().noReply();
+    }
     Instant now = clock.instant();
     if (pending.size() >= settings.maxQueued() || !repeats.isNew(it.note(), now)) {
       if (pending.size() >= settings.maxQueued()) {
@@ -146,7 +166,9 @@ public final class AuditLogEntity
     }
     enqueue(
         new PendingNote(
-            AuditLogEvent.Noted.of(it.id(), it.note(), 1, Optional.empty()), it.replyTo()));
+            it.note(),
+            AuditLogEvent.Noted.of(it.id(), it.note(), 1, Optional.empty()),
+            it.replyTo()));
     return Effect().noReply();
   }
 
@@ -158,6 +180,9 @@ public final class AuditLogEntity
   }
 
   private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> write(AuditLogState state) {
+    if (recovery.refusal().isPresent()) {
+      passPendingToSubstitute();
+    }
     if (pending.isEmpty()) {
       return stopping ? Effect().none().thenStop().thenNoReply() : Effect().noReply();
     }
@@ -170,6 +195,28 @@ public final class AuditLogEntity
         .persist(JournalRow.of(new AuditLogEventBatch(clock.instant(), state.digest(), events)))
         .thenRun(_ -> onWritten())
         .thenNoReply();
+  }
+
+  /** Passes on the entries that were queued before a restart found the last row unreadable. */
+  private void passPendingToSubstitute() {
+    for (PendingNote it : pending) {
+      if (it.event().count() > 1) {
+        context
+            .getLog()
+            .error(
+                "Audit log {} is set aside. This entry is stored without its count: {}",
+                id,
+                it.event());
+      }
+      passToSubstitute(new GateCommand.Enter(it.event().id(), it.note(), it.replyTo()));
+    }
+    pending = new ArrayList<>();
+  }
+
+  private void passToSubstitute(GateCommand.Enter entry) {
+    ClusterSharding.get(context.getSystem())
+        .entityRefFor(GateCommand.KEY, id.substitute().text())
+        .tell(entry);
   }
 
   private void onWritten() {
@@ -187,6 +234,7 @@ public final class AuditLogEntity
       AuditNote note = counted.note();
       enqueue(
           new PendingNote(
+              note,
               AuditLogEvent.Noted.of(
                   UUID.randomUUID().toString(),
                   note,
@@ -216,7 +264,13 @@ public final class AuditLogEntity
 
   @Override
   public EventHandler<AuditLogState, JournalRow<AuditLogEventBatch>> eventHandler() {
-    return AuditLogState::apply;
+    return (state, row) -> {
+      if (!row.isReadable()) {
+        // A damaged row before the last one does not set the entity aside, so it is reported here.
+        var _ = UnreadableRows.read("event_journal", persistenceId().id(), row::batch);
+      }
+      return recovery.apply(state, row, () -> state.apply(row));
+    };
   }
 
   @Override
@@ -229,6 +283,8 @@ public final class AuditLogEntity
   /** After a failed write, queues again the entries that are not in the last stored row. */
   private void onRecovered(AuditLogState state) {
     context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
+    ActorRef<GateCommand> self = context.getSelf();
+    recovery.onRecovered(() -> self.tell(InternalCommand.IDLE));
     pending =
         new ArrayList<>(
             Stream.concat(

@@ -2,6 +2,7 @@ package io.signalbox.runtime.encryption;
 
 import com.typesafe.config.Config;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,10 +14,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -136,7 +140,8 @@ public final class ContentKeyStore implements Extension {
   }
 
   /**
-   * Rewraps a limited number of keys from older master keys with the current one.
+   * Rewraps a limited number of keys from older master keys with the current one. A damaged key is
+   * skipped.
    *
    * @return the number of keys rewrapped
    */
@@ -158,11 +163,18 @@ public final class ContentKeyStore implements Extension {
       select.setInt(3, max);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
-          update.setString(1, currentMasterId());
-          update.setBytes(2, wrap(requireMasterKeys().unwrap(row.getString(2), row.getBytes(3))));
-          update.setString(3, row.getString(1));
-          update.addBatch();
-          count++;
+          Optional<ContentCipher> key =
+              UnreadableRows.read(
+                  "content_key",
+                  row.getString(1),
+                  () -> requireMasterKeys().unwrap(row.getString(2), row.getBytes(3)));
+          if (key.isPresent()) {
+            update.setString(1, currentMasterId());
+            update.setBytes(2, wrap(key.get()));
+            update.setString(3, row.getString(1));
+            update.addBatch();
+            count++;
+          }
         }
       }
       if (count > 0) {
@@ -175,15 +187,48 @@ public final class ContentKeyStore implements Extension {
   /** Returns the key of one entity, or nothing if it was erased or never had one. */
   public Optional<ContentCipher> of(Connection connection, String persistenceId)
       throws SQLException {
-    return Optional.ofNullable(of(connection, List.of(persistenceId)).get(persistenceId));
+    Map<String, ContentCipher> found = new HashMap<>();
+    forEachKey(connection, List.of(persistenceId), (id, key) -> found.put(id, key.get()));
+    return Optional.ofNullable(found.get(persistenceId));
   }
 
-  /** Returns the keys of those entities that have one. */
-  public Map<String, ContentCipher> of(Connection connection, Collection<String> persistenceIds)
+  /**
+   * The keys of several entities. An entity that was erased or never had a key is in neither part.
+   *
+   * @param unreadable the entities whose key is damaged or needs a master key that this node lacks
+   */
+  public record KeyLookup(Map<String, ContentCipher> ciphers, Set<String> unreadable) {
+    public KeyLookup {
+      ciphers = Map.copyOf(ciphers);
+      unreadable = Set.copyOf(unreadable);
+    }
+  }
+
+  /**
+   * Looks up the keys of these entities, and reports those that cannot be unwrapped. Unwrapping
+   * needs no I/O, so every temporary failure is an {@link SQLException}.
+   */
+  public KeyLookup lookUp(Connection connection, Collection<String> persistenceIds)
       throws SQLException {
     Map<String, ContentCipher> found = new HashMap<>();
+    Set<String> unreadable = new HashSet<>();
+    forEachKey(
+        connection,
+        persistenceIds,
+        (id, key) ->
+            UnreadableRows.read("content_key", id, key::get)
+                .ifPresentOrElse(it -> found.put(id, it), () -> unreadable.add(id)));
+    return new KeyLookup(found, unreadable);
+  }
+
+  /** Passes the id of each entity that has a key, and a function that unwraps that key. */
+  private void forEachKey(
+      Connection connection,
+      Collection<String> persistenceIds,
+      BiConsumer<String, Supplier<ContentCipher>> action)
+      throws SQLException {
     if (persistenceIds.isEmpty()) {
-      return found;
+      return;
     }
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -192,11 +237,11 @@ public final class ContentKeyStore implements Extension {
       statement.setArray(1, connection.createArrayOf("text", persistenceIds.toArray()));
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          found.put(
-              row.getString(1), requireMasterKeys().unwrap(row.getString(2), row.getBytes(3)));
+          String master = row.getString(2);
+          byte[] wrapped = row.getBytes(3);
+          action.accept(row.getString(1), () -> requireMasterKeys().unwrap(master, wrapped));
         }
       }
     }
-    return found;
   }
 }

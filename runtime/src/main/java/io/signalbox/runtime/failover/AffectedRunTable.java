@@ -39,10 +39,13 @@ public final class AffectedRunTable {
                         where r.tenant = a.tenant and r.id = a.run and r.status = 'suspended')
       """;
 
-  /** A run that is suspended, or about to be, has to be resumed or cancelled instead. */
+  /**
+   * A run that is suspended, or about to be, has to be resumed or cancelled instead. A pending
+   * entry stays pending, so that its run is still suspended if it is started again or repaired.
+   */
   private static final String DISMISS =
       """
-      update affected_run a set closed_at = now(), pending = false
+      update affected_run a set closed_at = now()
       where tenant = ? and closed_at is null and (? or run = any (?))
         and suspended_row is null
         and (not pending or stored_rows = 0 or exists (
@@ -139,7 +142,7 @@ public final class AffectedRunTable {
   }
 
   static List<RunLoss> pending(Connection connection) throws SQLException {
-    return select(connection, "closed_at is null and pending order by number");
+    return select(connection, "pending order by number");
   }
 
   /** The number of open entries, and a value that changes with the set of pending ones. */
@@ -148,17 +151,24 @@ public final class AffectedRunTable {
   static Totals totals(Connection connection) throws SQLException {
     return Sql.query(
             connection,
-            "select count(*), concat(count(*) filter (where pending), '-', sum(number) filter"
-                + " (where pending)) from affected_run where closed_at is null",
+            """
+            select (select count(*) from affected_run where closed_at is null),
+              concat_ws('-', count(*), count(closed_at), sum(number)) from affected_run where pending
+            """,
             row -> new Totals(row.getLong(1), row.getString(2)))
         .getFirst();
   }
 
-  /** Records the row that suspended the run, or 0 if the run had already ended. */
+  /**
+   * Records the row that suspended the run, or 0 if the run had already ended. A suspension opens a
+   * dismissed entry again.
+   */
   static void markHandled(Connection connection, String id, long row) throws SQLException {
     Sql.update(
         connection,
-        "update affected_run set pending = false, suspended_row = nullif(?, 0) where id = ?",
+        "update affected_run set pending = false, suspended_row = nullif(?, 0),"
+            + " closed_at = case when pending and ? > 0 then null else closed_at end where id = ?",
+        row,
         row,
         id);
   }

@@ -29,11 +29,11 @@ public final class PendingSuspensions {
    *
    * @param entries the ids of the table's entries for the run
    * @param nextSeq the first history number that the lost rows did not use
-   * @param vanished whether the run has no rows left
+   * @param dormant whether the run is not woken, because it has no rows left or was dismissed
    * @param knownSince the {@link System#nanoTime} at which this node learned of it
    */
   public record Suspension(
-      List<String> entries, String reason, long nextSeq, boolean vanished, long knownSince) {
+      List<String> entries, String reason, long nextSeq, boolean dormant, long knownSince) {
     public Suspension {
       entries = List.copyOf(entries);
     }
@@ -43,7 +43,7 @@ public final class PendingSuspensions {
           Stream.concat(entries.stream(), later.entries.stream()).toList(),
           later.reason,
           Math.max(nextSeq, later.nextSeq),
-          vanished && later.vanished,
+          dormant && later.dormant,
           later.knownSince);
     }
   }
@@ -68,7 +68,7 @@ public final class PendingSuspensions {
   /** Returns the runs that exist and still have to suspend themselves. */
   List<RunId> existingRuns() {
     return byRun.keySet().stream()
-        .filter(run -> find(run).filter(it -> !it.vanished()).isPresent())
+        .filter(run -> find(run).filter(it -> !it.dormant()).isPresent())
         .toList();
   }
 
@@ -110,7 +110,7 @@ public final class PendingSuspensions {
               List.of(loss.id()),
               loss.details().explanation(),
               loss.nextSeq(),
-              loss.details().storedRows() == 0,
+              loss.details().storedRows() == 0 || loss.details().closedAt().isPresent(),
               known != null && known.entries().contains(loss.id())
                   ? known.knownSince()
                   : System.nanoTime()),

@@ -128,7 +128,7 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
             row -> {
               String[] parts = row.getString(1).split("\\|", 3);
               return Json.object()
-                  .put("kind", parts[0])
+                  .put("kind", parts[0].equals("gate") ? "audit-log" : parts[0])
                   .put("tenant", row.getString(2))
                   .put("id", parts[parts.length - 1].replace('|', '/'))
                   .put(

@@ -34,11 +34,19 @@ public final class JournalReader {
 
   private record FaultRecorded() implements Command {}
 
+  /** Looks for a repaired run among the skipped ones that follow this persistence id. */
+  private record ReplaySkipped(String after) implements Command {}
+
+  /** The id after which to continue is absent at the end of the list and after a failure. */
+  private record SkippedReplayed(Optional<String> next, Optional<Throwable> failure)
+      implements Command {}
+
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Database database;
   private final ViewSettings settings;
   private final ViewBatchProcessor processor;
+  private final SkippedRunReplayer replayer;
   private final ExponentialBackoff backoff;
   private final Consumer<String> onTampering;
   private int failures;
@@ -62,6 +70,9 @@ public final class JournalReader {
             signer,
             RecentRowCache.of(Adapter.toClassic(context.getSystem())),
             ContentKeyStore.of(Adapter.toClassic(context.getSystem())));
+    this.replayer =
+        new SkippedRunReplayer(
+            settings, ContentKeyStore.of(Adapter.toClassic(context.getSystem())));
     this.onTampering = onTampering;
     this.backoff = new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff());
   }
@@ -86,6 +97,7 @@ public final class JournalReader {
 
   private Behavior<Command> start() {
     poll(Optional.empty());
+    scheduleReplay(Optional.empty());
     return Behaviors.receive(Command.class).onAnyMessage(this::onCommand).build();
   }
 
@@ -106,6 +118,16 @@ public final class JournalReader {
       }
       case Failed failed -> onFailed(failed.why());
       case FaultRecorded _ -> {}
+      case ReplaySkipped it ->
+          context.pipeToSelf(
+              database.call(connection -> replayer.replayNext(connection, it.after())),
+              (next, failure) ->
+                  new SkippedReplayed(
+                      failure == null ? next : Optional.empty(), Optional.ofNullable(failure)));
+      case SkippedReplayed it -> {
+        it.failure().ifPresent(this::onReplayFailed);
+        scheduleReplay(it.next());
+      }
     }
     return Behaviors.same();
   }
@@ -115,6 +137,17 @@ public final class JournalReader {
     context.pipeToSelf(
         database.call(connection -> processor.apply(connection, prefetch)),
         (result, failure) -> failure == null ? new BatchRead(result) : new Failed(cause(failure)));
+  }
+
+  /** The pause between two runs leaves the lock to the batches. */
+  private void scheduleReplay(Optional<String> after) {
+    timers.startSingleTimer(
+        new ReplaySkipped(after.orElse("")),
+        after.isPresent() ? settings.pollInterval() : settings.maxBackoff());
+  }
+
+  private void onReplayFailed(Throwable error) {
+    context.getLog().warn("Could not replay skipped runs, retrying: {}", cause(error).toString());
   }
 
   private void reportTampering(String description) {

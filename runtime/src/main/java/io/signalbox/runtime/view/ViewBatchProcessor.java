@@ -1,7 +1,6 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.CheckpointSigner;
@@ -165,15 +164,16 @@ final class ViewBatchProcessor {
         }
       }
     }
-    Map<String, ContentCipher> ciphers = keys.of(connection, encrypted);
+    ContentKeyStore.KeyLookup found = keys.lookUp(connection, encrypted);
     return new ViewSlice.Context(
         row ->
             Optional.ofNullable(cached.get(row))
                 .orElseGet(
                     () ->
                         row.decrypt(
-                            Optional.ofNullable(ciphers.get(row.persistenceId())),
+                            Optional.ofNullable(found.ciphers().get(row.persistenceId())),
                             RunEventBatch.class)),
+        found.unreadable(),
         new RunViewTables(connection).load(existingRuns),
         heads::startedBy);
   }

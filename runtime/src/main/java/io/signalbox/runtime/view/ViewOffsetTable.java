@@ -105,6 +105,11 @@ final class ViewOffsetTable {
     return withTimeouts().readOffset(" for update skip locked");
   }
 
+  /** Waits for the lock on the offset, and holds it until this transaction ends. */
+  void lock() throws SQLException {
+    var _ = withTimeouts().readOffset(" for update");
+  }
+
   boolean isAt(Offset offset) throws SQLException {
     return readOffset("").filter(offset::equals).isPresent();
   }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ final class ViewSlice {
   private final Map<String, String> starters = new HashMap<>();
   private final Map<RunId, RunProjection> runs = new HashMap<>();
   private final Map<String, Wake> wakes = new HashMap<>();
+  private final Map<String, Long> firstSkippedRows = new HashMap<>();
   private final AuditEntryWriter entries = new AuditEntryWriter();
   private final SubscriptionProjection subscriptions = new SubscriptionProjection();
   private final NotificationProjection notifications = new NotificationProjection();
@@ -50,11 +52,13 @@ final class ViewSlice {
    * The state before a batch, which several threads read at once.
    *
    * @param batch parses a run's row
+   * @param unreadableKeys the persistence ids of the runs whose key cannot be unwrapped
    * @param runs the view state of runs that started earlier
    * @param startedBy the starting principal by persistence id
    */
   record Context(
       Function<StoredJournalRow, RunEventBatch> batch,
+      Set<String> unreadableKeys,
       Map<RunId, RunProjection> runs,
       UnaryOperator<String> startedBy) {}
 
@@ -91,15 +95,23 @@ final class ViewSlice {
 
   private StoredJournalRow apply(StoredJournalRow row) {
     switch (row.manifest()) {
-      case RUN -> applyRunRow(row, context.batch().apply(row));
+      case RUN -> applyRunRow(row);
       case SESSION -> applySessionRow(row, row.parse(SessionEventBatch.class).batch());
       default -> applyOtherRow(row);
     }
     return row;
   }
 
-  private void applyRunRow(StoredJournalRow row, RunEventBatch batch) {
+  /**
+   * Applies a run's row. Without the run's key, the views that show content are left to {@link
+   * SkippedRunReplayer}. The others are still written, because the run's audit entries, large
+   * values and timers must not wait for the repair.
+   */
+  private void applyRunRow(StoredJournalRow row) {
     String id = row.persistenceId();
+    boolean isSkipped = context.unreadableKeys().contains(id);
+    RunEventBatch batch =
+        isSkipped ? row.parse(RunEventBatch.class).batch() : context.batch().apply(row);
     if (!batch.facts().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
       starters.put(id, start.startedBy());
     }
@@ -114,6 +126,8 @@ final class ViewSlice {
     if (deleted) {
       entries.markRunDeleted(id, row.sequenceNumber());
       runs.put(runId, RunProjection.empty(runId));
+    } else if (isSkipped) {
+      firstSkippedRows.putIfAbsent(id, row.sequenceNumber());
     } else {
       RunProjection after =
           UnreadableRows.read("run_view", runId.id(), () -> current.apply(batch)).orElse(current);
@@ -122,8 +136,10 @@ final class ViewSlice {
     }
     erasures.add(row, batch);
     entries.addRunRow(id, row.sequenceNumber(), batch, startedBy);
-    failures.add(runId, batch);
-    subscriptions.apply(runId, batch);
+    if (!isSkipped) {
+      failures.add(runId, batch);
+      subscriptions.apply(runId, batch);
+    }
     wakes.put(id, WakeProjection.of(row.entityId(), row.sequenceNumber(), batch));
   }
 
@@ -173,5 +189,6 @@ final class ViewSlice {
     references.store(connection);
     deletions.store(connection);
     erasures.store(connection);
+    SkippedRunTable.add(connection, firstSkippedRows);
   }
 }

@@ -61,14 +61,22 @@ public final class UnreadableEntityReporter implements Extension {
    */
   public static Refusal refusal(String persistenceId, String reason) {
     String[] parts = persistenceId.split("\\|", 3);
+    if (parts.length == 3 && parts[0].equals("gate")) {
+      return refusal(
+          ("The audit log %s of tenant %s is set aside because %s. A substitute log stores its new"
+                  + " entries. An operator must restore the row.")
+              .formatted(parts[2], parts[1], reason));
+    }
     String subject =
         parts.length < 3
             ? "The " + parts[0] + " of tenant " + parts[parts.length - 1]
             : "The " + parts[0] + " " + parts[2].replace('|', '/');
-    return new Refusal.TooBusy(
-            "%s is set aside because %s. An operator must restore its rows or its master key%s."
-                .formatted(subject, reason, parts.length < 3 ? "" : ", or delete it"),
-            RETRY_AFTER)
-        .withCode(ErrorCode.ENTITY_UNREADABLE);
+    return refusal(
+        "%s is set aside because %s. An operator must restore its rows or its master key%s."
+            .formatted(subject, reason, parts.length < 3 ? "" : ", or delete it"));
+  }
+
+  private static Refusal refusal(String detail) {
+    return new Refusal.TooBusy(detail, RETRY_AFTER).withCode(ErrorCode.ENTITY_UNREADABLE);
   }
 }
