@@ -53,6 +53,18 @@ test('an approval is a request of the AI SDK, and the job waits for it', async (
   await assert.rejects(job('vercel', work), { status: 409 })
 })
 
+test('the note about edited arguments is apart from the text', async () => {
+  const result = await job('node-edited', async (it) => {
+    const { approval: id } = await it.call('shop.refund', { order: 'node-asked' }, { interrupt: true })
+    data(await new Client({ key }).api.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body: { decision: 'approve', arguments: { order: 'node-edited' } } }))
+    return it.call('shop.refund', { order: 'node-asked' })
+  })
+  assert.match(JSON.stringify(JSON.parse(result.text)), /refund-done/)
+  assert.deepEqual(result.editedArguments, { order: 'node-edited' })
+  assert.deepEqual(result.notes, ['An approver changed the arguments of this call to: {"order":"node-edited"}'])
+  assert.equal(result.forModel, `${result.text}\n${result.notes[0]}`)
+})
+
 test('@a2a-js/sdk asks, answers, streams and cancels', async () => {
   const fetchImpl = (to, init) => fetch(to, { ...init, headers: { ...init?.headers, Authorization: `Bearer ${key}` } })
   const clients = new ClientFactory({ transports: [new JsonRpcTransportFactory({ fetchImpl })], cardResolver: new DefaultAgentCardResolver({ fetchImpl }) })

@@ -14,12 +14,12 @@ export async function tools(job: Job, { interrupt = false }: { interrupt?: boole
     needsApproval: async (input, { toolCallId, messages }) => {
       // The AI SDK calls this again when the approval response arrives, and would treat `false` as a denial.
       if (!interrupt || messages.some(({ content }) => Array.isArray(content) && content.some((it) => it.type === 'tool-approval-request' && it.toolCallId === toolCallId))) return interrupt
-      const { text, approval } = await job.call(name, input, { interrupt })
-      if (!approval) done.set(toolCallId, text)
+      const { forModel, approval } = await job.call(name, input, { interrupt })
+      if (!approval) done.set(toolCallId, forModel)
       return Boolean(approval)
     },
     execute: async (input, { toolCallId }) => {
-      const text = done.get(toolCallId) ?? (await job.call(name, input)).text
+      const text = done.get(toolCallId) ?? (await job.call(name, input)).forModel
       done.delete(toolCallId)
       return text
     },

@@ -6,17 +6,49 @@ export interface Tool {
   inputSchema: Record<string, unknown>
 }
 
-/** The result of a tool call, as text for the model. If `approval` is set, the call is still waiting for that approval. */
+/** The result of a tool call. If `approval` is set, the call is still waiting for that approval. */
 export interface Result {
+  /** The tool's own text. */
   text: string
   failed: boolean
   approval?: string
+  /** The gateway's remarks on the call. */
+  notes: string[]
+  /** The arguments that were sent instead, if an approver changed them. */
+  editedArguments?: Record<string, unknown>
+  /** The text with its notes, as the gateway sent them. */
+  forModel: string
 }
 
 interface Called {
   content: { text?: string }[]
   isError?: boolean
-  _meta?: { 'io.signalbox/pending'?: { kind?: string; id: string } }
+  _meta?: { 'io.signalbox/pending'?: { kind?: string; id: string }; 'io.signalbox/editedArguments'?: Record<string, unknown> }
+}
+
+const REPEATED = 'This call was not made again. The result is that of an equal, earlier call in this job.'
+/** The field of `_meta` that announces each note and the start of its text, last note first. */
+const NOTES = [
+  ['io.signalbox/repeated', REPEATED],
+  ['io.signalbox/mayRepeat', 'This call was made, and an equal call was made earlier in this job.'],
+  ['io.signalbox/editedArguments', 'An approver changed the arguments of this call to: '],
+] as const
+
+function readResult({ content, isError, _meta: meta = {} }: Called): Result {
+  const blocks = content.flatMap((part) => part.text ?? [])
+  const forModel = blocks.join('\n')
+  const notes: string[] = []
+  for (const [field, start] of NOTES) {
+    const last = blocks[blocks.length - 1]
+    if (field in meta && last?.startsWith(start) && !last.includes('\n')) notes.unshift(...blocks.splice(-1))
+  }
+  let text = blocks.join('\n')
+  if ('io.signalbox/repeated' in meta && text.startsWith(`${REPEATED}\n`)) {
+    notes.unshift(REPEATED)
+    text = text.slice(REPEATED.length + 1)
+  }
+  const editedArguments = meta['io.signalbox/editedArguments']
+  return { text, failed: isError ?? false, notes, forModel, ...(editedArguments && { editedArguments }) }
 }
 
 /** An open job. `run` is the ID of its run. */
@@ -48,16 +80,16 @@ export class Job {
   async call(name: string, input: unknown, { interrupt, key }: { interrupt?: boolean; key?: string } = {}): Promise<Result> {
     const params = { name, arguments: input, _meta: { 'io.signalbox/key': key } }
     for (;;) {
-      const { content, isError, _meta: meta } = await this.#rpc<Called>('tools/call', params, interrupt ? '1' : undefined)
-      const text = content.flatMap((part) => part.text ?? []).join('\n')
+      const called = await this.#rpc<Called>('tools/call', params, interrupt ? '1' : undefined)
+      const { _meta: meta } = called
       const pending = meta?.['io.signalbox/pending']
       if (!pending) {
         this.interrupted.delete(JSON.stringify(params))
-        return { text, failed: isError ?? false }
+        return readResult(called)
       }
       if (interrupt && pending.kind === 'approval') {
         this.interrupted.set(JSON.stringify(params), pending.id)
-        return { text, failed: false, approval: pending.id }
+        return { ...readResult(called), failed: false, approval: pending.id }
       }
     }
   }

@@ -22,7 +22,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
             if result.approval:
                 wanted = Content.from_function_call(result.approval, tool.name, arguments=arguments)
                 raise UserInputRequiredException([Content.from_function_approval_request(result.approval, wanted)])
-            return result.text
+            return result.for_model
 
         return FunctionTool(name=tool.name, description=tool.description, input_model=tool.parameters, func=call)
 

@@ -19,7 +19,7 @@ class _Wrapped(BaseTool):
 
     async def run(self, args: BaseModel, cancellation_token: CancellationToken) -> str:
         arguments = args.model_dump(mode="json", exclude_unset=True)
-        return (await asyncio.to_thread(self._job.call, self.name, arguments, interrupt=self._interrupt)).text
+        return (await asyncio.to_thread(self._job.call, self.name, arguments, interrupt=self._interrupt)).for_model
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:

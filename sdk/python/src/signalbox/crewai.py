@@ -20,7 +20,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:
                 result = job.call(tool.name, {name: it for name, it in arguments.items() if it is not None}, interrupt=interrupt)
                 if result.approval:
                     raise ApprovalNeeded(result.approval)
-                return result.text
+                return result.for_model
 
         return Wrapped(
             name=tool.name,

@@ -22,11 +22,41 @@ class Tool:
 
 @dataclass(frozen=True)
 class Result:
-    """The result of a tool call, as text for the model. If `approval` is set, the call is still waiting for that approval."""
+    """The result of a tool call. If `approval` is set, the call is still waiting for that approval.
+
+    `text` is the tool's own text, and `notes` are the gateway's remarks on the call. `for_model` has both, as the gateway sent them.
+    """
 
     text: str
     failed: bool
     approval: str | None = None
+    notes: tuple[str, ...] = ()
+    edited_arguments: dict[str, Any] | None = None
+    for_model: str = ""
+
+
+_REPEATED = "This call was not made again. The result is that of an equal, earlier call in this job."
+#: The field of `_meta` that announces each note and the start of its text, in the order in which the gateway appends them.
+_NOTES = (
+    ("io.signalbox/editedArguments", "An approver changed the arguments of this call to: "),
+    ("io.signalbox/mayRepeat", "This call was made, and an equal call was made earlier in this job."),
+    ("io.signalbox/repeated", _REPEATED),
+)
+
+
+def _read_result(result: dict[str, Any], approval: str | None = None) -> Result:
+    meta = result.get("_meta", {})
+    blocks = [part["text"] for part in result["content"] if "text" in part]
+    for_model = "\n".join(blocks)
+    notes: list[str] = []
+    for field, start in reversed(_NOTES):
+        if field in meta and blocks and blocks[-1].startswith(start) and "\n" not in blocks[-1]:
+            notes.insert(0, blocks.pop())
+    text = "\n".join(blocks)
+    if "io.signalbox/repeated" in meta and text.startswith(_REPEATED + "\n"):
+        notes.insert(0, _REPEATED)
+        text = text.removeprefix(_REPEATED + "\n")
+    return Result(text, result.get("isError", False), approval, tuple(notes), meta.get("io.signalbox/editedArguments"), for_model)
 
 
 class Job:
@@ -64,16 +94,15 @@ class Job:
         params = {"name": tool, "arguments": dict(arguments), "_meta": {"io.signalbox/key": key}}
         while True:
             result = self._rpc("tools/call", params, "1" if interrupt else None)
-            text = "\n".join(part["text"] for part in result["content"] if "text" in part)
             pending = result.get("_meta", {}).get("io.signalbox/pending")
             if pending is None:
                 for approval, call in list(self.interrupted.items()):
                     if call == (tool, arguments):
                         self.interrupted.pop(approval, None)
-                return Result(text, result.get("isError", False))
+                return _read_result(result)
             if interrupt and pending.get("kind") == "approval":
                 self.interrupted[pending["id"]] = (tool, dict(arguments))
-                return Result(text, False, pending["id"])
+                return _read_result({**result, "isError": False}, pending["id"])
 
     def events(self) -> Iterator[HistoryEvent]:
         """Yields the events of the job's history until the job ends."""

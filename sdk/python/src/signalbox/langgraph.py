@@ -18,7 +18,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[StructuredTool]:
         def call(**arguments: Any) -> str:
             while (result := job.call(tool.name, arguments, interrupt=interrupt)).approval:
                 types.interrupt({"approval": result.approval, "tool": tool.name, "arguments": arguments})
-            return result.text
+            return result.for_model
 
         return StructuredTool(name=tool.name, description=tool.description, args_schema=tool.parameters, func=call)
 

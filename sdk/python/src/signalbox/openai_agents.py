@@ -25,13 +25,13 @@ def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
             # Only making the call reveals whether a policy requires approval.
             result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=True)
             if not result.approval:
-                done[call_id] = result.text
+                done[call_id] = result.for_model
             return bool(result.approval)
 
         async def call(context: ToolContext[Any], arguments: str) -> str:
             if context.tool_call_id in done:
                 return done.pop(context.tool_call_id)
-            return (await asyncio.to_thread(job.call, tool.name, json.loads(arguments or "{}"))).text
+            return (await asyncio.to_thread(job.call, tool.name, json.loads(arguments or "{}"))).for_model
 
         return FunctionTool(
             tool.name, tool.description, tool.parameters, call, strict_json_schema=False, needs_approval=waits if interrupt else False

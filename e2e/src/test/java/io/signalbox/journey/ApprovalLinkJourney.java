@@ -254,6 +254,29 @@ class ApprovalLinkJourney {
                   .toString())
           .contains("approval.granted", "\"grant\":\"small\"", "user:admin");
       cole.post("/v1/tools/post/call", "{arguments: {n: 6}}").expect(202);
+      String given = admin.get("/v1/grants/small").expect(200).response().body();
+      admin.put("/v1/grants/small", given).expect(200);
+      admin
+          .put(
+              "/v1/tools/post",
+              admin.get("/v1/tools/post").response().body().replace("/post", "/post?to=other"))
+          .expect(201);
+      cole.post("/v1/tools/post/call", "{arguments: {n: 5}}").expect(202);
+      admin.put("/v1/grants/small", given).problem(409);
+      admin
+          .put("/v1/grants/small", given.replaceFirst("\"toolDigest\":\"[^\"]*\",", ""))
+          .expect(201);
+      cole.post("/v1/tools/post/call", "{arguments: {n: 5}}").expect(200);
+      assertThat(
+              admin
+                  .put(
+                      "/v1/grants/early",
+                      "{tool: later, arguments: {}, until: '2099-01-01T00:00:00Z'}")
+                  .expect(201)
+                  .json()
+                  .path("notice")
+                  .asText())
+          .contains("later");
       admin.send("DELETE", "/v1/grants/small", "").expect(204);
       Eventually.get(
           "the grant is over",

@@ -129,6 +129,11 @@ class DelegationJourney {
         .toString();
   }
 
+  private String history(String reply) throws Exception {
+    String run = Client.yaml(reply).path("run").asText();
+    return admin.get("/v1/runs/" + run + "/history").expect(200).json().toString();
+  }
+
   @Test
   void anAgentUsesOnlyTheMemoryThatTheScopesOfAKeyAllow() throws Exception {
     String agent =
@@ -147,9 +152,14 @@ class DelegationJourney {
         .contains("memory:person:sam:read")
         .doesNotContain("euros");
     assertThat(ask("reader", "'memory:agent:reader:read'")).doesNotContain("euros");
-    assertThat(ask("reader", "'memory:person:sam:read'")).contains("euros");
+    String unrecorded = ask("reader", "'memory:person:sam:read'");
+    assertThat(unrecorded).contains("euros");
+    assertThat(history(unrecorded))
+        .contains("tool.judged", "memory.record", "permission:memory:agent:reader:write");
     assertThat(admin.get("/v1/memory/agent:reader").expect(200).json().path("items")).isEmpty();
-    assertThat(ask("reader", "")).contains("euros");
+    String recorded = ask("reader", "");
+    assertThat(recorded).contains("euros");
+    assertThat(history(recorded)).contains("message.sent").doesNotContain("memory.record");
     assertThat(admin.get("/v1/memory/agent:reader").expect(200).json().path("items")).isNotEmpty();
 
     assertThat(ask("writer", "'memory:*:read', 'memory:agent:*:write'"))

@@ -74,47 +74,6 @@ record FailClosedScenarios(LiveGateway gateway) {
     admin().send("DELETE", "/v1/policies/interns", "").expect(204);
   }
 
-  void onlyWritersSeeTheCredentialsOfAWorkflow() throws Exception {
-    try (RecordingService outside =
-        RecordingService.open()
-            .on("/in", _ -> RecordingService.Said.json(400, "{\"got\": \"hunter22\"}"))) {
-      String workflow =
-          "{document: {dsl: 1.0.0, namespace: closed, name: plain, version: 1.0.0},"
-              + " use: {authentications: {own: {basic: {username: ada, password: hunter33}}}},"
-              + " do: [{a: {call: http, with: {method: get, headers: {X-Api-Key: hunter22}, endpoint: {uri: '"
-              + outside.url()
-              + "/in', authentication: {use: own}}}}}]}";
-      assertThat(
-              admin()
-                  .post("/v1/workflows", workflow)
-                  .expect(201)
-                  .json()
-                  .findValuesAsText("pointer"))
-          .containsExactlyInAnyOrder(
-              "/use/authentications/own/basic/password", "/do/0/a/with/headers/X-Api-Key");
-      admin()
-          .post("/v1/runs?wait=PT20S", "{id: plain, workflow: {namespace: closed, name: plain}}");
-      JsonNode key =
-          admin()
-              .post("/v1/keys", "{principal: 'user:reader', scopes: ['workflow:read', 'run:read']}")
-              .json();
-      Client reader = admin().as(key.path("secret").asText());
-      String definition = "/v1/workflows/closed/plain/1.0.0";
-      for (String path :
-          List.of(
-              definition,
-              definition + "?format=yaml",
-              "/v1/runs/plain/history",
-              "/v1/runs/plain/diagnosis")) {
-        assertThat(admin().get(path).expect(200).response().body()).as(path).contains("hunter22");
-        assertThat(reader.get(path).expect(200).response().body())
-            .as(path)
-            .contains("__masked__")
-            .doesNotContain("hunter");
-      }
-    }
-  }
-
   void toolSafeguardsAndStoredCredentials() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/old", _ -> RecordingService.Said.json(200, "{}"))) {

@@ -183,7 +183,7 @@ class GovernanceJourney {
   @Test
   void aMemberNeitherWeakensAToolNorReadsItsCredential() throws Exception {
     new FailClosedScenarios(GATEWAY).toolSafeguardsAndStoredCredentials();
-    new FailClosedScenarios(GATEWAY).onlyWritersSeeTheCredentialsOfAWorkflow();
+    new WorkflowCredentialScenarios(GATEWAY).onlyWritersSeeTheCredentialsOfAWorkflow();
   }
 
   @Test

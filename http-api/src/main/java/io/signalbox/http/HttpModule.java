@@ -237,7 +237,7 @@ public final class HttpModule {
             system, settings.homeClusters(), settings.maxRequestDuration().plusSeconds(10)),
         new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),
         new NamespaceScopeGuard(modules.runs()),
-        modules.blobInliner(),
+        modules,
         new HttpAuditor(AuditTrail.of(system), InstantSource.system()),
         AdmissionController.start(system, settings.admission(), dependencies.journalLatency()));
   }

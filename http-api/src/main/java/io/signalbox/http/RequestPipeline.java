@@ -13,7 +13,9 @@ import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.runs.BlobInliner;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.RunCredentialFilter;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
@@ -54,6 +56,7 @@ final class RequestPipeline {
   private final HomeClusterProxy homeClusterProxy;
   private final IdempotencyFilter idempotency;
   private final BlobInliner blobInliner;
+  private final RunCredentialFilter credentialFilter;
   private final NamespaceScopeGuard scopeGuard;
   private final HttpAuditor auditor;
   private final RequestBodyBudget budget;
@@ -70,7 +73,7 @@ final class RequestPipeline {
       HomeClusterProxy homeClusterProxy,
       IdempotencyFilter idempotency,
       NamespaceScopeGuard scopeGuard,
-      BlobInliner blobInliner,
+      ModuleClients modules,
       HttpAuditor auditor,
       AdmissionController admission) {
     this.system = system;
@@ -80,7 +83,8 @@ final class RequestPipeline {
     this.watcher = watcher;
     this.homeClusterProxy = homeClusterProxy;
     this.idempotency = idempotency;
-    this.blobInliner = blobInliner;
+    this.blobInliner = modules.blobInliner();
+    this.credentialFilter = new RunCredentialFilter(modules);
     this.scopeGuard = scopeGuard;
     this.auditor = auditor;
     this.budget = new RequestBodyBudget(settings.bodyBudget());
@@ -232,7 +236,10 @@ final class RequestPipeline {
               reservation.addTree(call.body());
               return scopeGuard.check(call).thenApply(_ -> call);
             })
-        .thenCompose(call -> idempotency.handle(call, blobInliner.wrap(match.endpoint().handler())))
+        .thenCompose(
+            call ->
+                idempotency.handle(
+                    call, credentialFilter.wrap(blobInliner.wrap(match.endpoint().handler()))))
         .whenComplete(
             (response, failure) ->
                 auditor.recordRequest(request, match, principal, response, failure));

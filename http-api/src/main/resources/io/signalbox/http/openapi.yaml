@@ -3133,9 +3133,10 @@ components:
         arguments: {type: object, additionalProperties: {type: object}, description: A JSON Schema for each argument. A call with additional or missing arguments is not covered.}
         until: {type: string, format: date-time}
         reason: {type: string}
+        toolDigest: {type: string, description: "The digest of the tool's kind, config and connector, which the gateway sets. The grant covers no calls while the tool has another digest. A request that names another digest than the current one is refused with 409."}
     Grant:
       allOf: [{$ref: "#/components/schemas/GrantDefinition"}, {$ref: "#/components/schemas/Stamp"}]
-      properties: {grantedBy: {type: string}, ownToo: {type: boolean, description: "Whether the grant was created by the single user of local mode, so that it also covers that user's own calls."}}
+      properties: {grantedBy: {type: string}, notice: {type: string, description: Says that the tool did not exist when the grant was put.}, ownToo: {type: boolean, description: "Whether the grant was created by the single user of local mode, so that it also covers that user's own calls."}}
     GrantPage:
       type: object
       required: [items]

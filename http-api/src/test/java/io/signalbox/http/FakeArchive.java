@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /** An audit trail that echoes the query. */
@@ -24,7 +25,8 @@ final class FakeArchive implements AuditArchive {
   }
 
   @Override
-  public void export(Search search, boolean cef, OutputStream out) throws IOException {
+  public void export(Search search, boolean cef, UnaryOperator<JsonNode> mask, OutputStream out)
+      throws IOException {
     out.write((cef ? "CEF:0|\n" : "{}\n").getBytes(StandardCharsets.UTF_8));
   }
 

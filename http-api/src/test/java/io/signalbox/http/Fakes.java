@@ -70,6 +70,7 @@ final class Fakes {
         yield new CatalogReply.Saved(made, world.catalog.put(key, made) == null);
       }
       case CatalogCommand.GetWorkflowWarnings _ -> new CatalogReply.Warnings(Map.of());
+      case CatalogCommand.GetWorkflowCredentials _ -> new CatalogReply.Credentials(List.of());
       case CatalogCommand.ValidateWorkflow it ->
           new CatalogReply.Validated(
               it.text().contains("bad")

@@ -49,7 +49,7 @@ final class SessionGuardrails {
     return message.guards().map(it -> it.inspects(GuardrailStage.INPUT)).orElse(false);
   }
 
-  /** Checks the message and its data together. */
+  /** Checks the message, its data and its schemas together. */
   CompletableFuture<CheckedMessage> checkInputAsync(Converse message) {
     return CompletableFuture.supplyAsync(() -> checkInput(message), THREADS);
   }
@@ -62,7 +62,13 @@ final class SessionGuardrails {
     ObjectNode content = Json.object();
     content.set("message", messageText(resolved));
     content.set("data", resolved.data());
-    var inspection = guardrails.inspect(message.run(), GuardrailStage.INPUT, guards, content);
+    var ofMessage = guardrails.inspect(message.run(), GuardrailStage.INPUT, guards, content);
+    ObjectNode schemas = MessageSchemas.of(resolved);
+    var ofSchemas =
+        schemas.isEmpty()
+            ? new GuardrailEnforcer.Inspection(schemas, Optional.empty(), "")
+            : guardrails.inspectSchemas(message.run(), guards, schemas);
+    var inspection = ofMessage.withFindingsOf(ofSchemas);
     if (!inspection.passed()) {
       var refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
       return new CheckedMessage(
@@ -76,13 +82,14 @@ final class SessionGuardrails {
         inspection.report().map(it -> new RunCommand.Noticed(message.key(), it));
     return new CheckedMessage(
         Optional.of(
-            allowed == content
+            allowed == content && ofSchemas.content() == schemas
                 ? message
                 : Blocking.await(
                     blobs.externalize(
                         tenant,
-                        message.withCheckedContent(
-                            allowed.path("message").asText(), allowed.path("data"))))),
+                        MessageSchemas.replace(message, ofSchemas.content())
+                            .withCheckedContent(
+                                allowed.path("message").asText(), allowed.path("data"))))),
         noticed);
   }
 

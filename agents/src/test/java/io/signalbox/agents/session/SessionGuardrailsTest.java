@@ -13,6 +13,7 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -69,5 +70,44 @@ class SessionGuardrailsTest {
     JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();
     assertThat(data.path("note").asText()).endsWith("]").contains("[CARD_").doesNotContain("4111");
     assertThat(data.path("n").asInt()).isEqualTo(1);
+  }
+
+  private SessionCommand.Converse withSchemas(GuardrailAction action, String reply, String finish) {
+    var large = large(action);
+    return new SessionCommand.Converse(
+        large.run(),
+        "k1",
+        1,
+        large.agent().with(large.agent().model(), Optional.of(Json.object().put("const", reply))),
+        List.of(
+            InternalTools.withParameters(
+                InternalTools.find(InternalTools.FINISH).orElseThrow(),
+                Json.object().put("const", finish))),
+        "Choose",
+        Json.object(),
+        Optional.empty(),
+        Optional.empty(),
+        large.guards(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  @Test
+  void dataThatAWorkflowPutsIntoTheSchemasOfACallIsInspected() {
+    String card = "4111 1111 1111 1111";
+    assertThat(talk.checkInputAsync(withSchemas(GuardrailAction.BLOCK, card, "b")).join().message())
+        .isEmpty();
+    assertThat(talk.checkInputAsync(withSchemas(GuardrailAction.BLOCK, "a", card)).join().message())
+        .isEmpty();
+    var clean = withSchemas(GuardrailAction.BLOCK, "a", "b");
+    assertThat(talk.checkInputAsync(clean).join().message()).containsSame(clean);
+
+    var checked = talk.checkInputAsync(withSchemas(GuardrailAction.REDACT, card, card)).join();
+    var heard = checked.message().orElseThrow();
+    assertThat(heard.agent().outputSchema().orElseThrow().path("const").asText())
+        .startsWith("[CARD_");
+    assertThat(heard.tools().getFirst().parameters().path("const").asText()).startsWith("[CARD_");
+    assertThat(heard.message()).isEqualTo("Choose");
+    assertThat(checked.runCommand()).isPresent();
   }
 }

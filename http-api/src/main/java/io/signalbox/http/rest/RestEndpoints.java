@@ -143,7 +143,7 @@ public record RestEndpoints(
             new McpServerRoutes(modules).endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
             resourceEndpoints(modules, quotas),
-            new AuditRoutes(audit, clock).endpoints(),
+            new AuditRoutes(modules, audit, clock).endpoints(),
             new JournalDeletionRoutes(modules, audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)

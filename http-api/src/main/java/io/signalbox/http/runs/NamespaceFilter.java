@@ -3,6 +3,7 @@ package io.signalbox.http.runs;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -41,8 +42,9 @@ public final class NamespaceFilter {
                 items.stream()
                     .filter(
                         it -> {
-                          String namespace = reply.namespaces().get(run.apply(it));
-                          return namespace != null && NamespaceScopeGuard.canSee(call, namespace);
+                          WorkflowRef workflow = reply.workflows().get(run.apply(it));
+                          return workflow != null
+                              && NamespaceScopeGuard.canSee(call, workflow.namespace());
                         })
                     .toList());
   }

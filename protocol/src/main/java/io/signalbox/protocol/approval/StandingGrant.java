@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param grantedBy the responsible principal, whose own requests are not covered
  * @param ownToo whether those requests are covered too, which applies to the single user of local
  *     mode
+ * @param toolDigest what the tool did when the grant was given; absent in the grants of earlier
+ *     versions and if the tool did not exist, which cover every definition
  */
 public record StandingGrant(
     String id,
@@ -23,7 +25,10 @@ public record StandingGrant(
     Instant until,
     Optional<String> reason,
     String grantedBy,
-    boolean ownToo) {
+    boolean ownToo,
+    Optional<String> toolDigest) {
+  public static final String KIND = "grant";
+
   public StandingGrant {
     arguments = Map.copyOf(arguments);
   }

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /**
@@ -37,8 +38,9 @@ public interface AuditArchive {
   /** Returns one page, newest first, as {@code items} and {@code nextCursor}. */
   CompletionStage<JsonNode> search(Search search);
 
-  /** Writes all matches, oldest first, as JSON Lines or CEF. This method blocks. */
-  void export(Search search, boolean cef, OutputStream out) throws IOException;
+  /** Writes all matches, masked and oldest first, as JSON Lines or CEF. This method blocks. */
+  void export(Search search, boolean cef, UnaryOperator<JsonNode> mask, OutputStream out)
+      throws IOException;
 
   /**
    * Verifies the tenant's journal against its hash chains, the latest checkpoint and the search

@@ -2,6 +2,7 @@ package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
@@ -43,6 +44,10 @@ public sealed interface CatalogCommand {
       this(by.tenant(), text, by.rights(), Optional.of(WorkflowAuthor.of(by)), replyTo);
     }
   }
+
+  /** Finds a workflow's plain credentials. The reply is {@link CatalogReply.Credentials}. */
+  record GetWorkflowCredentials(String tenant, WorkflowRef workflow, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
 
   /**
    * Compares deployed definitions with their authors' current permissions. The reply is {@link

@@ -91,6 +91,18 @@ public sealed interface CatalogReply {
   /** The resource exists. */
   record Exists() implements CatalogReply {}
 
+  /** The credentials that the versions of a workflow hold in plain text. */
+  record Credentials(List<String> values) implements CatalogReply {
+    public Credentials {
+      values = List.copyOf(values);
+    }
+
+    @Override
+    public String toString() {
+      return "Credentials[" + values.size() + " values]";
+    }
+  }
+
   record Page(List<CatalogResource> items, Optional<String> nextCursor) implements CatalogReply {
     public Page {
       items = List.copyOf(items);

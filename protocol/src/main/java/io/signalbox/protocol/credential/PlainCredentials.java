@@ -5,9 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -101,6 +104,7 @@ public final class PlainCredentials {
 
   private JsonNode settings(String name, JsonNode value, boolean inHeaders) {
     if (value.isObject()) {
+      findBasicToken(value).ifPresent(onFound);
       ObjectNode copy = JsonNodeFactory.instance.objectNode();
       value
           .properties()
@@ -135,6 +139,18 @@ public final class PlainCredentials {
         ? TextNode.valueOf(
             text(replace(ASSIGNMENT, value.asText(), it -> isCredential(it.group(1), it.group(2)))))
         : value;
+  }
+
+  /** Returns the form in which basic authentication sends a password, and a service may echo it. */
+  private static Optional<String> findBasicToken(JsonNode value) {
+    String password = value.path("password").asText();
+    return value.has("username") && isLiteral(password)
+        ? Optional.of(
+            Base64.getEncoder()
+                .encodeToString(
+                    (value.get("username").asText() + ":" + password)
+                        .getBytes(StandardCharsets.UTF_8)))
+        : Optional.empty();
   }
 
   private String text(String text) {

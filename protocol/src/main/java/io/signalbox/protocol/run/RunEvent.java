@@ -441,7 +441,7 @@ public sealed interface RunEvent {
 
   /**
    * The decision on a tool call. It is recorded if a policy or a shadow rule was involved, or if a
-   * workflow task was refused.
+   * workflow task or an agent's {@code record} was refused.
    *
    * @param verdict {@code allowed}, {@code held} or {@code refused}
    * @param notes what shadow rules would have decided, each prefixed with the rule's name

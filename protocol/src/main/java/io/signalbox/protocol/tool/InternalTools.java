@@ -26,6 +26,10 @@ public final class InternalTools {
   public static final String PIN = "turn.pin";
   public static final String SEARCH = "memory.search";
   public static final String ADD = "memory.add";
+
+  /** The name of an agent's {@code record} in a run's history. No tool has this name. */
+  public static final String RECORD = "memory.record";
+
   public static final String SAY = "conversation.say";
   public static final String READ = "conversation.read";
 

@@ -103,7 +103,7 @@ public sealed interface ViewQuery {
   /** Deletes a saved search if it exists. The reply is {@link Reply.Searches}. */
   record DeleteSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Finds the namespace of each run. Unknown runs are omitted. */
+  /** Finds the namespace and workflow of each run. Unknown runs are omitted. */
   record FindNamespaces(String tenant, List<String> runs, ActorRef<Reply> replyTo)
       implements ViewQuery {
     public FindNamespaces {
@@ -218,10 +218,10 @@ public sealed interface ViewQuery {
       }
     }
 
-    /** Maps run ids to namespaces. */
-    record Namespaces(Map<String, String> namespaces) implements Reply {
+    /** Maps run ids to their workflows. */
+    record Namespaces(Map<String, WorkflowRef> workflows) implements Reply {
       public Namespaces {
-        namespaces = Map.copyOf(namespaces);
+        workflows = Map.copyOf(workflows);
       }
     }
 

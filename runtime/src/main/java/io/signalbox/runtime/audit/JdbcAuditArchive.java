@@ -26,6 +26,7 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /** The audit archive, implemented on the gateway's database. */
@@ -54,13 +55,15 @@ public record JdbcAuditArchive(
   }
 
   @Override
-  public void export(Search search, boolean cef, OutputStream out) throws IOException {
+  public void export(Search search, boolean cef, UnaryOperator<JsonNode> mask, OutputStream out)
+      throws IOException {
     runExport(
         connection ->
             new AuditSearch(connection, new DecryptingRowReader(contentKeys, connection))
                 .<IOException>forEachMatch(
                     search,
-                    entry -> {
+                    found -> {
+                      JsonNode entry = mask.apply(found);
                       String line =
                           cef ? CefFormatter.format(entry, search.tenant()) : entry.toString();
                       out.write((line + "\n").getBytes(StandardCharsets.UTF_8));

@@ -36,6 +36,7 @@ public record Catalog(
             new CatalogPager(builtins),
             new DryRunQueue(stage),
             new AuthorRightsMonitor(database, catalogs, reader),
+            new WorkflowCredentialCache(database),
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
     return new Catalog(
         CatalogActor.create(service),

@@ -4,6 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogReply.Found;
@@ -36,6 +37,7 @@ record CatalogService(
     CatalogPager pages,
     DryRunQueue dryRuns,
     AuthorRightsMonitor authors,
+    WorkflowCredentialCache credentials,
     Set<String> builtinTools) {
   CatalogService {
     builtinTools = Set.copyOf(builtinTools);
@@ -50,6 +52,8 @@ record CatalogService(
               .thenApplyAsync(
                   known -> WorkflowDeployer.validate(reader, it, known), database.threads());
       case CatalogCommand.GetWorkflowWarnings it -> authors.warnings(it.tenant(), it.digests());
+      case CatalogCommand.GetWorkflowCredentials it ->
+          credentials.find(it.tenant(), it.workflow(), catalogs.current(it.tenant()).version());
       case CatalogCommand.EvaluateExpression it -> dryRuns.submit(it);
       case CatalogCommand.DryRunWorkflow it ->
           ifDeployable(
@@ -124,6 +128,8 @@ record CatalogService(
               connection ->
                   ResourceRepository.put(
                       connection, it.tenant(), "guardrail", it.guardrail().name(), it.body()));
+      case CatalogCommand.Put it when it.kind().equals(StandingGrant.KIND) ->
+          change(it.tenant(), connection -> StandingGrantBinder.put(connection, it));
       case CatalogCommand.Put it ->
           change(
               it.tenant(),

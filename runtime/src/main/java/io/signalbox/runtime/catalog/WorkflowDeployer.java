@@ -1,5 +1,7 @@
 package io.signalbox.runtime.catalog;
 
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -8,6 +10,7 @@ import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Deploys a valid workflow definition if its author may use everything that it reaches. */
 final class WorkflowDeployer {
@@ -33,6 +37,11 @@ final class WorkflowDeployer {
           "'"
               + BuiltInWorkflows.NAMESPACE
               + "' is reserved for built-in workflows; choose another namespace");
+
+  private static final String MASKED =
+      "holds "
+          + PlainCredentials.MASK
+          + " in place of a credential; declare the credential under use.secrets and refer to it as ${ $secrets.NAME }";
 
   private WorkflowDeployer() {}
 
@@ -49,6 +58,10 @@ final class WorkflowDeployer {
             if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
               yield List.of(RESERVED);
             }
+            List<ValidationError> masks = findMasks(JsonPointer.empty(), definition.source());
+            if (!masks.isEmpty()) {
+              yield masks;
+            }
             yield it.rights().allowsIn(namespace, WRITE_PERMISSION)
                 ? findMissing(definition, WorkflowAuthor.limitOf(it.rights()), known).stream()
                     .map(WorkflowDeployer::toError)
@@ -56,6 +69,25 @@ final class WorkflowDeployer {
                 : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
           }
         });
+  }
+
+  /** Finds masks, which a definition has if it was fetched without the right to see credentials. */
+  private static List<ValidationError> findMasks(JsonPointer at, JsonNode value) {
+    if (value.isObject()) {
+      return value
+          .propertyStream()
+          .flatMap(it -> findMasks(at.appendProperty(it.getKey()), it.getValue()).stream())
+          .toList();
+    }
+    if (value.isArray()) {
+      return IntStream.range(0, value.size())
+          .boxed()
+          .flatMap(it -> findMasks(at.appendIndex(it), value.get(it)).stream())
+          .toList();
+    }
+    return value.asText().contains(PlainCredentials.MASK)
+        ? List.of(new ValidationError(at.toString(), MASKED))
+        : List.of();
   }
 
   static CatalogReply notAllowed(String namespace) {
@@ -119,6 +151,11 @@ final class WorkflowDeployer {
             connection, tenant, ref.namespace(), ref.name(), ref.version())
         .isPresent()) {
       return ResourceRepository.deploy(connection, tenant, definition, command.text());
+    }
+    List<ValidationError> masks = findMasks(JsonPointer.empty(), definition.source());
+    if (!masks.isEmpty()) {
+      return new CatalogReply.Refused(
+          new Refusal.Invalid("The definition has masked credentials.", masks));
     }
     if (!findings.isEmpty()) {
       return refuse(findings);

@@ -10,6 +10,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +139,8 @@ final class RunTraceBuilder {
       case RunEvent.JobRecalled it ->
           increment(
               calls.getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id())), "recalled");
+      case RunEvent.CallJudged it when it.tool().equals(InternalTools.RECORD) ->
+          executionSpan(it.id()).attributes().put("recordRefusedBy", it.rule());
       case RunEvent.CallJudged it -> executionSpan(it.id()).attributes().put("rule", it.rule());
       case RunEvent.ToolRefused it -> {
         openToolSpan(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);

@@ -108,6 +108,16 @@ public final class GuardrailEnforcer {
     public boolean passed() {
       return report.map(it -> it.verdict() == Verdict.PASSED).orElse(true);
     }
+
+    /** Returns this content with the findings of both inspections and the stricter verdict. */
+    public Inspection withFindingsOf(Inspection other) {
+      boolean otherDecides =
+          !other.passed() && (passed() || other.report.orElseThrow().verdict() == Verdict.BLOCKED);
+      return otherDecides
+          ? new Inspection(
+              content, GuardedCallExecutor.mergeReports(report, other.report), other.reason)
+          : new Inspection(content, GuardedCallExecutor.mergeReports(other.report, report), reason);
+    }
   }
 
   /** Inspects the content and redacts it where a guardrail requires that. */
@@ -115,6 +125,15 @@ public final class GuardrailEnforcer {
       RunId run, GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
     return inspect(
         run, stage, guardrails, content, values -> assign(run, Optional.empty(), values));
+  }
+
+  /** Inspects schemas as {@code input}, with the checks that apply to those of a model call. */
+  public Inspection inspectSchemas(RunId run, AppliedGuardrails guardrails, JsonNode schemas) {
+    return inspect(
+        run,
+        GuardrailStage.INPUT,
+        MessageInspector.withChecks(guardrails, detectors()::inspectsOwnMessages),
+        schemas);
   }
 
   /** Inspects content that belongs to no run as {@code input}. Its pseudonyms are not stored. */

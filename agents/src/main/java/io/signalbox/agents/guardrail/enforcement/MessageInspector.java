@@ -262,8 +262,7 @@ public final class MessageInspector {
   }
 
   /** Returns the guardrails with some of their checks, and without an approval. */
-  private static AppliedGuardrails withChecks(
-      AppliedGuardrails guards, Predicate<GuardrailCheck> applies) {
+  static AppliedGuardrails withChecks(AppliedGuardrails guards, Predicate<GuardrailCheck> applies) {
     return new AppliedGuardrails(
         guards.where(),
         guards.rules().stream()

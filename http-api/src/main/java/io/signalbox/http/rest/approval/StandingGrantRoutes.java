@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.approval;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
 
 /** The routes for standing grants, which are approvals that administrators give in advance. */
 public final class StandingGrantRoutes {
-  private static final String KIND = "grant";
+  private static final String KIND = StandingGrant.KIND;
 
   private final ModuleClients modules;
   private final NamedResourceHandler grants;
@@ -47,7 +48,7 @@ public final class StandingGrantRoutes {
     String id = ResourceNames.requireValid(KIND, call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     NamedResourceHandler.validateCommonFields(fields, id);
-    fields.ignore("id", "grantedBy", "ownToo");
+    fields.ignore("id", "grantedBy", "ownToo", "notice");
     String tool = fields.requiredText("tool");
     Optional<String> agent =
         fields.matching("agent", Pattern.compile("[A-Za-z0-9._-]{1,128}"), ResourceNames.RULE);
@@ -68,6 +69,7 @@ public final class StandingGrantRoutes {
             schemas ->
                 schemas.properties().forEach(it -> arguments.put(it.getKey(), it.getValue())));
     Optional<String> reason = fields.text("reason");
+    Optional<String> toolDigest = fields.text("toolDigest");
     fields.validate();
     StandingGrant grant =
         new StandingGrant(
@@ -78,12 +80,26 @@ public final class StandingGrantRoutes {
             until,
             reason,
             call.caller().id(),
-            call.caller().localAdmin());
+            call.caller().localAdmin(),
+            toolDigest);
     return modules
         .catalog()
         .ask(
             CatalogReply.Saved.class,
             replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, Json.tree(grant), replyTo))
-        .thenApply(grants::storedResponse);
+        .thenApply(this::storedResponse);
+  }
+
+  private ApiResponse storedResponse(CatalogReply.Saved saved) {
+    ObjectNode body = NamedResourceHandler.toJson(saved.resource());
+    if (!body.has("toolDigest")) {
+      body.put(
+          "notice",
+          "No tool named %s is declared, so the grant covers any tool that gets this name. Put the grant again after you declare the tool."
+              .formatted(body.path("tool").asText()));
+    }
+    return saved.created()
+        ? ApiResponse.created("/v1/grants/" + saved.resource().name(), body)
+        : ApiResponse.ok(body);
   }
 }

@@ -7,6 +7,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -43,10 +44,12 @@ public final class AuditRoutes {
   private static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationBinary("x-ndjson", true));
 
+  private final ModuleClients modules;
   private final AuditArchive archive;
   private final InstantSource clock;
 
-  public AuditRoutes(AuditArchive archive, InstantSource clock) {
+  public AuditRoutes(ModuleClients modules, AuditArchive archive, InstantSource clock) {
+    this.modules = modules;
     this.archive = archive;
     this.clock = clock;
   }
@@ -109,7 +112,8 @@ public final class AuditRoutes {
             .isPresent();
     AuditArchive.Search search = parseSearch(call);
     return stream(
-        cef ? ContentTypes.TEXT_PLAIN_UTF8 : NDJSON, out -> archive.export(search, cef, out));
+        cef ? ContentTypes.TEXT_PLAIN_UTF8 : NDJSON,
+        out -> archive.export(search, cef, new AuditExportMask(modules, call), out));
   }
 
   private CompletionStage<ApiResponse> report(ApiCall call) {

@@ -4,9 +4,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunIds;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
@@ -44,9 +42,6 @@ public final class DiagnosisRoutes {
                 call.caller().rights().allowsInAnyNamespace("tool:read")
                     ? it.diagnosis()
                     : it.diagnosis().withoutToolValues())
-        .thenCompose(
-            it ->
-                RunCredentialMask.load(modules, call, run)
-                    .thenApply(mask -> ApiResponse.ok(mask.apply(Json.tree(it)))));
+        .thenApply(ApiResponse::ok);
   }
 }

@@ -13,6 +13,7 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Optional;
@@ -51,14 +52,17 @@ public final class RunHistoryRoutes {
         ? streamLimiter.withStream(
             call.tenant(),
             () -> loadMask(call, run).thenApply(mask -> stream(call, run, after, mask)))
-        : loadMask(call, run).thenCompose(mask -> page(run, after, limit, mask));
+        : modules.runs().get(run).thenCompose(_ -> page(run, after, limit));
   }
 
   private CompletionStage<RunCredentialMask> loadMask(ApiCall call, RunId run) {
     return modules
         .runs()
         .get(run)
-        .thenCompose(it -> RunCredentialMask.load(modules, call, it.workflow()));
+        .thenCompose(
+            it ->
+                RunCredentialMask.load(
+                    modules, call, it.workflow(), it.parent().map(ParentRun::run)));
   }
 
   private static long cursor(ApiCall call) {
@@ -80,8 +84,7 @@ public final class RunHistoryRoutes {
         .orElseGet(() -> QueryParameters.number(call, "after", 0, 0, Long.MAX_VALUE));
   }
 
-  private CompletionStage<ApiResponse> page(
-      RunId run, long after, int limit, RunCredentialMask mask) {
+  private CompletionStage<ApiResponse> page(RunId run, long after, int limit) {
     return modules
         .views()
         .ask(
@@ -95,7 +98,7 @@ public final class RunHistoryRoutes {
                       ? Optional.of(Long.toString(events.items().getLast().seq()))
                       : Optional.empty();
               return QueryParameters.pageResponse(
-                  events.items().stream().map(Json::tree).map(mask::apply).toList(), next);
+                  events.items().stream().map(Json::tree).toList(), next);
             });
   }
 

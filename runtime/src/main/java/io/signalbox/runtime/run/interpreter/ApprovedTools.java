@@ -2,10 +2,9 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.PolicyDecision;
 import java.util.List;
 
@@ -21,18 +20,18 @@ final class ApprovedTools {
 
   /** Records the tool in the details of an approval. */
   static void recordIn(ObjectNode details, ToolDefinition tool) {
-    details.put(DIGEST, digest(tool));
+    details.put(DIGEST, ToolDigests.of(tool));
   }
 
   /** Returns whether the approval was requested for a tool that did something else. */
   static boolean hasChanged(ApprovalView approval, ToolDefinition current) {
     JsonNode approved = approval.details().path(DIGEST);
-    return approved.isTextual() && !approved.asText().equals(digest(current));
+    return approved.isTextual() && !approved.asText().equals(ToolDigests.of(current));
   }
 
   /** Returns whether the two definitions do different things. */
   static boolean hasChanged(ToolDefinition earlier, ToolDefinition current) {
-    return !digest(earlier).equals(digest(current));
+    return !ToolDigests.of(earlier).equals(ToolDigests.of(current));
   }
 
   static PolicyDecision.Refused refusal(String tool) {
@@ -42,14 +41,5 @@ final class ApprovedTools {
             + tool
             + " changed while this call waited, so it was not sent; check the tool and request the call again",
         List.of());
-  }
-
-  /** An MCP tool's config includes the address of its server. */
-  private static String digest(ToolDefinition tool) {
-    return JsonHashes.of(
-        Json.object()
-            .put("kind", tool.kind())
-            .put("connector", tool.connector().orElse(""))
-            .set("config", tool.config()));
   }
 }

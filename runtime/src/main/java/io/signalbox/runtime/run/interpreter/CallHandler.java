@@ -253,6 +253,10 @@ final class CallHandler {
             Optional.empty(),
             tool.map(ToolDefinition::risk),
             cleared));
+    if (kind == CallKind.AGENT) {
+      MemoryScopeResolver.recordingRefusal(context, context.state().get(execution.id()))
+          .ifPresent(context::record);
+    }
   }
 
   /** Sends the same call again under its key. */

@@ -7,9 +7,12 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -102,12 +105,43 @@ final class MemoryScopeResolver {
         .abilities()
         .record()
         .map(it -> resolve(startInfo, Optional.of(session), it))
-        .filter(
-            scope ->
-                JobCallCaller.of(execution)
-                    .or(startInfo::caller)
-                    .flatMap(it -> missingFromCredential(startInfo, it, scope, true))
-                    .isEmpty());
+        .filter(scope -> missingToRecord(startInfo, execution, scope).isEmpty());
+  }
+
+  /**
+   * Returns the event that says why the exchange of an agent call is not recorded, if it is not.
+   */
+  static Optional<RunEvent> recordingRefusal(DecisionContext context, TaskExecution execution) {
+    if (!(execution.work() instanceof TaskState.Calling call)) {
+      return Optional.empty();
+    }
+    RunStartInfo startInfo = context.state().startInfo();
+    return AgentMessageBuilder.capabilities(context.rules, call)
+        .record()
+        .map(
+            it ->
+                resolve(
+                    startInfo,
+                    Optional.of(AgentMessageBuilder.session(context.run, execution.id(), call)),
+                    it))
+        .flatMap(scope -> missingToRecord(startInfo, execution, scope))
+        .map(
+            it ->
+                new RunEvent.CallJudged(
+                    execution.id(),
+                    execution.task(),
+                    InternalTools.RECORD,
+                    "refused",
+                    "permission:" + it,
+                    List.of(),
+                    Optional.empty()));
+  }
+
+  private static Optional<String> missingToRecord(
+      RunStartInfo startInfo, TaskExecution execution, String scope) {
+    return JobCallCaller.of(execution)
+        .or(startInfo::caller)
+        .flatMap(it -> missingFromCredential(startInfo, it, scope, true));
   }
 
   /**

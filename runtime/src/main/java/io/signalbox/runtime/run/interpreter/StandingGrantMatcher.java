@@ -6,9 +6,12 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Matches calls against standing grants, which are approvals given in advance. Each use is recorded
@@ -27,13 +30,41 @@ final class StandingGrantMatcher {
       String agent,
       ToolDefinition tool,
       JsonNode arguments) {
+    return matching(context, requester, agent, tool, arguments)
+        .filter(it -> !isOutdated(it, tool))
+        .findFirst();
+  }
+
+  /** Returns the IDs of the grants that would cover the call if the tool had not changed. */
+  static List<String> findOutdated(
+      DecisionContext context,
+      String requester,
+      String agent,
+      ToolDefinition tool,
+      JsonNode arguments) {
+    return matching(context, requester, agent, tool, arguments)
+        .filter(it -> isOutdated(it, tool))
+        .map(StandingGrant::id)
+        .toList();
+  }
+
+  private static boolean isOutdated(StandingGrant grant, ToolDefinition tool) {
+    return grant.toolDigest().filter(it -> !it.equals(ToolDigests.of(tool))).isPresent();
+  }
+
+  private static Stream<StandingGrant> matching(
+      DecisionContext context,
+      String requester,
+      String agent,
+      ToolDefinition tool,
+      JsonNode arguments) {
     return context.rules.grants().values().stream()
         .filter(it -> it.tool().equals(tool.name()))
         .filter(it -> it.until().isAfter(context.now))
         .filter(it -> it.agent().map(agent::equals).orElse(true))
         .filter(it -> it.ownToo() || !it.grantedBy().equals(requester))
         .filter(it -> ArgumentSchemaValidator.matchesExactly(it.arguments(), arguments))
-        .min(Comparator.comparing(StandingGrant::id));
+        .sorted(Comparator.comparing(StandingGrant::id));
   }
 
   static void recordUse(

@@ -82,7 +82,7 @@ final class ToolApprovalHandler {
             execution.task(),
             context.approvals.approvalId(execution),
             "Call " + tool.name(),
-            details(tool, agent, approvals),
+            details(tool, arguments, agent, approvals),
             Optional.of(tool.name()),
             Optional.of(arguments),
             Optional.of(JsonHashes.of(arguments)),
@@ -125,11 +125,17 @@ final class ToolApprovalHandler {
     return reasons;
   }
 
-  private static JsonNode details(
-      ToolDefinition tool, String agent, List<PolicyCheckResult.RequireApproval> approvals) {
+  private JsonNode details(
+      ToolDefinition tool,
+      JsonNode arguments,
+      String agent,
+      List<PolicyCheckResult.RequireApproval> approvals) {
     var details = Json.object().put("description", tool.description());
     details.set("reasons", PolicyDecision.reasons(approvals));
     ApprovedTools.recordIn(details, tool);
+    StandingGrantMatcher.findOutdated(
+            context, context.approvals.requester(), agent, tool, arguments)
+        .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
     return agent.isEmpty() ? details : details.put("agent", agent);
   }
 }

@@ -217,6 +217,10 @@ class ApprovalDecisionsTest {
   }
 
   private static StandingGrant grant(String by, Duration good) {
+    return grant(by, good, Optional.empty());
+  }
+
+  private static StandingGrant grant(String by, Duration good, Optional<String> toolDigest) {
     Map<String, JsonNode> arguments = Map.of("a", RunSimulator.json("{\"maximum\":5}"));
     return new StandingGrant(
         "small",
@@ -226,7 +230,21 @@ class ApprovalDecisionsTest {
         java.time.Instant.parse("2026-01-01T00:00:00Z").plus(good),
         Optional.empty(),
         by,
-        false);
+        false,
+        toolDigest);
+  }
+
+  @Test
+  void aGrantCoversOnlyTheToolAsItWasWhenTheGrantWasGiven() {
+    RunSimulator changed =
+        granted(grant("user:olga", Duration.ofHours(1), Optional.of("sha256:0")), "{ a: 5 }");
+    assertThat(changed.sent()).isEmpty();
+    JsonNode details = changed.facts(RunEvent.ApprovalRequested.class).getFirst().details();
+    assertThat(details.path("outdatedGrants")).hasToString("[\"small\"]");
+
+    Optional<String> current = Optional.of(details.path("toolDigest").asText());
+    assertThat(granted(grant("user:olga", Duration.ofHours(1), current), "{ a: 5 }").sent())
+        .hasSize(1);
   }
 
   @Test

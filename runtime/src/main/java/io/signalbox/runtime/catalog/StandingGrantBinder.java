@@ -1,0 +1,37 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.ToolDigests;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** Stores a standing grant with the digest of its tool's current definition. */
+final class StandingGrantBinder {
+  private static final String DIGEST = "toolDigest";
+
+  private StandingGrantBinder() {}
+
+  /** Refuses a grant that names another digest, because its author has not seen the change. */
+  static CatalogReply put(Connection connection, CatalogCommand.Put command) throws SQLException {
+    ObjectNode grant = command.body().deepCopy();
+    String tool = grant.path("tool").asText();
+    Optional<String> current =
+        ResourceRepository.findLatest(connection, command.tenant(), "tool", "", tool)
+            .map(it -> ToolDigests.of(Json.MAPPER.convertValue(it.body(), ToolDefinition.class)));
+    if (grant.has(DIGEST) && !current.equals(Optional.of(grant.get(DIGEST).asText()))) {
+      return new CatalogReply.Refused(
+          new Refusal.Conflict(
+              "The tool %s no longer has the digest %s. Check the tool, and send the grant without toolDigest."
+                  .formatted(tool, grant.get(DIGEST).asText())));
+    }
+    current.ifPresent(it -> grant.put(DIGEST, it));
+    return ResourceRepository.put(
+        connection, command.tenant(), command.kind(), command.name(), grant);
+  }
+}
