@@ -25,14 +25,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The {@code url} detector, which calls an external classifier or model over HTTP. The request is
  * {@code POST {"text", "stage"}}. The response has a {@code score} from 0 to 1 and an optional
  * {@code label}. Every request that the egress rules allow is counted in the tenant's budgets and
- * added to the call log. No request is sent during a freeze of everything or of the run's
- * namespaces.
+ * added to the call log.
  */
 public final class JudgeDetector {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -66,7 +64,6 @@ public final class JudgeDetector {
   List<DetectorMatch> find(
       DetectorDescriptor.Source source, JsonNode options, GuardrailStage stage, String text)
       throws DetectorUnavailableException {
-    requireUnfrozen(source);
     JsonNode response = requestScore(source, options, stage, text);
     double score = response.path("score").asDouble(-1);
     if (score < 0 || score > 1) {
@@ -79,19 +76,6 @@ public final class JudgeDetector {
             new DetectorMatch(
                 "judge", label.substring(0, Math.min(64, label.length())), 0, text.length(), score))
         : List.of();
-  }
-
-  private void requireUnfrozen(DetectorDescriptor.Source source)
-      throws DetectorUnavailableException {
-    try {
-      source
-          .where()
-          .namespaces()
-          .forEach(it -> accounting.requireUnfrozen(source.run().tenant(), Optional.of(it)));
-    } catch (RefusalException e) {
-      throw new DetectorUnavailableException(
-          "judge-frozen", "The judge was not asked: " + e.getMessage());
-    }
   }
 
   private JsonNode requestScore(

@@ -13,19 +13,16 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.quota.ModelCallRules;
-import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,15 +74,6 @@ class JudgeDetectorTest {
   }
 
   private JudgeDetector judges(boolean loopback) {
-    return judges(loopback, ModelCallRules.NONE);
-  }
-
-  private JudgeDetector frozen(String what, String target) {
-    Freeze freeze = new Freeze("f", what, target, "incident", "user:ada", Instant.EPOCH);
-    return judges(true, new ModelCallRules(new TenantLimits(List.of(), List.of(freeze)), Map.of()));
-  }
-
-  private JudgeDetector judges(boolean loopback, ModelCallRules rules) {
     EgressGuard egress =
         new EgressGuard(new EgressSettings(List.of("*"), List.of(), loopback, Set.of()));
     return new JudgeDetector(
@@ -97,7 +85,8 @@ class JudgeDetectorTest {
             new ModelPriceTable(Map.of("own/guard", new ModelPrice(2, 10)))::costMicros,
             InstantSource.system()),
         TestGuardrails.accounting(
-            rules, (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
+            ModelCallRules.NONE,
+            (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
   }
 
   @Test
@@ -163,27 +152,5 @@ class JudgeDetectorTest {
         .isInstanceOf(DetectorUnavailableException.class)
         .hasMessageContaining("between 0 and 1");
     assertThat(logged).extracting(it -> it.result().status()).containsExactly(502, 200);
-  }
-
-  @Test
-  void aJudgeIsUnavailableDuringAFreezeOfTheRunsNamespaces() throws Exception {
-    answer = "{\"score\": 0}";
-    var child =
-        new DetectorDescriptor.Source(
-            SOURCE.run(), new Guardrail.Location("shop", "", "", Optional.of(List.of("office"))));
-    for (JudgeDetector judge :
-        List.of(
-            frozen(Freeze.EVERYTHING, ""),
-            frozen(Freeze.NAMESPACE, "shop"),
-            frozen(Freeze.NAMESPACE, "office"))) {
-      assertThatThrownBy(() -> judge.find(child, options(), GuardrailStage.INPUT, "text"))
-          .isInstanceOf(DetectorUnavailableException.class)
-          .hasMessageContaining("freeze");
-    }
-    assertThat(asked).hasValue(0);
-    assertThat(logged).isEmpty();
-
-    frozen(Freeze.NAMESPACE, "other").find(child, options(), GuardrailStage.INPUT, "text");
-    assertThat(asked).hasValue(1);
   }
 }

@@ -4,7 +4,7 @@ import java.time.Instant;
 
 /**
  * A kill switch. The covered resources start nothing new on any node until the freeze is lifted,
- * and then continue where they stopped. A freeze fails only the checks of judge guardrails.
+ * and then continue where they stopped. A freeze causes no failures.
  *
  * @param what the kind of target: {@code agent}, {@code tool}, {@code namespace} or {@code
  *     everything}
