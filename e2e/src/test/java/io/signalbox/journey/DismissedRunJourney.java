@@ -36,20 +36,25 @@ class DismissedRunJourney {
     Eventually.get("the entry is closed", this::listed, List::isEmpty);
   }
 
-  /** Waits until the node has loaded the entries again, which shows in a later entry's effect. */
+  /**
+   * Waits until the node has loaded the entries again, which shows in a later entry's effect. That
+   * entry's calls are unreadable, which must not keep its run from being suspended.
+   */
   private void awaitReload() throws Exception {
     client.deploy("waits", "do: [{rest: {wait: {hours: 1}}}]");
     client.begin("waits", "id: later").expect(201);
     new UnreadableDataScenarios(GATEWAY)
         .execute(
             """
-            insert into affected_run (id, tenant, run, cause, stored_rows, lost_rows, complete, pending)
-            values ('b', 'default', 'later', 'lost-commits', 1, 1, true, true)
+            insert into affected_run (id, tenant, run, cause, stored_rows, lost_rows, complete, pending, calls)
+            values ('b', 'default', 'later', 'lost-commits', 1, 1, true, true, '7')
             """);
     Eventually.get(
         "the later run is suspended",
         () -> client.run("later").path("status").asText(),
         "suspended"::equals);
+    assertThat(client.get("/v1/affected-runs").expect(200).json().at("/items/0/complete"))
+        .hasToString("false");
     assertThat(client.post("/v1/runs/later/resume", "{}").status()).isIn(200, 202);
   }
 

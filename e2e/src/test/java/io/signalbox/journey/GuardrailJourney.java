@@ -467,4 +467,9 @@ class GuardrailJourney {
       assertThat(outside.received("/send")).hasSize(2);
     }
   }
+
+  @Test
+  void anEditInAMailboxIsCheckedLikeAMessage() throws Exception {
+    new GuardedEditScenario(admin).anEditIsBlockedOrRedactedLikeAMessage();
+  }
 }

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -214,16 +215,54 @@ class TelemetryJourney {
 
   @Test
   void contentIsSentWhereTheOperatorAsksForIt() throws Exception {
+    Instant start = Instant.now();
     Config before = Kamon.config();
     Kamon.reconfigure(
         ConfigFactory.parseString("signalbox.telemetry.content = true").withFallback(before));
     try {
       client.put("/v1/agents/open", "{model: scripted/open, script: [{reply: Blue}]}").expect(201);
       client.post("/v1/agents/open/sessions/s/messages", "{content: Which colour}").expect(200);
+      sendGuardedContent();
     } finally {
       Kamon.reconfigure(before);
     }
     assertThat(spans("chat open").toString())
         .contains("gen_ai.input.messages", "Which colour", "gen_ai.output.messages", "Blue");
+    for (String name : List.of("chat guarded", "execute_tool echo")) {
+      List<JsonNode> both =
+          Eventually.get(
+              name,
+              () -> spans(name).stream().filter(it -> !startedBefore(it, start)).toList(),
+              it -> it.size() == 2);
+      assertThat(both.toString()).contains("Green").doesNotContain("4111 1111");
+    }
+  }
+
+  private static boolean startedBefore(JsonNode span, Instant time) {
+    return span.path("startTimeUnixNano").asLong() / 1_000_000 < time.toEpochMilli();
+  }
+
+  /**
+   * Makes a model call and a tool call that a guardrail redacts, and one of each that it passes.
+   */
+  private void sendGuardedContent() throws Exception {
+    client
+        .put(
+            "/v1/guardrails/cards",
+            "checks: [{detector: card, 'on': [output, result], action: redact}]")
+        .expect(201);
+    try {
+      for (String text : List.of("Green", "card 4111 1111 1111 1111")) {
+        client.put(
+            "/v1/agents/guarded",
+            "{model: scripted/guarded, script: [{reply: %s}]}".formatted(text));
+        client
+            .post("/v1/agents/guarded/sessions/s" + text.length() + "/messages", "{content: Hi}")
+            .expect(200);
+        client.post("/v1/tools/echo/call", "{arguments: {text: %s}}".formatted(text)).expect(200);
+      }
+    } finally {
+      client.send("DELETE", "/v1/guardrails/cards", "").expect(204);
+    }
   }
 }

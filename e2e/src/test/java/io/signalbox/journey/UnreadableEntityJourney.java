@@ -37,4 +37,20 @@ class UnreadableEntityJourney {
         "the run is read", () -> client.get("/v1/runs/" + run).status(), it -> it == 200);
     assertThat(client.run(run).at("/output/n").asInt()).isEqualTo(1);
   }
+
+  @Test
+  void anUnreadableNotificationBecomesADeadLetterAfterItsLastAttempt() throws Exception {
+    database.execute(
+        """
+        insert into notification (tenant, run, approval, channel, what, notice, attempts)
+        values ('default', '', 'a', 'last', 'budget', '[]', 1000),
+               ('default', '', 'b', 'first', 'budget', '[]', 0)
+        """);
+    String letters =
+        Eventually.get(
+            "a dead letter is listed",
+            () -> client.get("/v1/dead-letters").expect(200).response().body(),
+            it -> it.contains("its channel cannot be read"));
+    assertThat(letters).contains("\"last\"").doesNotContain("\"first\"");
+  }
 }

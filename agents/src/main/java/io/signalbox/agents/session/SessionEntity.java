@@ -7,6 +7,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -24,6 +25,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
+import io.signalbox.protocol.trace.SpanContentGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -105,6 +107,11 @@ public final class SessionEntity
   /** The input guardrails have checked a message. {@code checked} is empty if the check failed. */
   private record InputChecked(
       SessionCommand.Converse request, Optional<SessionGuardrails.CheckedMessage> checked)
+      implements SessionCommand {}
+
+  /** The input guardrails have checked an operator's edit of a message from this run. */
+  private record EditChecked(
+      RunId run, SessionGuardrails.CheckedEdit checked, ActorRef<SessionCommand.Heeded> replyTo)
       implements SessionCommand {}
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
@@ -248,12 +255,10 @@ public final class SessionEntity
       case SessionCommand.GetMailbox it ->
           Effect().reply(it.replyTo(), MailboxOperations.of(state));
       case SessionCommand.Steer it ->
-          applyOperatorCommand(
-              state,
-              MailboxOperations.findRefusal(state, it.act()),
-              () -> MailboxOperations.applyAction(state, it.act(), now),
-              it.replyTo(),
-              now);
+          SessionGuardrails.findGuardedTarget(state, it.act())
+              .map(target -> checkEdit(target, it))
+              .orElseGet(() -> steer(state, it.act(), it.replyTo(), now));
+      case EditChecked it -> onEditChecked(state, it, now);
       case SessionCommand.Listen it ->
           Effect()
               .reply(
@@ -332,6 +337,56 @@ public final class SessionEntity
         .message()
         .map(message -> persistDecision(state, decider.converse(state, message, now), now))
         .orElseGet(() -> Effect().noReply());
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkEdit(
+      SessionEvent.MessageReceived target, SessionCommand.Steer command) {
+    context.pipeToSelf(
+        sessionGuardrails.checkEditAsync(
+            target.run(), target.guards().orElseThrow(), command.act()),
+        (checked, failure) -> {
+          if (failure == null) {
+            return new EditChecked(target.run(), checked, command.replyTo());
+          }
+          context
+              .getSystem()
+              .log()
+              .error("The guardrails failed while checking an edit of {}.", target.key(), failure);
+          var refusal =
+              new Refusal.TooBusy(
+                  "The guardrails could not check the edit. See the gateway's log for the cause.",
+                  Duration.ofSeconds(5));
+          return new EditChecked(
+              target.run(),
+              SessionGuardrails.CheckedEdit.refused(command.act(), refusal),
+              command.replyTo());
+        });
+    return Effect().noReply();
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onEditChecked(
+      SessionState state, EditChecked it, Instant now) {
+    SessionEvent.Steered edit = it.checked().edit();
+    Optional<Refusal> refusal =
+        it.checked().refusal().or(() -> MailboxOperations.findRefusal(state, edit));
+    if (refusal.isPresent()) {
+      return Effect().reply(it.replyTo(), new SessionCommand.Heeded(refusal));
+    }
+    it.checked().notice().ifPresent(notice -> runs.tell(it.run(), notice));
+    return steer(state, edit, it.replyTo(), now);
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> steer(
+      SessionState state,
+      SessionEvent.Steered action,
+      ActorRef<SessionCommand.Heeded> replyTo,
+      Instant now) {
+    return applyOperatorCommand(
+        state,
+        MailboxOperations.findRefusal(state, action),
+        () -> MailboxOperations.applyAction(state, action, now),
+        replyTo,
+        now);
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistDecision(
@@ -536,11 +591,14 @@ public final class SessionEntity
                             .guards()
                             .filter(it -> it.inspects(GuardrailStage.OUTPUT))
                             .isEmpty());
+    SpanContentGate spans = new SpanContentGate();
     return sessionGuardrails.checkOutputAsync(
         exchange,
+        spans,
         modelService.callAsync(
             billKey,
             exchange.received(),
+            spans,
             () ->
                 PromptBuilder.build(
                     state,

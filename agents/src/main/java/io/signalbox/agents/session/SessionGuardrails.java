@@ -6,8 +6,12 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand.Converse;
+import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -16,6 +20,7 @@ import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.trace.SpanContentGate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -93,6 +98,56 @@ final class SessionGuardrails {
         noticed);
   }
 
+  /**
+   * The result of checking an operator's edit.
+   *
+   * @param edit the edit with its text redacted
+   * @param notice the command that reports the findings of an accepted edit to the message's run
+   */
+  record CheckedEdit(
+      SessionEvent.Steered edit, Optional<Refusal> refusal, Optional<RunCommand> notice) {
+    static CheckedEdit refused(SessionEvent.Steered edit, Refusal refusal) {
+      return new CheckedEdit(edit, Optional.of(refusal), Optional.empty());
+    }
+  }
+
+  /** Returns the message that the action edits, if input guardrails apply to it. */
+  static Optional<SessionEvent.MessageReceived> findGuardedTarget(
+      SessionState state, SessionEvent.Steered action) {
+    return state
+        .open(action.key())
+        .filter(_ -> action.act() == Mailbox.Act.EDIT)
+        .map(AgentExchange::received)
+        .filter(
+            it -> it.guards().filter(guards -> guards.inspects(GuardrailStage.INPUT)).isPresent());
+  }
+
+  /**
+   * Checks an edit with the guardrails of its message. An edit cannot wait for an approval, so held
+   * text is refused.
+   */
+  CompletableFuture<CheckedEdit> checkEditAsync(
+      RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
+    return CompletableFuture.supplyAsync(() -> checkEdit(run, guards, edit), THREADS);
+  }
+
+  private CheckedEdit checkEdit(RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
+    // An approval of the original text does not cover the new one.
+    var uncleared = new AppliedGuardrails(guards.where(), guards.rules(), false);
+    ObjectNode content = Json.object().put("message", edit.message().orElse(""));
+    var inspection = guardrails.inspect(run, GuardrailStage.INPUT, uncleared, content);
+    if (!inspection.passed()) {
+      return CheckedEdit.refused(
+          edit,
+          new Refusal.NotAllowed(inspection.reason(), GuardrailRefusals.rule(inspection.report())));
+    }
+    String text = inspection.content().path("message").asText();
+    return new CheckedEdit(
+        new SessionEvent.Steered(edit.key(), edit.act(), edit.by(), Optional.of(text)),
+        Optional.empty(),
+        inspection.report().map(it -> new RunCommand.Noticed(edit.key(), it)));
+  }
+
   private static JsonNode messageText(Converse resolved) {
     return resolved
         .claimed()
@@ -107,11 +162,12 @@ final class SessionGuardrails {
 
   /**
    * Returns the model's answer after the output guardrails. Cancelling the result cancels the model
-   * call.
+   * call. The call's spans get their content only if the guardrails find nothing.
    */
   CompletableFuture<ModelAnswer> checkOutputAsync(
-      AgentExchange exchange, CompletableFuture<ModelAnswer> answer) {
+      AgentExchange exchange, SpanContentGate spans, CompletableFuture<ModelAnswer> answer) {
     if (exchange.received().guards().filter(it -> it.inspects(GuardrailStage.OUTPUT)).isEmpty()) {
+      spans.decide(true);
       return answer;
     }
     CompletableFuture<ModelAnswer> checked =
@@ -119,7 +175,8 @@ final class SessionGuardrails {
             it -> new AnswerInspector(guardrails, exchange.received()).inspect(it), THREADS);
     var _ =
         checked.whenComplete(
-            (_, _) -> {
+            (inspected, failure) -> {
+              spans.decide(failure == null && inspected.equals(answer.resultNow()));
               if (checked.isCancelled()) {
                 answer.cancel(false);
               }

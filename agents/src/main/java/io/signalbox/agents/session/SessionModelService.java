@@ -12,6 +12,7 @@ import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.protocol.trace.SpanContentGate;
 import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,10 +42,10 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
    * @param key the unique key under which the call is counted
    */
   CompletableFuture<ModelAnswer> callAsync(
-      String key, MessageReceived message, Supplier<ModelRequest> prompt) {
+      String key, MessageReceived message, SpanContentGate spans, Supplier<ModelRequest> prompt) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
     Thread thread =
-        Thread.ofVirtual().name("model").start(() -> call(key, message, prompt, result));
+        Thread.ofVirtual().name("model").start(() -> call(key, message, spans, prompt, result));
     var _ =
         result
             .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -55,6 +56,7 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
   private void call(
       String key,
       MessageReceived message,
+      SpanContentGate spans,
       Supplier<ModelRequest> prompt,
       CompletableFuture<ModelAnswer> result) {
     try {
@@ -70,7 +72,7 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
               key,
               message,
               request,
-              it -> Kamon.runWithSpan(parent, false, () -> model.generate(it))));
+              it -> Kamon.runWithSpan(parent, false, () -> spans.apply(() -> model.generate(it)))));
     } catch (CancellationException e) {
       result.cancel(false);
     } catch (RefusalException e) {

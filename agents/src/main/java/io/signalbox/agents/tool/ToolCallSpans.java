@@ -2,6 +2,7 @@ package io.signalbox.agents.tool;
 
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.trace.SpanContentGate;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Locale;
 import java.util.function.Function;
@@ -28,22 +29,29 @@ final class ToolCallSpans {
             .tag("signalbox.call.attempt", request.attempt())
             .tag("signalbox.call.mode", request.mode().name().toLowerCase(Locale.ROOT))
             .start();
+    Outcome outcome;
     try {
-      Outcome outcome = Kamon.runWithSpan(span, false, () -> action.apply(request));
-      if (request.tool().isPresent()) {
-        // Only tool arguments are recorded, because the arguments of a plain call may contain
-        // credentials.
-        Traces.tagContent(span, "gen_ai.tool.call.arguments", request::arguments);
-      }
-      switch (outcome) {
-        case Outcome.Failed failed -> markFailed(span, Integer.toString(failed.status()));
-        case Outcome.Unknown _ -> markFailed(span, "unknown");
-        case Outcome.Succeeded it -> Traces.tagContent(span, "gen_ai.tool.call.result", it::result);
-        case Outcome.Absent _ -> {}
-      }
-      return outcome;
-    } finally {
+      outcome = Kamon.runWithSpan(span, false, () -> action.apply(request));
+    } catch (RuntimeException | Error e) {
       span.finish();
+      throw e;
+    }
+    switch (outcome) {
+      case Outcome.Failed failed -> markFailed(span, Integer.toString(failed.status()));
+      case Outcome.Unknown _ -> markFailed(span, "unknown");
+      case Outcome.Succeeded _, Outcome.Absent _ -> {}
+    }
+    SpanContentGate.finish(span, () -> addContent(span, request, outcome));
+    return outcome;
+  }
+
+  private static void addContent(Span span, Perform request, Outcome outcome) {
+    // The arguments of a plain call are not recorded, because they may contain credentials.
+    if (request.tool().isPresent()) {
+      Traces.tagContent(span, "gen_ai.tool.call.arguments", request::arguments);
+    }
+    if (outcome instanceof Outcome.Succeeded it) {
+      Traces.tagContent(span, "gen_ai.tool.call.result", it::result);
     }
   }
 

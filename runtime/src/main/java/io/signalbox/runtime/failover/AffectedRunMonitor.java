@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import kamon.Kamon;
 import kamon.metric.Gauge;
@@ -19,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Follows the list of affected runs on each node. It wakes the runs so that they suspend
@@ -31,6 +31,8 @@ public final class AffectedRunMonitor {
   private static final int AUDIT_BATCH = 200;
   private static final int MAX_WAKE_UPS = 1_000;
   private static final int POLLS_PER_CLEANUP = 3_600;
+  private static final int FAILURES_BEFORE_WARNING = 5;
+  private static final int FAILURES_PER_WARNING = 60;
 
   private static final Gauge OPEN =
       Kamon.gauge(
@@ -44,6 +46,7 @@ public final class AffectedRunMonitor {
   private final AtomicBoolean polling = new AtomicBoolean();
   private String loadedVersion = "";
   private long polls;
+  private long failures;
 
   private AffectedRunMonitor(ActorSystem<?> system, Database database) {
     this.system = system;
@@ -73,11 +76,23 @@ public final class AffectedRunMonitor {
       if (++polls % POLLS_PER_CLEANUP == 0) {
         database.callBlocking(AffectedRunTable::deleteExpired);
       }
-    } catch (SQLException | CompletionException e) {
-      log.debug("The affected runs could not be updated and will be retried: {}", e.toString());
+      failures = 0;
+    } catch (SQLException | RuntimeException e) {
+      log.atLevel(levelOf(++failures))
+          .log(
+              "The affected runs could not be updated {} time(s) in a row and will be retried: {}",
+              failures,
+              e.toString());
     } finally {
       polling.set(false);
     }
+  }
+
+  /** A brief failure is normal during a failover. A lasting one gets a warning at intervals. */
+  static Level levelOf(long failuresInARow) {
+    return failuresInARow % FAILURES_PER_WARNING == FAILURES_BEFORE_WARNING
+        ? Level.WARN
+        : Level.DEBUG;
   }
 
   private void followTable() throws SQLException {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.failover;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.AffectedRun.LostCall;
 import io.signalbox.protocol.view.ViewQuery;
@@ -209,7 +210,13 @@ public final class AffectedRunTable {
         parameters);
   }
 
+  /** An entry whose calls are unreadable still suspends its run, and is marked as incomplete. */
   private static RunLoss read(ResultSet row) throws SQLException {
+    Optional<List<LostCall>> calls =
+        UnreadableRows.read(
+            "affected_run",
+            row.getString("id"),
+            () -> List.of(Sql.parseJson(row.getString("calls"), LostCall[].class)));
     return new RunLoss(
         row.getString("id"),
         new RunId(row.getString("tenant"), row.getString("run")),
@@ -219,8 +226,8 @@ public final class AffectedRunTable {
             row.getTimestamp("found_at").toInstant(),
             row.getLong("stored_rows"),
             row.getLong("lost_rows"),
-            List.of(Sql.parseJson(row.getString("calls"), LostCall[].class)),
-            row.getBoolean("complete"),
+            calls.orElse(List.of()),
+            calls.isPresent() && row.getBoolean("complete"),
             Sql.optionalInstant(row, "closed_at")),
         row.getLong("next_seq"));
   }

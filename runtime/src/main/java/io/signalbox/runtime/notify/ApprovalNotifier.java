@@ -125,9 +125,7 @@ public final class ApprovalNotifier {
         database.call(
             connection ->
                 preparer.prepare(
-                    connection,
-                    NotificationOutbox.claimDue(connection, capacity, settings.lease()),
-                    now)),
+                    connection, NotificationOutbox.claimDue(connection, capacity, settings), now)),
         (ready, failure) -> {
           if (failure != null) {
             context.getLog().debug("Could not read the due notifications: {}", failure.toString());

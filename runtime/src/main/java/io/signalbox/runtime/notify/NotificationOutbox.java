@@ -47,8 +47,13 @@ final class NotificationOutbox {
       Optional<JsonNode> asked,
       boolean askedPending) {}
 
-  /** Claims the due notifications. Each attempt is counted before it is made. */
-  static List<Due> claimDue(Connection connection, int max, Duration lease) throws SQLException {
+  /**
+   * Claims the due notifications. Each attempt is counted before it is made. An unreadable
+   * notification is tried again when its lease ends, and becomes a dead letter after its last
+   * attempt.
+   */
+  static List<Due> claimDue(Connection connection, int max, NotifySettings settings)
+      throws SQLException {
     List<Due> due = new ArrayList<>();
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -80,12 +85,19 @@ final class NotificationOutbox {
                 """)) {
       statement.setInt(1, max);
       statement.setInt(2, max);
-      statement.setLong(3, lease.toMillis());
+      statement.setLong(3, settings.lease().toMillis());
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          // An unreadable notification is tried again when its lease ends.
-          UnreadableRows.read("notification", row.getString(2), () -> readDue(row))
-              .ifPresent(due::add);
+          Optional<Due> read =
+              UnreadableRows.read("notification", row.getString(2), () -> readDue(row));
+          read.ifPresent(due::add);
+          if (read.isEmpty() && row.getInt(8) >= settings.attempts()) {
+            moveToDeadLetters(
+                connection,
+                row.getString(1),
+                row.getString(2),
+                "The stored notification, its approval or its channel cannot be read.");
+          }
         }
       }
     }
@@ -135,6 +147,11 @@ final class NotificationOutbox {
 
   /** Gives up on a notification and records it as a dead letter. */
   static void moveToDeadLetters(Connection connection, Due due, String reason) throws SQLException {
+    moveToDeadLetters(connection, due.tenant(), due.id(), reason);
+  }
+
+  private static void moveToDeadLetters(
+      Connection connection, String tenant, String id, String reason) throws SQLException {
     update(
         connection,
         """
@@ -151,8 +168,8 @@ final class NotificationOutbox {
           from gone
         """,
         reason,
-        due.tenant(),
-        due.id());
+        tenant,
+        id);
   }
 
   /** Deletes old notifications and expired links. */

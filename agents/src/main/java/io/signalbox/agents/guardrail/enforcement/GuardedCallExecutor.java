@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Performed;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.trace.SpanContentGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,28 @@ public final class GuardedCallExecutor {
     if (request.guards().isEmpty()) {
       return new Performed(request.key(), request.attempt(), executor.apply(request));
     }
-    AppliedGuardrails guardrails = request.guards().get();
+    SpanContentGate spans = new SpanContentGate();
+    try {
+      Performed performed =
+          executeGuarded(
+              request,
+              request.guards().get(),
+              sent -> {
+                // Changed arguments may contain values that are revealed to this tool only.
+                if (!sent.arguments().equals(request.arguments())) {
+                  spans.decide(false);
+                }
+                return spans.apply(() -> executor.apply(sent));
+              });
+      spans.decide(performed.guarded().isEmpty());
+      return performed;
+    } finally {
+      spans.decide(false);
+    }
+  }
+
+  private Performed executeGuarded(
+      Perform request, AppliedGuardrails guardrails, Function<Perform, Outcome> executor) {
     if (request.mode() == Perform.Mode.PROBE) {
       return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.trace.SpanContentGate;
 import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,11 +37,14 @@ final class ModelCallSpans {
 
   static void recordAgentCall(
       String provider, ModelRequest request, Duration duration, ModelAnswer answer) {
-    Instant now = Instant.now();
     Span span =
         start("chat", provider, request.model(), duration, answer)
             .trackMetrics()
             .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens());
+    SpanContentGate.finish(span, () -> addContent(span, request, answer));
+  }
+
+  private static void addContent(Span span, ModelRequest request, ModelAnswer answer) {
     Traces.tagContent(
         span,
         "gen_ai.system_instructions",
@@ -55,7 +59,6 @@ final class ModelCallSpans {
       case ModelAnswer.ToolCalls it -> recordOutput(span, it.content(), it.calls(), "tool_call");
       case ModelAnswer.Failed _ -> {}
     }
-    span.finish(now);
   }
 
   private static void recordOutput(
