@@ -41,7 +41,7 @@ final class ToolCallSpans {
       case Outcome.Unknown _ -> markFailed(span, "unknown");
       case Outcome.Succeeded _, Outcome.Absent _ -> {}
     }
-    SpanContentGate.finish(span, () -> addContent(span, request, outcome));
+    SpanContentGate.finish(span, Kamon.clock().instant(), () -> addContent(span, request, outcome));
     return outcome;
   }
 

@@ -90,8 +90,14 @@ class SkippedRunsTest {
         assertThat(column(connection, "select persistence_id from skipped_run")).isEmpty();
 
         Sql.update(connection, DAMAGE + " where persistence_id = 'run|t|damaged'");
-        assertThat(withNewMasterKey(folder).rewrap(connection, 10))
-            .as("the keys that a rotation rewraps beside a damaged one")
+        // The update moves the sound key behind the damaged one.
+        Sql.update(
+            connection,
+            "update content_key set master = master where persistence_id = 'run|u|sound'");
+        ContentKeyStore rotated = withNewMasterKey(folder);
+        int rewrapped = database.callBlocking(it -> rotated.rewrap(it, 1));
+        assertThat(rewrapped)
+            .as("the keys that a rotation rewraps behind a batch of damaged ones")
             .isEqualTo(1);
       }
     }

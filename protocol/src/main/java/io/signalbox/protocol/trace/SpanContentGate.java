@@ -3,7 +3,6 @@ package io.signalbox.protocol.trace;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import kamon.Kamon;
 import kamon.trace.Span;
 
 /**
@@ -25,9 +24,8 @@ public final class SpanContentGate {
     allowsContent.complete(withContent);
   }
 
-  /** Ends the span now, and adds its content unless the gate of this thread's call withholds it. */
-  public static void finish(Span span, Runnable addContent) {
-    Instant end = Kamon.clock().instant();
+  /** Ends the span, and adds its content unless the gate of this thread's call withholds it. */
+  public static void finish(Span span, Instant end, Runnable addContent) {
     var decision =
         CURRENT.isBound() ? CURRENT.get().allowsContent : CompletableFuture.completedFuture(true);
     var _ =

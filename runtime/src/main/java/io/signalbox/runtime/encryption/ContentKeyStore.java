@@ -154,15 +154,16 @@ public final class ContentKeyStore implements Extension {
             connection.prepareStatement(
                 "select persistence_id, master, wrapped from content_key"
                     + " where master <> ? and master = any (?) and wrapped is not null"
-                    + " limit ? for update skip locked");
+                    + " for update skip locked");
         PreparedStatement update =
             connection.prepareStatement(
                 "update content_key set master = ?, wrapped = ? where persistence_id = ?")) {
       select.setString(1, currentMasterId());
       select.setArray(2, connection.createArrayOf("text", masterIds().toArray()));
-      select.setInt(3, max);
+      // A cursor locks only the rows that it fetches. A limit could be filled by damaged keys.
+      select.setFetchSize(max);
       try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
+        while (count < max && row.next()) {
           Optional<ContentCipher> key =
               UnreadableRows.read(
                   "content_key",

@@ -37,11 +37,12 @@ final class ModelCallSpans {
 
   static void recordAgentCall(
       String provider, ModelRequest request, Duration duration, ModelAnswer answer) {
+    Instant now = Instant.now();
     Span span =
         start("chat", provider, request.model(), duration, answer)
             .trackMetrics()
             .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens());
-    SpanContentGate.finish(span, () -> addContent(span, request, answer));
+    SpanContentGate.finish(span, now, () -> addContent(span, request, answer));
   }
 
   private static void addContent(Span span, ModelRequest request, ModelAnswer answer) {
