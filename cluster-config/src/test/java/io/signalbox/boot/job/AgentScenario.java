@@ -3,6 +3,7 @@ package io.signalbox.boot.job;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A kind of client, the work that it wants done and the times at which it is killed.
@@ -110,6 +111,54 @@ record AgentScenario(
         .flatMap(List::stream)
         .filter(it -> it == amount)
         .count();
+  }
+
+  boolean hasWrite() {
+    return wanted(10) + wanted(20) > 0;
+  }
+
+  boolean hasEqualWrites() {
+    return wanted(10) > 1 || wanted(20) > 1;
+  }
+
+  boolean hasDifferentWrites() {
+    return wanted(10) > 0 && wanted(20) > 0;
+  }
+
+  boolean hasEqualWritesInParallelConversations() {
+    return parallel
+        && IntStream.of(10, 20)
+            .anyMatch(amount -> conversations().filter(it -> it.contains(amount)).count() > 1);
+  }
+
+  boolean hasEqualWritesInOneRound() {
+    return work.stream()
+        .flatMap(List::stream)
+        .anyMatch(it -> it.size() == 2 && it.getFirst() > 0 && it.getFirst().equals(it.getLast()));
+  }
+
+  /** Returns the amounts of each conversation. */
+  Stream<List<Integer>> conversations() {
+    return work.stream().map(rounds -> rounds.stream().flatMap(List::stream).toList());
+  }
+
+  boolean isNamed() {
+    return client.identity() == Identity.PROCESS_HEADER;
+  }
+
+  /** Returns whether the client sends all tool requests of one start in one MCP session. */
+  boolean keepsSession() {
+    return client.identity() == Identity.SESSION
+        || client.identity() == Identity.SESSION_BEHIND_PROXY;
+  }
+
+  /** Returns whether no two requests have a header, a session or a connection in common. */
+  boolean isAnonymous() {
+    return client.identity() == Identity.NONE || client.identity() == Identity.SESSION_PER_CALL;
+  }
+
+  boolean hasSlowTools() {
+    return slowPercent > 0;
   }
 
   boolean hasRestart() {

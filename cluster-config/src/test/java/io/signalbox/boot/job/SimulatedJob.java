@@ -36,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -89,6 +90,10 @@ final class SimulatedJob {
   final List<String> trace = new ArrayList<>();
   final Set<Long> askedAbout = new HashSet<>();
   int modelCalls;
+  int pendingAnswers;
+
+  /** If it is present, each tool call takes this long. */
+  OptionalInt toolMillis = OptionalInt.empty();
 
   private final Random random;
   private final int slowPercent;
@@ -141,7 +146,17 @@ final class SimulatedJob {
   }
 
   void runToEnd() {
-    while (!steps.isEmpty() && steps.peek().at() < MAX_MILLIS) {
+    runUntil(MAX_MILLIS);
+  }
+
+  void runFor(long durationMillis) {
+    long end = millis + durationMillis;
+    runUntil(end);
+    millis = end;
+  }
+
+  private void runUntil(long end) {
+    while (!steps.isEmpty() && steps.peek().at() < end) {
       Step step = steps.remove();
       millis = step.at();
       step.action().run();
@@ -238,7 +253,8 @@ final class SimulatedJob {
       settle(
           call,
           TextNode.valueOf(result),
-          5 + random.nextInt(random.nextInt(100) < slowPercent ? 14_000 : 400));
+          toolMillis.orElseGet(
+              () -> 5 + random.nextInt(random.nextInt(100) < slowPercent ? 14_000 : 400)));
     } else if (event instanceof RunEvent.ApprovalRequested approval) {
       log("asks about " + approval.id());
       askedAbout.add(approval.id());

@@ -291,6 +291,7 @@ final class SimulatedProcess {
                       onText.accept(receive(wanted, answer));
                       return;
                     }
+                    job.pendingAnswers++;
                     switch (client.waiting()) {
                       case CLIENT_POLLS -> call(wanted, onText);
                       case MODEL_ASKS_AGAIN -> onText.accept(JobRequest.NOT_YET);

@@ -231,9 +231,7 @@ public final class JobCallMatcher {
                                 owner.lastSeq() > reply.lastSeq()
                                     && !history.hasContinued(owner)
                                     && (owner.name().equals(reply.name())
-                                        || !owner
-                                            .lastRequest()
-                                            .isFromSameProcess(reply.lastRequest()))))
+                                        || mayBeFromDifferentStarts(owner, reply))))
         .toList();
   }
 
@@ -245,7 +243,13 @@ public final class JobCallMatcher {
                 it.lastSeq() > reply.lastSeq()
                     && it.shares(JobCall.TASK, reply)
                     && !it.shares(JobCall.OPENING, reply)
-                    && !it.lastRequest().isFromSameProcess(reply.lastRequest()));
+                    && mayBeFromDifferentStarts(it, reply));
+  }
+
+  /** The model requests of a client with sessions share only a connection, as behind a proxy. */
+  private boolean mayBeFromDifferentStarts(JobCall reply, JobCall other) {
+    return !reply.lastRequest().isFromSameProcess(other.lastRequest())
+        || (sender.hasSession() && !reply.lastRequest().isNamed());
   }
 
   /** Matches a request that repeats one for a slot whose result the model has not received. */

@@ -144,6 +144,11 @@ public final class JobRestartCheck {
     if (!path.isEmpty() && history.hasContinued(path.getLast())) {
       return true;
     }
+    // The first request's sender went on with the result, so it did not give up and ask again.
+    if (polled.firstRequest().ticket().filter(polled::wasDeliveredWith).isPresent()
+        && ownersOf(polled).stream().anyMatch(this::hasContinuedWithResults)) {
+      return true;
+    }
     return polled
         .delivery()
         .filter(
@@ -152,6 +157,12 @@ public final class JobRestartCheck {
                     ? ownersOf(polled).stream().anyMatch(history::hasContinued)
                     : it.requestId().isEmpty() || call.lastSeq() > it.to().seq())
         .isPresent();
+  }
+
+  private boolean hasContinuedWithResults(JobCall reply) {
+    return history.children(reply).stream()
+        .map(it -> it.about().path(JobCall.SEEN))
+        .anyMatch(seen -> !seen.isEmpty() && seen.valueStream().allMatch(JsonNode::asBoolean));
   }
 
   List<JobCall> ownersOf(JobCall call) {
@@ -164,9 +175,7 @@ public final class JobRestartCheck {
 
   /** Returns whether the call was made for the requester's task, or by an earlier version. */
   boolean hasSameTask(JobCall call) {
-    return !call.about().has(JobCall.CALLED)
-        || (!sharesProcess(call)
-            && ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast())));
+    return !call.about().has(JobCall.CALLED) || (!sharesProcess(call) && isForSameTask(call));
   }
 
   /** Returns whether the call's conversation began with the same response as the requester's. */
@@ -186,6 +195,10 @@ public final class JobRestartCheck {
   }
 
   private boolean sharesProcess(JobCall call) {
+    // Model requests have no session, so their connection must not outweigh the calls' sessions.
+    if (isFromOtherSession(call) && isForSameTask(call)) {
+      return false;
+    }
     List<Request> own =
         path.isEmpty() ? List.of(sender) : List.of(sender, path.getLast().lastRequest());
     return Stream.concat(Stream.of(call), ownersOf(call).stream())
@@ -193,13 +206,23 @@ public final class JobRestartCheck {
         .anyMatch(it -> own.stream().anyMatch(it::isFromSameProcess));
   }
 
+  private boolean isFromOtherSession(JobCall call) {
+    return sender.hasSession()
+        && call.firstRequest().hasSession()
+        && !call.received().includes(sender.process());
+  }
+
+  private boolean isForSameTask(JobCall call) {
+    return !path.isEmpty()
+        && ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast()));
+  }
+
   /** Returns whether the call looks like the request, and no name or session ties the two. */
   private boolean mayShareProxy(JobCall call) {
     return !path.isEmpty()
         && !sender.isNamed()
         && !call.received().includes(sender.process())
-        && (isEqual(call)
-            || ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast())));
+        && (isEqual(call) || isForSameTask(call));
   }
 
   private boolean isDistinct(JobCall call) {

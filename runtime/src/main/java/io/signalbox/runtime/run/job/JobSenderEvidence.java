@@ -21,9 +21,15 @@ record JobSenderEvidence(JobHistory history, JobCall owner, JobCall first, Reque
 
   /** Returns whether a session that served several calls has been silent since another began. */
   boolean hasLostSession() {
-    return !sender.process().isEmpty()
-        && !sender.isNamed()
-        && isLost(it -> Optional.of(it.process()).filter(name -> !name.isEmpty()));
+    // Another conversation of the new start may have used the new session before this one began.
+    long since =
+        history
+            .requests()
+            .filter(it -> it.process().equals(sender.process()))
+            .mapToLong(Request::seq)
+            .reduce(first.id(), Math::min);
+    return sender.hasSession()
+        && isLost(it -> Optional.of(it.process()).filter(name -> !name.isEmpty()), since);
   }
 
   /** Returns whether a connection that served several calls was replaced before it was idle. */
@@ -35,22 +41,22 @@ record JobSenderEvidence(JobHistory history, JobCall owner, JobCall first, Reque
                     first.execution().startedAt())
                 .compareTo(KEEP_ALIVE)
             < 0
-        && isLost(Request::connection);
+        && isLost(Request::connection, first.id());
   }
 
-  private boolean isLost(Function<Request, Optional<String>> identity) {
+  private boolean isLost(Function<Request, Optional<String>> identity, long since) {
     List<String> before =
         history
             .calls()
             .flatMap(
                 call ->
                     call.received().requests().stream()
-                        .filter(it -> it.seq() < first.id())
+                        .filter(it -> it.seq() < since)
                         .flatMap(it -> identity.apply(it).stream())
                         .distinct())
             .toList();
     return before.stream().distinct().count() < before.size()
-        && Stream.concat(Stream.of(sender), history.requests().filter(it -> it.seq() >= first.id()))
+        && Stream.concat(Stream.of(sender), history.requests().filter(it -> it.seq() >= since))
             .flatMap(it -> identity.apply(it).stream())
             .noneMatch(before::contains);
   }

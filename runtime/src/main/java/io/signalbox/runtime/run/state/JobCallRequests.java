@@ -32,6 +32,11 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
       return process.startsWith(JobRequest.PROCESS);
     }
 
+    /** Returns whether only an MCP session identifies the process. */
+    public boolean hasSession() {
+      return !process.isEmpty() && !isNamed();
+    }
+
     /** Returns whether both requests name their processes, and the names differ. */
     public boolean isFromOtherProcess(Request other) {
       return isNamed() && other.isNamed() && !process.equals(other.process);

@@ -1,0 +1,48 @@
+package io.signalbox.boot.job;
+
+import io.signalbox.boot.job.SimulatedProcess.Received;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/** A seeded scenario that has been played to its end, with each start of its agent. */
+record GeneratedHistory(AgentScenario scenario, SimulatedJob job, List<SimulatedProcess> starts) {
+  static AgentScenario scenarioOf(long seed) {
+    return AgentScenario.generate(random(seed));
+  }
+
+  private static Random random(long seed) {
+    return new Random(new SplittableRandom(seed).nextLong());
+  }
+
+  static GeneratedHistory play(long seed) {
+    Random random = random(seed);
+    AgentScenario scenario = AgentScenario.generate(random);
+    GeneratedHistory history =
+        new GeneratedHistory(
+            scenario, new SimulatedJob(random, scenario.slowPercent()), new ArrayList<>());
+    history.start(random);
+    history.job().runToEnd();
+    return history;
+  }
+
+  Stream<Received> received() {
+    return starts.stream().flatMap(it -> it.received.stream());
+  }
+
+  private void start(Random random) {
+    int number = starts.size();
+    SimulatedProcess process = new SimulatedProcess(job, scenario, random, number);
+    starts.add(process);
+    if (number < scenario.kills().size()) {
+      job.after(
+          scenario.kills().get(number),
+          () -> {
+            process.kill();
+            job.after(200 + random.nextInt(5_000), () -> start(random));
+          });
+    }
+  }
+}
