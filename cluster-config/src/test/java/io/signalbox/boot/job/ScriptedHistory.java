@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -86,7 +87,7 @@ final class ScriptedHistory {
   /** Holds a whole conversation, in which the model asks for one payment. */
   ScriptedHistory serve(String task, String prompt) {
     ask(task, prompt).pay(task, 10).pause(500);
-    ArrayNode messages = transcripts.get(task);
+    ArrayNode messages = Objects.requireNonNull(transcripts.get(task));
     String id = messages.at("/1/tool_calls/0/id").asText();
     messages
         .addObject()

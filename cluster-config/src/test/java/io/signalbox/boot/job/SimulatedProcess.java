@@ -54,8 +54,7 @@ final class SimulatedProcess {
     this.random = random;
     this.start = start;
     for (int i = 0; i < (scenario.parallel() ? scenario.work().size() : 1); i++) {
-      Conversation conversation = new Conversation(i);
-      later(random.nextBoolean() ? 20 : 3_000, conversation::think);
+      later(random.nextBoolean() ? 20 : 3_000, new Conversation(i)::think);
     }
   }
 

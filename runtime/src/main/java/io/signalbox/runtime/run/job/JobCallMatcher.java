@@ -247,9 +247,9 @@ public final class JobCallMatcher {
   }
 
   /** The model requests of a client with sessions share only a connection, as behind a proxy. */
-  private boolean mayBeFromDifferentStarts(JobCall reply, JobCall other) {
-    return !reply.lastRequest().isFromSameProcess(other.lastRequest())
-        || (sender.hasSession() && !reply.lastRequest().isNamed());
+  private boolean mayBeFromDifferentStarts(JobCall later, JobCall reply) {
+    return !later.lastRequest().isFromSameProcess(reply.lastRequest())
+        || (sender.hasSession() && !later.lastRequest().isNamed());
   }
 
   /** Matches a request that repeats one for a slot whose result the model has not received. */
