@@ -17,6 +17,7 @@ import { heading, joinWords } from '../workflow/names'
 import { AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
 import { Mailbox } from './Mailbox'
+import { chatSimulation } from './simulation'
 import { editedArguments, resultOf, stateOf, type Turn } from './transcript'
 import { usePendingApprovals } from './usePendingApprovals'
 
@@ -122,10 +123,10 @@ const DECISIONS: { decision: 'allow' | 'ask' | 'deny'; state: State; how: string
 
 /** Groups the agent's tools by the decision that the current policies would make for the signed-in user. */
 function ToolPermissions({ agent: { name, tools = [] } }: { agent: Agent }) {
-  const principal = useQuery(me).data?.principal
+  const user = useQuery(me).data
   const said = useQueries({ queries: tools.slice(0, 40).map((tool) => ({
-    queryKey: ['/v1/policies/simulate', principal, name, tool], enabled: !!principal, staleTime: 60_000, retry: false,
-    queryFn: () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: principal!, agent: name, tool, arguments: {} } })),
+    queryKey: ['/v1/policies/simulate', user?.principal, user?.roles, name, tool], enabled: !!user, staleTime: 60_000, retry: false,
+    queryFn: () => unwrap(gateway.POST('/v1/policies/simulate', { body: chatSimulation(user!, name, tool) })),
   })) })
   if (tools.length === 0) return <p className={css.none}>This agent has no tools.</p>
   const groups = DECISIONS.map((way) => ({ ...way, tools: tools.filter((_, i) => said[i]?.data?.decision === way.decision) })).filter((group) => group.tools.length > 0)

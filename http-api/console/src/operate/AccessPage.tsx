@@ -6,7 +6,7 @@ import { FormDialog, splitList } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
-import { describeKeyAccess, formatPermission } from './keyAccess'
+import { describeKeyAccess, describeMemberDefaultLoss, formatPermission } from './keyAccess'
 import { usePages } from './usePages'
 
 type Permission = Schemas['Permission']
@@ -38,7 +38,7 @@ export default function AccessPage() {
           </> },
         ]} />
       </Card>
-      <MemberDefault />
+      <MemberDefault keys={keys.rows} />
       <Card title="API keys" actions={<FormDialog button="New key …" title="New API key" act="Create key" look="plain" done={made} fields={[{ name: 'principal', label: 'Principal', needed: true, hint: 'For example, user:carol or service:billing' }, { name: 'roles', hint: 'Separate the names with commas' }, { name: 'days', label: 'Expires after (days)' }]}
         send={({ principal, roles: given, days }) => unwrap(gateway.POST('/v1/keys', { body: { principal: principal!, roles: splitList(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
         <Table label="API keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'No API keys yet. Select “New key” to create one.' : '…'} columns={[
@@ -57,14 +57,14 @@ export default function AccessPage() {
 }
 
 /** Shows and switches whether keys hold the role member by default. */
-function MemberDefault() {
+function MemberDefault({ keys }: { keys: Schemas['Key'][] }) {
   const on = useQuery(read('/v1/access-settings')).data?.memberDefault
   if (on === undefined) return null
   const act = on ? 'Switch off' : 'Switch on'
   return (
     <Card title="Member default" actions={
       <FormDialog button={`${act} …`} title={`${act} the member default?`} act={act} look="plain" stop fields={[]} send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { memberDefault: !on } }))}>
-        <p>{on ? 'Keys without a role lose their access.' : 'Keys without an exclusive role can then do everything except administration, within their scopes.'}</p>
+        <p>{on ? describeMemberDefaultLoss(keys) : 'Keys without an exclusive role can then do everything except administration, within their scopes.'}</p>
       </FormDialog>}>
       <p>{on ? 'On. Every key holds the role member, unless it has an exclusive role.' : 'Off. A key has only the permissions of its roles.'} If you define a role named member, it applies to every key in either case.</p>
     </Card>

@@ -4,7 +4,7 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
-import { FormDialog, json, type FormValues } from '../ui/Form'
+import { FormDialog, json, splitList, type FormValues } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card } from '../ui/Table'
 import { Value } from '../ui/Value'
@@ -34,16 +34,18 @@ export default function PoliciesPage() {
 /** Shows the policy decision for a call without executing it. */
 function Simulate() {
   const [who, setWho] = useState('')
+  const [roles, setRoles] = useState('')
   const [agent, setAgent] = useState('')
   const [tool, setTool] = useState('')
   const [given, give] = useState('{}')
-  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, tool, ...(agent && { agent }), arguments: json(given) as Record<string, never> } })) })
+  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, roles: splitList(roles), tool, ...(agent && { agent }), arguments: json(given) as Record<string, never> } })) })
   const said = ask.data
   return (
-    <Card title="Policy simulator" lead="See the decision for a call without executing it.">
+    <Card title="Policy simulator" lead="See the decision for a call without executing it. Enter the roles of the caller’s API key or SSO login, because they are not looked up.">
       <form onSubmit={(event) => { event.preventDefault(); ask.mutate() }}>
         <Toolbar>
           <TextField value={who} onChange={setWho} isRequired><Label>Principal</Label><Input placeholder="user:carol" /></TextField>
+          <TextField value={roles} onChange={setRoles}><Label>Roles (optional)</Label><Input placeholder="billing, support" /></TextField>
           <TextField value={tool} onChange={setTool} isRequired><Label>Tool name</Label><Input placeholder="shop.refund" /></TextField>
           <TextField value={agent} onChange={setAgent}><Label>Agent (optional)</Label><Input /></TextField>
           <TextField value={given} onChange={give}><Label>Arguments (JSON)</Label><Input spellCheck={false} /></TextField>

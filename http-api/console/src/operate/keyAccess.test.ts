@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { describeKeyAccess } from './keyAccess'
+import { describeKeyAccess, describeMemberDefaultLoss } from './keyAccess'
 
 const notice = 'The default role member applies, which allows everything except administration.'
 
@@ -10,4 +10,9 @@ test('a key with scopes is not described as allowed to do everything', () => {
 
 test('an undefined role is shown together with the default role', () => {
   expect(describeKeyAccess({ memberDefault: true, notice: `The role 'ops' is not defined. ${notice}` })).toEqual(['Member by default: everything except administration', "The role 'ops' is not defined."])
+})
+
+test('names the keys that lose permissions with the member default', () => {
+  expect(describeMemberDefaultLoss([{ principal: 'service:reader', memberDefault: true }, { principal: 'service:billing', memberDefault: false }])).toMatch(/This affects keys of service:reader\.$/)
+  expect(describeMemberDefaultLoss([])).not.toContain('This affects')
 })

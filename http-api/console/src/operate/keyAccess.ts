@@ -15,3 +15,15 @@ export function describeKeyAccess({ scopes, memberDefault, notice = '' }: Pick<S
     other,
   ].filter(Boolean)
 }
+
+const MAX_NAMED_PRINCIPALS = 10
+
+/** Describes who loses permissions when the member default is switched off. */
+export function describeMemberDefaultLoss(keys: Pick<Schemas['Key'], 'principal' | 'memberDefault'>[]): string {
+  const principals = [...new Set(keys.filter(({ memberDefault }) => memberDefault).map(({ principal }) => principal))]
+  const more = principals.length - MAX_NAMED_PRINCIPALS
+  return [
+    'Every API key and SSO user that is a member by default keeps only the permissions of its own roles. A key whose role grants only run:read can no longer call models or tools, and a key without a role loses all access.',
+    principals.length > 0 && `This affects keys of ${principals.slice(0, MAX_NAMED_PRINCIPALS).join(', ')}${more > 0 ? ` and ${more} more` : ''}.`,
+  ].filter(Boolean).join(' ')
+}

@@ -15,7 +15,7 @@ import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
@@ -86,7 +86,7 @@ function ApprovalDetails({ id }: { id: string }) {
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
   const field = useRef<HTMLInputElement>(null)
-  const run = useQuery(read('/v1/runs/{id}', { path: { id: approval.run } })).data
+  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: approval.run } }), refetchInterval: ({ state }) => state.data?.status === 'suspended' && 10_000 }).data
   const workflow = useQuery({ ...definition(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run }).data?.definition
   const suspended = run?.status === 'suspended'
   const loss = describeLoss(useQuery({ ...diagnosis(approval.run), enabled: suspended }).data)
@@ -174,9 +174,10 @@ function ApprovalDetails({ id }: { id: string }) {
       </section>}
 
       <section className={css.decide}>
-        {!open || voted ? <p className={css.done} data-no={approval.status !== 'approved' && !open ? true : undefined} role="status"><Check size={18} aria-hidden />{outcome(approval)}</p> : (
+        {!open || voted ? <p className={css.done} data-no={(approval.status !== 'approved' || suspended) && !open ? true : undefined} role="status"><Check size={18} aria-hidden /><span>{describeOutcome(approval, run?.status)}{suspended && <> <Link to="/runs/$id" params={{ id: approval.run }}>Open the paused run</Link></>}</span></p> : (
           <>
             {!words && <h3>What happens next</h3>}
+            {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
               { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
@@ -200,17 +201,6 @@ function ApprovalDetails({ id }: { id: string }) {
       </footer>
     </article>
   )
-}
-
-function outcome(approval: Approval): string {
-  const missing = approval.quorum - votes(approval).filter(({ decision }) => decision === 'approve').length
-  switch (approval.status) {
-    case 'open': return missing > 0 ? `Your approval is recorded. ${missing === 1 ? 'One more approval is' : `${missing} more approvals are`} required.` : 'Your decision is recorded.'
-    case 'approved': return 'Approved. The run continues.'
-    case 'rejected': return `Rejected${approval.decisions.at(-1)?.reason ? `: “${approval.decisions.at(-1)!.reason}”` : '.'}`
-    case 'expired': return 'The request expired, which counts as a rejection.'
-    case 'withdrawn': return 'The request was withdrawn.'
-  }
 }
 
 function until({ expires, escalate, escalated }: Approval): string {

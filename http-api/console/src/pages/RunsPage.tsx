@@ -3,14 +3,16 @@ import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { Input, Label, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
 import { useAffectedRuns } from './AffectedRuns'
 import { StatusBadge, type State } from '../ui/StatusBadge'
+import { Button } from '../ui/Button'
 import { RunLine } from '../ui/RunLine'
 import { Page } from '../ui/Shell'
 import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
+import { selectStatus } from './statusFilter'
 
 type Status = Schemas['RunStatus']
 
@@ -29,15 +31,12 @@ export default function RunsPage() {
   const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => normalizeSearch({ ...before, ...more })) as never, replace: true })
   const { q = '', label } = search
   const chosen = search.waitingFor ?? search.status
-  const choose = (id: unknown) => {
-    const { status, waitingFor } = KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}
-    // Include standalone tool calls, and runs that wait in one branch while another branch is running.
-    wanted({ status: waitingFor ? undefined : status, waitingFor, hidden: waitingFor && 'true' })
-  }
-  const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
+  const choose = (id: unknown) => wanted(selectStatus(search, KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}))
+  const standalone = search.hidden === 'true'
+  const counts = useCounts()
   const pages = useInfiniteQuery({
     queryKey: ['/v1/runs', 'pages', search],
-    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: search.hidden === 'true', limit: 100, cursor } }, signal })),
+    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: standalone, limit: 100, cursor } }, signal })),
     initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, placeholderData: (before) => before,
   })
   const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
@@ -58,12 +57,13 @@ export default function RunsPage() {
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
           {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
+        <ToggleButton className={css.only!} isSelected={standalone} onChange={(on) => wanted({ hidden: on ? 'true' : undefined })}>{standalone ? 'Standalone calls are shown' : 'Standalone calls are hidden'}</ToggleButton>
         {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
       <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox words={q} find={(words) => wanted({ q: words })} /></RunFilters>
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
-        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No runs match these filters.' : 'No runs yet. Start a workflow to create one.'}</p>}
+        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No runs match these filters.' : 'No runs yet. Start a workflow to create one.'}{!standalone && <> Standalone model calls, tool calls and agent messages are hidden. <Button onPress={() => wanted({ hidden: 'true' })}>Show standalone calls</Button></>}</p>}
         <ul ref={list} style={{ height: rows.getTotalSize() }}>
           {rows.getVirtualItems().map(({ index, start, key }) => (
             <li key={key} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1} style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
@@ -72,6 +72,13 @@ export default function RunsPage() {
       </section>
     </Page>
   )
+}
+
+/** Returns the counts of runs. The summary omits standalone calls, so the first page of all paused runs is counted too. */
+function useCounts(): Summary | undefined {
+  const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
+  const paused = useQuery({ ...read('/v1/runs', { query: { status: 'suspended', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
+  return counts && { ...counts, suspended: Math.max(counts.suspended, paused) }
 }
 
 /** A search field that waits for a typing pause before it searches. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { callEffects, changes, describeRequest, next, otherDetails, parseArgument, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeRequest, next, otherDetails, parseArgument, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -51,4 +51,11 @@ describe('a call that a guardrail holds', () => {
     expect(callEffects(approval).reject).toBe('The model’s reply is withheld')
     expect(otherDetails(approval)).toEqual({ findings: [], reply: 'Hello' })
   })
+})
+
+it('says that an approved run continues only if it is known not to be paused', () => {
+  const approved = { status: 'approved', quorum: 1, decisions: [] } as unknown as Approval
+  expect(describeOutcome(approved, 'running')).toBe('Approved. The run continues.')
+  expect(describeOutcome(approved, 'suspended')).toContain('the run is paused')
+  expect(describeOutcome(approved, undefined)).toBe('Approved.')
 })

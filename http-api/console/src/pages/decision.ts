@@ -66,6 +66,18 @@ export function describeRequest(approval: Approval): string {
   return [asks, `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
 }
 
+/** Describes the result of a decision. The status of the run is undefined if the user may not read the run. */
+export function describeOutcome(approval: Approval, run: Schemas['RunStatus'] | undefined): string {
+  const missing = approval.quorum - votes(approval).filter(({ decision }) => decision === 'approve').length
+  switch (approval.status) {
+    case 'open': return missing > 0 ? `Your approval is recorded. ${missing === 1 ? 'One more approval is' : `${missing} more approvals are`} required.` : 'Your decision is recorded.'
+    case 'approved': return run === 'suspended' ? 'Approved, but the run is paused. It continues only when it is resumed.' : run === undefined || run === 'cancelled' ? 'Approved.' : 'Approved. The run continues.'
+    case 'rejected': return `Rejected${approval.decisions.at(-1)?.reason ? `: “${approval.decisions.at(-1)!.reason}”` : '.'}`
+    case 'expired': return 'The request expired, which counts as a rejection.'
+    case 'withdrawn': return 'The request was withdrawn.'
+  }
+}
+
 /** Lists the reasons why approval is required, as sentences. */
 export function reasons({ terms, risk, tool, details }: Approval): string[] {
   const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => why.replace(/(^|; )\//g, '$1')).map((why) => `${why.charAt(0).toUpperCase()}${why.slice(1)}.`) : []

@@ -11,12 +11,13 @@ import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
-import { about } from '../ui/runs'
+import { about, BUILT_IN_NAMESPACE } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
 import { Advice, Diagnosis } from './Diagnosis'
 import { describeLoss } from './loss'
+import { describeNotices } from './notices'
 import { AgentMessages, ExternalCalls, Timeline } from './Panels'
 import css from './RunPage.module.css'
 import { ResolveOutcome } from './ResolveOutcome'
@@ -62,7 +63,8 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   // By default, select the step that the page title refers to.
   const here = run.error?.instance ?? run.waitingFor[0]?.task ?? run.currentTasks.at(-1) ?? ''
   const selected = blocks.find(({ path }) => key(path) === chosen) ?? blocks.filter((block) => here.startsWith(pointer(block))).at(-1) ?? blocks.at(-1)
-  const { title, lead } = describeStatus(run, approval, now)
+  const notices = useMemo(() => describeNotices(history.events), [history.events])
+  const { title, lead } = describeStatus(run, approval, now, notices.length > 0)
   const lost = run.waitingFor.filter(({ kind }) => kind === 'outcome')
   const started = history.started
   const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
@@ -73,6 +75,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   return (
     <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<RunActions run={run} approval={asks?.id} />}>
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
+      {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
       {conversations.map((name) => <Conversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} />)}
       <div className={css.layout}>
@@ -129,7 +132,7 @@ function RunDetails({ run }: { run: Run }) {
       <h2>Run details</h2>
       <dl className={css.values}>
         {row('ID', <code>{run.id}</code>)}
-        {row('Workflow', <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
+        {row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
         {Object.entries(run.labels).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
         {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
         {run.forkedFrom && row('Forked from', <Link to="/runs/$id" params={{ id: run.forkedFrom.run }}>{run.forkedFrom.run}</Link>)}

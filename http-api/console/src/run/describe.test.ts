@@ -1,9 +1,14 @@
 import { expect, it } from 'vitest'
-import { formatMessage } from './describe'
+import { formatError, formatMessage } from './describe'
 
 it('formats timestamps and principals and leaves other text unchanged', () => {
   const soon = new Date()
   soon.setHours(23, 59, 0, 0)
   expect(formatMessage(`waits for role:compliance-officer until ${soon.toISOString()}`)).toBe('Waits for anyone with the role compliance-officer until 23:59.')
   expect(formatMessage('the tool http:get answered 500.')).toBe('The tool http:get answered 500.')
+})
+
+it('titles a budget refusal by its code', () => {
+  expect(formatError({ title: 'Communication error', detail: 'budget tiny has a limit', code: 'budget_exceeded' })).toBe('Refused by a budget: budget tiny has a limit.')
+  expect(formatError({ title: 'Communication error', code: 'rate_limited' })).toBe('Communication error.')
 })

@@ -3,6 +3,7 @@ import { formatRequester, name, votes } from '../pages/decision'
 import { moment, span } from '../ui/time'
 import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
+import { mayRepeat } from './notices'
 
 export type Run = Schemas['Run']
 type Approval = Schemas['Approval']
@@ -13,7 +14,7 @@ export const pointer = ({ path }: { path: readonly (string | number)[] }) => pat
 export const stepHeading = (pointer: string) => heading(pointer.split('/').at(-1)?.replaceAll('~1', '/').replaceAll('~0', '~') ?? '')
 
 /** Describes the status of a run as a page title and an explanatory sentence. */
-export function describeStatus(run: Run, approval: Approval | undefined, now: number): { title: string; lead: string } {
+export function describeStatus(run: Run, approval: Approval | undefined, now: number, hasWarnings = false): { title: string; lead: string } {
   const took = run.endedAt ? span(Date.parse(run.endedAt) - Date.parse(run.startedAt)) : ''
   const hold = run.waitingFor.find(({ kind }) => kind === 'outcome') ?? run.waitingFor.find(({ kind }) => kind === 'approval') ?? run.waitingFor[0]
   switch (run.status) {
@@ -24,7 +25,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'pending': return { title: 'Starting', lead: '' }
     case 'running': case 'waiting': break
   }
-  if (!hold) return { title: run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. No action is needed.` }
+  if (!hold) return { title: run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
     case 'approval': {
@@ -45,7 +46,8 @@ const at = (time: string) => { const said = moment(time); return /^\d/.test(said
 /** Formats the timestamps and principals in a gateway message for display. */
 export const formatMessage = (text: string) => sentence(text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
 export const sentence = (text: string) => (text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?”]$/.test(text) ? '' : '.'}`)
-export const formatError = (error: Fault | undefined) => (error ? sentence([error.title, error.detail].filter(Boolean).join(': ')) : '')
+/** Formats an error. A budget refusal is stored with the title of a communication error, because workflows may filter on that title. */
+export const formatError = (error: Fault | undefined) => (error ? sentence([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, error.detail].filter(Boolean).join(': ')) : '')
 function describeCompensation({ compensation: it }: Run): string {
   if (!it) return ''
   if (it.failed.length > 0) return ` ${joinWords(it.failed.map(({ task }) => `“${stepHeading(task)}”`))} could not be undone.`
@@ -94,7 +96,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'job.opened': return say('opened the job')
     case 'job.asked': case 'job.delivered': return null
     case 'job.recalled': return say(`replayed the call to ${text('target')} from the journal`)
-    case 'job.noticed': return say(`could not tell a restart from a second request for ${text('target')}`)
+    case 'job.noticed': return say(mayRepeat(data) ? `allowed another equal call to ${text('target')}, so the work may have been done twice` : `did not call ${text('target')} again and returned the result of an equal, earlier call`)
     case 'job.ended': return say('ended the job')
     case 'model.called': return say(`called the model ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'model.returned': case 'tool.returned': return say('received the result')

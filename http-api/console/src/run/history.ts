@@ -6,7 +6,7 @@ export type HistoryEvent = Omit<Schemas['HistoryEvent'], 'data'> & { data: Recor
 
 /** The state of a step. Steps are keyed by JSON pointer. */
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
-export interface Fault { title?: string; detail?: string; status?: number }
+export interface Fault { title?: string; detail?: string; status?: number; code?: string }
 
 /** An external call, identified by its idempotency key. */
 export interface Call { key: string; task: string; target: string; agent: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }

@@ -5,6 +5,7 @@ import { ApiError } from '../api/gateway'
 import { heading } from '../workflow/names'
 import { ActionDialog } from './ActionDialog'
 import css from './Dialog.module.css'
+import { formatFieldError } from './fieldError'
 
 export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Marks a multi-line field as prose instead of code. */ prose?: boolean; options?: string[] }
 export type FormValues = Record<string, string>
@@ -16,7 +17,7 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
   const values = Object.fromEntries(fields.map(({ name, value = '' }) => [name, filled[name] ?? value]))
   const run = useMutation({ mutationFn: () => send(values), onSuccess: (answer) => { fill({}); done?.(answer); return cache.invalidateQueries() } })
   const faults = run.error instanceof ApiError ? (run.error.problem.errors ?? []) : []
-  const about = (name: string) => faults.filter(({ pointer }) => pointer.split('/')[1] === name).map(({ pointer, message }) => (pointer.split('/').length > 2 ? `${pointer}: ${message}` : message)).join('; ')
+  const about = (name: string, label: string) => faults.filter(({ pointer }) => pointer.split('/')[1] === name).map((fault) => formatFieldError(label, fault)).reduce((all, next) => (all === '' ? next : `${all}${all.endsWith('.') ? '' : ';'} ${next}`), '')
   const rest = faults.filter(({ pointer }) => !fields.some(({ name }) => pointer.split('/')[1] === name))
   return (
     <ActionDialog button={button} title={title} act={act} run={{ ...run, error: faults.length > 0 ? null : run.error }} ready={fields.every(({ name, needed }) => !needed || values[name]!.trim() !== '')} look={look} stop={stop}>
@@ -24,11 +25,11 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
       {fields.map(({ name, label = heading(name), hint, needed, lines, prose, options }) => options ? (
         <div key={name}><label htmlFor={`field-${name}`}>{label}</label><select id={`field-${name}`} value={values[name]} onChange={(event) => fill({ ...filled, [name]: event.target.value })}>{options.map((option) => <option key={option}>{option}</option>)}</select></div>
       ) : (
-        <TextField key={name} value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} isRequired={!!needed} validationBehavior="aria" isInvalid={about(name) !== ''}>
+        <TextField key={name} value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} isRequired={!!needed} validationBehavior="aria" isInvalid={about(name, label) !== ''}>
           <Label>{label} {!needed && <span>optional</span>}</Label>
           {lines ? <TextArea rows={lines} className={prose ? '' : css.code!} spellCheck={!!prose} /> : <Input />}
           {hint && <Text slot="description" className="quiet">{hint}</Text>}
-          {about(name) && <p className={css.fault}>{about(name)}</p>}
+          {about(name, label) && <p className={css.fault}>{about(name, label)}</p>}
         </TextField>
       ))}
       {rest.length > 0 && <ul className={css.fault}>{rest.map(({ pointer, message }) => <li key={pointer + message}>{pointer}: {message}</li>)}</ul>}

@@ -6,6 +6,9 @@ import type { Section } from './Track'
 export type Line = Schemas['RunLine']
 export type Definition = { document?: { title?: string; name?: string }; do?: Record<string, unknown>[] }
 
+/** The namespace of the workflows that run jobs and standalone calls. They cannot be edited. */
+export const BUILT_IN_NAMESPACE = 'signalbox'
+
 /** Parses the kind and step pointer of everything that a run is waiting for. */
 const holds = (line: Line) => line.waitingFor.map((hold) => ({ kind: hold.split(' ')[0]!, task: hold.slice(hold.indexOf(' ') + 1) }))
 
@@ -33,7 +36,7 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
 /** Returns the title and subtitle of a run in a list. All jobs share one workflow, so a job's title is its name. */
 export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definition?: Definition): { title: string; subtitle: string } {
   const { job, ...labels } = line.labels
-  if (job && line.workflow.namespace === 'signalbox' && line.workflow.name === 'job') return { title: job, subtitle: about({ id: line.id, labels }) }
+  if (job && line.workflow.namespace === BUILT_IN_NAMESPACE && line.workflow.name === 'job') return { title: job, subtitle: about({ id: line.id, labels }) }
   return { title: definition?.document?.title ?? heading(line.workflow.name), subtitle: about(line) }
 }
 

@@ -53,6 +53,15 @@ record FailClosedScenarios(LiveGateway gateway) {
     admin().put("/v1/access-settings", "{memberDefault: false}").expect(200);
     try {
       member.get("/v1/tools").problem(403);
+      String call = "{model: m, messages: [{role: user, content: a}]}";
+      assertThat(
+              member
+                  .post("/v1/chat/completions", call)
+                  .expect(403)
+                  .json()
+                  .at("/error/message")
+                  .asText())
+          .contains("user:plain has no role that grants a permission", "model:NAME:call");
     } finally {
       admin().put("/v1/access-settings", "{memberDefault: true}").expect(200);
     }

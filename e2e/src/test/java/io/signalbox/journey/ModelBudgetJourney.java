@@ -110,7 +110,7 @@ class ModelBudgetJourney {
         Eventually.get(
             "the budget is exhausted", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(no.problem(429).path("detail").asText())
-        .contains("budget tokens has a limit of 60 tokens");
+        .contains("budget tokens has a limit of 60 tokens", "tokens that the call would reserve");
     assertThat(no.header("Retry-After")).isEmpty();
     client
         .put("/v1/budgets/tokens", "{scope: 'agent:counted', limits: {tokens: 9999}}")
@@ -121,7 +121,7 @@ class ModelBudgetJourney {
     Client.Reply dear =
         Eventually.get("too dear", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(dear.problem(429).path("detail").asText())
-        .contains("budget dollars has a limit of $0.03");
+        .contains("budget dollars has a limit of $0.03", "Set a lower max_tokens");
   }
 
   @Test

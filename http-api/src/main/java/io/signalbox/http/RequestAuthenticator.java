@@ -8,10 +8,12 @@ import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -48,8 +50,24 @@ final class RequestAuthenticator {
     if (principal.isPresent()
         && match.endpoint().access() != Access.EVERYBODY
         && !principal.get().rights().allowsInAnyNamespace(permission)) {
-      throw ProblemException.notPermitted(permission);
+      throw refuse(principal.get(), permission);
     }
+  }
+
+  /**
+   * A role with any permission normally implies the permission for the agent protocols. A caller
+   * without such a role therefore lacks the permission for the model or tool that it calls.
+   */
+  private static ProblemException refuse(Principal principal, String permission) {
+    boolean rolesGrantNothing =
+        principal.rights().sets().stream().findFirst().filter(Set::isEmpty).isPresent();
+    return rolesGrantNothing && Grant.ENDPOINT_ACCESS.covers(permission)
+        ? ProblemException.notPermitted(
+            permission,
+            ("%s has no role that grants a permission. Ask an administrator for the role member, or for a role that"
+                    + " permits the call, such as one with model:NAME:call or tool:NAME:call.")
+                .formatted(principal.id()))
+        : ProblemException.notPermitted(permission);
   }
 
   private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {

@@ -54,7 +54,8 @@ final class DiagnosisMessages {
           "Retry later, or send fewer calls at once. A budget with a rate limit spaces calls out.";
       case RESULT -> "Fix the response at its source or handle it in the workflow, then retry.";
       case POLICY -> "Ask the owner of the policy, or change the workflow. Then retry.";
-      case BUDGET -> "Wait for the budget's next period or have it raised, then retry.";
+      case BUDGET ->
+          "Wait for the budget's next period or have it raised, then retry. A model call with a lower max_tokens needs less of a token or money budget.";
       case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
       case EXPRESSION, RAISED ->
           "Correct the workflow and deploy it as a new version. Then migrate the run to it, or"

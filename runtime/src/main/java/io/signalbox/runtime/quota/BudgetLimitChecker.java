@@ -32,19 +32,27 @@ final class BudgetLimitChecker {
         .or(
             () ->
                 checkTotal(
-                    budget.tokens(),
-                    projected.tokens(),
-                    it -> QuotaAmountFormat.count(it, "token"),
-                    budget,
-                    retryAfter))
+                        budget.tokens(),
+                        projected.tokens(),
+                        it -> QuotaAmountFormat.count(it, "token"),
+                        budget,
+                        retryAfter)
+                    .map(
+                        it ->
+                            explainReservation(
+                                it, max, QuotaAmountFormat.count(max.tokens(), "token"))))
         .or(
             () ->
                 checkTotal(
-                    budget.costMicros(),
-                    projected.costMicros(),
-                    QuotaAmountFormat::dollars,
-                    budget,
-                    retryAfter))
+                        budget.costMicros(),
+                        projected.costMicros(),
+                        QuotaAmountFormat::dollars,
+                        budget,
+                        retryAfter)
+                    .map(
+                        it ->
+                            explainReservation(
+                                it, max, QuotaAmountFormat.dollars(max.costMicros()))))
         .or(
             () ->
                 checkTotal(
@@ -90,6 +98,19 @@ final class BudgetLimitChecker {
                             QuotaAmountFormat.periodSuffix(budget),
                             format.apply(projected)),
                     retryAfter));
+  }
+
+  /** Explains why an unused budget can refuse a model call. Only model calls reserve tokens. */
+  private static Violation explainReservation(
+      Violation violation, QuotaAmounts max, String reserved) {
+    return max.tokens() == 0
+        ? violation
+        : new Violation(
+            violation.code(),
+            ("%s. That total includes %s that the call would reserve for its input and its maximum"
+                    + " output tokens. Set a lower max_tokens, shorten the input or raise the budget.")
+                .formatted(violation.reason(), reserved),
+            violation.retryAfter());
   }
 
   /** Returns the time at which the counter will have recovered from one more call. */

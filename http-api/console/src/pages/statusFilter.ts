@@ -1,0 +1,13 @@
+import type { Search } from './RunFilters'
+
+type StatusFilter = Pick<Search, 'status' | 'waitingFor' | 'hidden'>
+
+const needsPerson = ({ status, waitingFor }: StatusFilter) => waitingFor !== undefined || status === 'suspended'
+
+/** Returns the filter for a selected status. Runs that need a person always include standalone calls. Other statuses include them if the user asked for them. */
+export function selectStatus(before: StatusFilter, selected: StatusFilter): StatusFilter {
+  const { status, waitingFor } = selected
+  const hidden = needsPerson(selected) || (before.hidden === 'true' && !needsPerson(before))
+  // A run can wait in one branch while another branch is running, so `waitingFor` replaces the status.
+  return { status: waitingFor ? undefined : status, waitingFor, hidden: hidden ? 'true' : undefined }
+}

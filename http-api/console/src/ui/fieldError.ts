@@ -1,0 +1,8 @@
+/** Matches the validation messages that continue a sentence whose subject is the field. */
+const PREDICATE = /^(must|may|cannot|is|has|holds|needs|names|contains|does) /
+
+/** Formats one of the gateway's validation errors for display beside its field. */
+export function formatFieldError(label: string, { pointer, message }: { pointer: string; message: string }): string {
+  if (pointer.split('/').length > 2) return `${pointer}: ${message}`
+  return PREDICATE.test(message) ? `The field “${label}” ${message.replace(/\.?$/, '.')}` : message
+}
