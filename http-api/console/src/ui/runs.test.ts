@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { about, captions } from './runs'
+import { about, captions, sections } from './runs'
 
 it('shows a short run ID in full and only the end of a long one', () => {
   expect(about({ id: 'refund-1003', labels: {} })).toBe('Run refund-1003')
@@ -11,4 +11,8 @@ it('titles a job with its name and any other run with its workflow', () => {
   const definition = { document: { title: 'Shared title' } }
   expect(captions(run('signalbox', 'job'), definition)).toEqual({ title: 'nightly', subtitle: 'Run nightly.job' })
   expect(captions(run('billing', 'refund'), definition)).toEqual({ title: 'Shared title', subtitle: 'nightly' })
+})
+
+it('labels a paused run that waits for nothing else as paused', () => {
+  expect(sections({ status: 'suspended', waitingFor: [] } as never, undefined)).toEqual([{ name: 'Paused', state: 'waits' }])
 })

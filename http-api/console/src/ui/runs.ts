@@ -27,7 +27,7 @@ export function stateOf(line: Line): State {
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
   const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
   const state = stateOf(line)
-  if (at.length === 0 && state !== 'done') return [{ name: line.status === 'cancelled' ? 'Cancelled' : STATE_LABELS[state], state }]
+  if (at.length === 0 && state !== 'done') return [{ name: line.status === 'cancelled' ? 'Cancelled' : line.status === 'suspended' ? 'Paused' : STATE_LABELS[state], state }]
   if (state === 'done') return steps.map((name) => ({ name, state: 'done' }))
   const now = Math.max(...at.map((pointer) => Number(/^\/do\/(\d+)/.exec(pointer)?.[1] ?? 0)), 0)
   return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
