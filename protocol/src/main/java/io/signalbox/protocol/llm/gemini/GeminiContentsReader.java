@@ -2,6 +2,7 @@ package io.signalbox.protocol.llm.gemini;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
@@ -105,8 +106,26 @@ final class GeminiContentsReader {
       ids.startModelTurn();
     }
     GeminiModelTurnReader reader = new GeminiModelTurnReader(ids);
-    parts.forEach(it -> reader.read(it, StreamDecoder.Listener.NONE));
+    withWholeCalls(parts).forEach(it -> reader.read(it, StreamDecoder.Listener.NONE));
     return new Prompt.Turn(Prompt.Role.ASSISTANT, reader.finish());
+  }
+
+  /** A client may have kept the pieces of a streamed call, so they are read as that stream. */
+  private static List<? extends JsonNode> withWholeCalls(List<ObjectNode> parts) {
+    if (parts.stream().noneMatch(it -> GeminiPartialCall.isPiece(it.path("functionCall")))) {
+      return parts;
+    }
+    ObjectNode chunk = Json.object();
+    ObjectNode candidate = chunk.putArray("candidates").addObject().put("finishReason", "STOP");
+    candidate.putObject("content").putArray("parts").addAll(parts);
+    GeminiStreamDecoder decoder = new GeminiStreamDecoder();
+    var _ = decoder.accept("", chunk, StreamDecoder.Listener.NONE);
+    if (decoder.error().isPresent()) {
+      throw RefusalException.invalid(
+          decoder.error().get().at("/error/message").asText()
+              + " Send the whole call with 'args' in 'contents'.");
+    }
+    return GeminiFields.list(decoder.body().at("/candidates/0/content/parts"));
   }
 
   private Stream<ContentBlock> readUserPart(ObjectNode part) {

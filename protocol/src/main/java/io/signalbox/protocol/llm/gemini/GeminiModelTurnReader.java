@@ -84,7 +84,8 @@ final class GeminiModelTurnReader {
   private ContentBlock readData(String kind, JsonNode part) {
     JsonNode data = GeminiFields.get(part, kind);
     String name = GeminiFields.get(data, "name").asText();
-    if (kind.equals("functionCall") && !name.isEmpty()) {
+    // A piece lacks arguments, so no client may execute it as a call.
+    if (kind.equals("functionCall") && !name.isEmpty() && !GeminiPartialCall.isPiece(data)) {
       JsonNode arguments = GeminiFields.get(data, "args");
       return new ContentBlock.ToolCall(
           ids.open(GeminiFields.get(data, "id").asText(), name),

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +31,7 @@ final class GeminiStreamDecoder implements StreamDecoder {
   private boolean onlyTextSoFar = true;
   private Optional<JsonNode> error = Optional.empty();
 
-  private record Part(ObjectNode fields, StringBuilder text) {
+  private record Part(ObjectNode fields, StringBuilder text, Optional<GeminiPartialCall> pieces) {
     boolean isContinuedBy(JsonNode next) {
       boolean isThought = GeminiParts.isThought(fields);
       return fields.has("text")
@@ -41,11 +43,16 @@ final class GeminiStreamDecoder implements StreamDecoder {
     }
 
     ObjectNode toJson() {
+      if (pieces.isPresent()) {
+        return pieces.get().toJson();
+      }
       return text.isEmpty() ? fields.deepCopy() : fields.deepCopy().put("text", text.toString());
     }
   }
 
-  private record Candidate(ObjectNode fields, List<Part> parts) {}
+  /** The open call is the one whose further pieces are awaited. There is at most one. */
+  private record Candidate(
+      ObjectNode fields, List<Part> parts, Deque<GeminiPartialCall> openCall) {}
 
   @Override
   public Release accept(String type, JsonNode data, Listener listener) {
@@ -71,22 +78,34 @@ final class GeminiStreamDecoder implements StreamDecoder {
         });
     boolean isHeld = false;
     for (JsonNode chunk : GeminiFields.list(data.path("candidates"))) {
-      isHeld |= acceptCandidate(chunk, listener);
+      try {
+        isHeld |= acceptCandidate(chunk, listener);
+      } catch (GeminiPartialCall.InvalidPieceException e) {
+        error =
+            Optional.of(
+                Json.object()
+                    .set("error", Json.object().put("code", 502).put("message", e.getMessage())));
+        return Release.NEVER;
+      }
     }
     return isHeld || isComplete() ? Release.AFTER_JOURNAL : Release.NOW;
   }
 
   /** Returns whether the chunk has a function call or a finish reason. */
-  private boolean acceptCandidate(JsonNode chunk, Listener listener) {
+  private boolean acceptCandidate(JsonNode chunk, Listener listener)
+      throws GeminiPartialCall.InvalidPieceException {
     int index = chunk.path("index").asInt();
     Candidate candidate =
-        candidates.computeIfAbsent(index, _ -> new Candidate(Json.object(), new ArrayList<>()));
+        candidates.computeIfAbsent(
+            index, _ -> new Candidate(Json.object(), new ArrayList<>(), new ArrayDeque<>()));
     chunk.forEachEntry((name, value) -> merge(candidate.fields(), name, value));
     boolean isHeld = !GeminiProviderCodec.finishReason(chunk).isEmpty();
     for (JsonNode written : GeminiFields.list(chunk.path("content").path("parts"))) {
       if (written instanceof ObjectNode part) {
         isHeld |= GeminiFields.get(part, "functionCall").isObject();
-        append(candidate.parts(), part);
+        if (!appendCallPiece(candidate, part)) {
+          append(candidate.parts(), part);
+        }
         // Other parts are written after the stream, so whatever follows them must wait too.
         onlyTextSoFar &= index != 0 || GeminiParts.kind(part).equals("text");
         if (index == 0 && onlyTextSoFar) {
@@ -94,7 +113,31 @@ final class GeminiStreamDecoder implements StreamDecoder {
         }
       }
     }
+    if (!candidate.openCall().isEmpty() && GeminiProviderCodec.finishReason(chunk).equals("STOP")) {
+      candidate.openCall().remove().close();
+    }
     return isHeld;
+  }
+
+  /** Returns whether the part belongs to a function call that is streamed in pieces. */
+  private static boolean appendCallPiece(Candidate candidate, ObjectNode part)
+      throws GeminiPartialCall.InvalidPieceException {
+    JsonNode piece = GeminiFields.get(part, "functionCall");
+    if (!piece.isObject()) {
+      return false;
+    }
+    if (candidate.openCall().isEmpty()) {
+      if (!GeminiPartialCall.isPiece(piece)) {
+        // An empty piece may follow a call that has already ended.
+        return piece.isEmpty() && part.size() == 1;
+      }
+      GeminiPartialCall call = new GeminiPartialCall();
+      candidate.openCall().add(call);
+      candidate.parts().add(new Part(Json.object(), new StringBuilder(), Optional.of(call)));
+    }
+    candidate.openCall().element().add(part);
+    candidate.openCall().removeIf(it -> !it.isOpen());
+    return true;
   }
 
   private static void merge(ObjectNode candidate, String name, JsonNode value) {
@@ -122,7 +165,7 @@ final class GeminiStreamDecoder implements StreamDecoder {
     if (!parts.isEmpty() && parts.getLast().isContinuedBy(part)) {
       parts.getLast().text().append(text);
     } else if (parts.isEmpty() || part.size() > 1 || !part.has("text") || !text.isEmpty()) {
-      parts.add(new Part(part, new StringBuilder(text)));
+      parts.add(new Part(part, new StringBuilder(text), Optional.empty()));
     }
   }
 
