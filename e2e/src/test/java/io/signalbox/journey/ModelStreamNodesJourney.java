@@ -233,6 +233,13 @@ class ModelStreamNodesJourney {
     assertThat(readAll(response)).containsSubsequence("first", "stream_interrupted");
     again.rest().complete("again");
     assertThat(readAll(PausingModel.ask(api(), path, STREAM).get())).contains("firstagain");
+    Eventually.get(
+        "the lost attempt and its repetition are logged",
+        () -> api().get("/v1/model-calls?run=" + loss + ".job").json().findValuesAsText("status"),
+        it ->
+            it.size() == 2
+                && it.getFirst().equals("200")
+                && (it.getLast().equals("598") || !loss.startsWith("killed")));
     process(node).ended();
     start(node);
     settledUsage();

@@ -2522,7 +2522,7 @@ components:
         costMicros: {type: integer, description: The cost in millionths of a US dollar.}
         cacheWriteTokens: {type: integer}
         reasoningTokens: {type: integer}
-        unpricedCalls: {type: integer, description: "The part of `calls` that is missing from the cost, because the model had no price."}
+        unpricedCalls: {type: integer, description: "The part of `calls` that is missing from the cost, because the model had no price or the call was lost with its node."}
         failedCalls: {type: integer, description: The calls that failed without consuming a token. They are not part of `calls`.}
     ModelCall:
       type: object
@@ -2539,7 +2539,7 @@ components:
         passthrough: {type: boolean, description: Whether the provider spoke the same API.}
         requestedModel: {type: string, description: The model or route as the caller named it.}
         model: {type: string}
-        status: {type: integer, description: An HTTP status. 499 means that the client disconnected or the call was cancelled.}
+        status: {type: integer, description: An HTTP status. 499 means that the client disconnected or the call was cancelled. 598 means that the call was lost with its node.}
         errorCode: {type: string}
         latencyMs: {type: integer}
         firstTokenMs: {type: integer}
@@ -2548,7 +2548,7 @@ components:
         cacheWriteTokens: {type: integer}
         outputTokens: {type: integer}
         reasoningTokens: {type: integer}
-        costMicros: {type: integer, description: The cost in millionths of a US dollar. Absent if the model has no price.}
+        costMicros: {type: integer, description: The cost in millionths of a US dollar. Absent if the model has no price or the call was lost.}
         priced: {type: boolean}
         tags: {type: object, additionalProperties: {type: string}}
     Thread:

@@ -12,8 +12,10 @@ import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** An event in an agent session. Released events may only gain optional fields. */
@@ -106,6 +108,20 @@ public sealed interface SessionEvent {
       return claimed
           .map(text -> withMessage(text.isTextual() ? text.textValue() : text.toString()))
           .orElse(this);
+    }
+
+    /** Returns the origin under which the model calls for this message are logged. */
+    public ModelCallRecord.Origin callOrigin() {
+      return new ModelCallRecord.Origin(
+          run.tenant(),
+          Optional.of(run.id()),
+          origin.map(MessageOrigin::startedBy).orElse("unknown"),
+          origin
+              .flatMap(it -> it.namespaces().stream().findFirst())
+              .orElse(MessageOrigin.SYSTEM_NAMESPACE),
+          Optional.of(agent.name()),
+          agent.model(),
+          Map.of());
     }
 
     /** Returns a copy with another message text. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param id unique; recording the same id again changes nothing
  * @param request the stored request, for a call through a model endpoint
  * @param model {@code provider/model}, or the requested name if no model was chosen
- * @param costMicros absent if the model has no price
+ * @param costMicros absent if the model has no price or the attempt was lost
  */
 public record ModelCallRecord(
     String id,
@@ -25,6 +25,9 @@ public record ModelCallRecord(
     Result result,
     TokenUsage usage,
     Optional<Long> costMicros) {
+
+  /** The status of an attempt that was lost with its node, so that its usage is unknown. */
+  public static final int LOST_STATUS = 598;
 
   /**
    * On whose behalf a call was made.

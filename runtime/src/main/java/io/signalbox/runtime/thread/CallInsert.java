@@ -39,8 +39,13 @@ final class CallInsert {
           response_held boolean, generation bigint, response bytea
           """);
 
-  static final String SQL =
-      """
+  static final String SQL = sql(SHARD);
+
+  private final ColumnArrays calls = new ColumnArrays(CALLS);
+
+  /** Returns the statement that counts the calls in this shard of the totals. */
+  static String sql(int shard) {
+    return """
       with accepted as materialized (
           select * from (%1$s) c
           where c.generation is null or (select true from model_thread t
@@ -53,13 +58,12 @@ final class CallInsert {
         counted as (%4$s)
       select n from accepted
       """
-          .formatted(
-              CALLS.query(),
-              COPIED,
-              UsageTotals.CALL_COLUMNS,
-              UsageTotals.addToShard("logged", SHARD));
-
-  private final ColumnArrays calls = new ColumnArrays(CALLS);
+        .formatted(
+            CALLS.query(),
+            COPIED,
+            UsageTotals.CALL_COLUMNS,
+            UsageTotals.addToShard("logged", shard));
+  }
 
   static UUID responseKey(String tenant, String thread, String responseId) {
     return ThreadDigests.of(tenant, thread, responseId);

@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.UsageQuery;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,8 +18,14 @@ import java.util.stream.IntStream;
 
 /** The SQL that adds calls to usage totals, and the query of those totals. */
 final class UsageTotals {
-  /** A call that failed without consuming a token counts only as a failed call. */
-  private static final String COUNTED = "(status = 200 or input_tokens + output_tokens > 0)";
+  /**
+   * A call that failed without consuming a token counts only as a failed call. A lost call counts
+   * as a call, as it does in the budgets.
+   */
+  private static final String COUNTED =
+      "(status = 200 or input_tokens + output_tokens > 0 or (cost_micros is null and status = "
+          + ModelCallRecord.LOST_STATUS
+          + "))";
 
   /** The columns of the totals in the order of {@link UsageQuery#TOTALS}, with one call's share. */
   private static final List<Map.Entry<String, String>> TOTALS =

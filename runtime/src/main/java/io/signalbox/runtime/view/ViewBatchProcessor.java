@@ -123,7 +123,7 @@ final class ViewBatchProcessor {
     ParallelSliceProcessor.PendingWrites entries = readers.write(slices, connection, from);
     startedAt = System.nanoTime();
     for (ViewSlice slice : slices) {
-      slice.store(connection);
+      slice.store(connection, keys);
       slice.headAdvances().forEach(heads::advance);
     }
     Position last = rows.getLast().position();

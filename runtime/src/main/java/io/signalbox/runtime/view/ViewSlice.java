@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.AuditEntryWriter;
 import io.signalbox.runtime.audit.ChainLink;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.view.ChainHeadTracker.Advance;
 import io.signalbox.runtime.view.WakeProjection.Wake;
 import java.sql.Connection;
@@ -46,6 +47,7 @@ final class ViewSlice {
   private final AgentUsageProjection spending = new AgentUsageProjection();
   private final SessionListProjection sessions = new SessionListProjection();
   private final RunFailureProjection failures = new RunFailureProjection();
+  private final LostModelCallProjection lostCalls = new LostModelCallProjection();
   private final RunViewTables.PreparedRows runRows;
 
   /**
@@ -135,6 +137,7 @@ final class ViewSlice {
       notifications.apply(runId, batch, current, after);
     }
     erasures.add(row, batch);
+    lostCalls.add(row, batch);
     entries.addRunRow(id, row.sequenceNumber(), batch, startedBy);
     if (!isSkipped) {
       failures.add(runId, batch);
@@ -148,6 +151,7 @@ final class ViewSlice {
     headAdvances.add(Advance.to(row, batch.previous(), ""));
     references.add(row, batch.claims());
     spending.add(session, batch);
+    lostCalls.add(row, batch);
     sessions.add(session, batch);
     wakes.put(row.persistenceId(), WakeProjection.of(row.entityId(), row.sequenceNumber(), batch));
     if (erasures.add(row, batch)
@@ -178,12 +182,13 @@ final class ViewSlice {
   }
 
   /** Writes all views except the audit entries. */
-  void store(Connection connection) throws SQLException {
+  void store(Connection connection, ContentKeyStore keys) throws SQLException {
     subscriptions.store(connection);
     new RunViewTables(connection).store(runRows);
     new WakeTableWriter(connection).store(wakes.values());
     failures.store(connection);
     spending.store(connection);
+    lostCalls.store(connection, keys);
     sessions.store(connection);
     notifications.store(connection);
     references.store(connection);

@@ -5,7 +5,6 @@ import io.signalbox.agents.model.provider.ModelClient;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.llm.ModelApi;
@@ -15,7 +14,6 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -67,17 +65,7 @@ public record AgentCallLogger(
         answer instanceof ModelAnswer.Failed it ? Optional.of(it) : Optional.empty();
     return new ModelCallRecord(
         UUID.randomUUID().toString(),
-        new ModelCallRecord.Origin(
-            message.run().tenant(),
-            Optional.of(message.run().id()),
-            message.origin().map(MessageOrigin::startedBy).orElse("unknown"),
-            message
-                .origin()
-                .flatMap(it -> it.namespaces().stream().findFirst())
-                .orElse(MessageOrigin.SYSTEM_NAMESPACE),
-            Optional.of(message.agent().name()),
-            message.agent().model(),
-            Map.of()),
+        message.callOrigin(),
         Optional.empty(),
         ModelApi.CHAT,
         request.agent().model(),

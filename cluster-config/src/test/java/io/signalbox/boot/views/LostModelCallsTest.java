@@ -1,0 +1,183 @@
+package io.signalbox.boot.views;
+
+import static io.signalbox.boot.views.TestJournalWriter.BEGIN;
+import static io.signalbox.boot.views.TestJournalWriter.turn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.storage.Database;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks which journals make the views log a model call as lost. */
+class LostModelCallsTest {
+  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  private static final String THREAD = "1".repeat(32);
+  private static final String DIGEST = "2".repeat(32);
+
+  @Test
+  void eachLostAttemptIsLoggedAndCountedOnce() throws Exception {
+    try (HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl(DATABASE.url());
+      pool.setUsername(DATABASE.user());
+      pool.setPassword(DATABASE.password());
+      try (Connection connection = pool.getConnection();
+          ViewsHarness views =
+              new ViewsHarness(new Database(pool, Executors.newVirtualThreadPerTaskExecutor()))) {
+        writeRuns(connection);
+        writeSession(connection);
+        views.reader();
+        views.caughtUp();
+        assertThat(
+                query(
+                    connection,
+                    """
+            select concat_ws(' ', run, extract(second from started_at)::int, caller, namespace, agent, api, model,
+              error_code, tags ->> 'team', left(thread::text, 4))
+            from model_call where status = 598 order by 1"""))
+            .containsExactly(
+                "agent 2 unknown signalbox ada chat openai/m node_lost",
+                "twice 2 user:ada shop anthropic openai/m node_lost blue 1111",
+                "twice 3 user:ada shop anthropic openai/m node_lost blue 1111");
+        assertThat(
+                query(
+                    connection,
+                    "select concat_ws(' ', sum(calls), sum(unpriced_calls), sum(failed_calls), sum(cost_micros)) from model_usage"))
+            .containsExactly("3 3 0 0");
+      }
+    }
+  }
+
+  private static void writeRuns(Connection connection) throws SQLException {
+    RunEvent lost = unknown(ErrorCode.NODE_LOST);
+    RunEvent[] first = {sent(CallKind.MODEL, 1, false)};
+    RunEvent[] again = {lost, sent(CallKind.MODEL, 2, false)};
+    writeRun(connection, "twice", first, again, new RunEvent[] {lost}, new RunEvent[] {lost});
+    writeRun(connection, "cancelled", first, new RunEvent[] {unknown(ErrorCode.OUTCOME_UNKNOWN)});
+    writeRun(
+        connection, "http", new RunEvent[] {sent(CallKind.HTTP, 1, false)}, new RunEvent[] {lost});
+    writeRun(
+        connection, "count", new RunEvent[] {sent(CallKind.MODEL, 1, true)}, new RunEvent[] {lost});
+    writeRun(connection, "logged", first, again);
+    var _ =
+        query(
+            connection,
+            """
+        insert into model_call (started_at, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
+          output_tokens, reasoning_tokens, latency_ms, status, passthrough, request, id, tenant, run, caller,
+          namespace, api, requested_model, model, tags)
+        values ('%s', 1, 0, 0, 0, 1, 0, 1, 200, true, '%s', 'id', 't', 'logged', 'c', 'n', 'chat', 'm', 'm', '{}')
+        returning id"""
+                .formatted(BEGIN.plusMillis(2500), DIGEST));
+  }
+
+  private static void writeRun(Connection connection, String id, RunEvent[]... rows)
+      throws SQLException {
+    TestJournalWriter.write(connection, "t|" + id, 1, TestJournalWriter.begin());
+    for (int i = 0; i < rows.length; i++) {
+      TestJournalWriter.write(
+          connection, "t|" + id, i + 2, turn(i + 2, RunStatus.RUNNING, rows[i]));
+    }
+  }
+
+  private static void writeSession(Connection connection) throws SQLException {
+    AgentDefinition agent =
+        new AgentDefinition(
+            "ada",
+            "",
+            "",
+            "",
+            "openai/m",
+            List.of(),
+            Optional.empty(),
+            AgentDefinition.Limits.STANDARD,
+            Optional.empty());
+    List<SessionEvent> events =
+        List.of(
+            new SessionEvent.MessageReceived(
+                "k",
+                new RunId("t", "agent"),
+                1,
+                agent,
+                List.of(),
+                "Hi",
+                Json.object(),
+                Optional.empty()),
+            new SessionEvent.ModelAsked("k", 1),
+            new SessionEvent.ModelAsked("k", 2),
+            new SessionEvent.ModelAsked("k", 2, Optional.empty(), true));
+    for (int i = 0; i < events.size(); i++) {
+      TestJournalWriter.write(
+          connection,
+          "session|t|ada|s",
+          i + 1,
+          "session-turn",
+          new SessionEventBatch(BEGIN.plusSeconds(i), "", List.of(events.get(i)), true));
+    }
+  }
+
+  private static RunEvent sent(CallKind kind, int attempt, boolean countsTokens) {
+    ModelCallReference reference =
+        new ModelCallReference(
+            ModelApi.ANTHROPIC,
+            new StoredRequest(THREAD, DIGEST),
+            "exchange",
+            "node",
+            ModelCallReference.Delivery.JOB,
+            true,
+            countsTokens,
+            Map.of("team", "blue"));
+    return new RunEvent.CallDispatched(
+        2,
+        "/do/0/ask",
+        "k",
+        attempt,
+        kind,
+        "openai/m",
+        Json.object().set("request", reference.toRequest()),
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT,
+        BEGIN,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static RunEvent unknown(ErrorCode code) {
+    return new RunEvent.CallUnknown(
+        2, "/do/0/ask", "k", OnUnknownOutcome.IDEMPOTENT, "", code.asField());
+  }
+
+  private static List<String> query(Connection connection, String sql) throws SQLException {
+    List<String> values = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      while (row.next()) {
+        values.add(row.getString(1));
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,227 @@
+package io.signalbox.runtime.view;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.thread.LostCallLog;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Logs the model calls that were in flight on a node that stopped. An executor logs a call when it
+ * ends, so these are reconstructed from the journal. Nothing is read or written unless a run or a
+ * session has recorded such a loss.
+ */
+final class LostModelCallProjection {
+  private static final int FETCH_SIZE = 8;
+
+  /** The text search only spares parsing the rows that cannot have the wanted event. */
+  private static final String EARLIER_ROWS =
+      """
+      select event_payload from event_journal
+      where persistence_id = ? and sequence_number < ?
+        and exists (select from unnest(cast(? as text[])) word
+          where position(convert_to(word, 'UTF8') in event_payload) > 0)
+      order by sequence_number desc
+      """;
+
+  private final List<Loss> losses = new ArrayList<>();
+
+  /** The row that records the loss of the call, or of the session's message, with this key. */
+  private record Loss(StoredJournalRow row, String key, Instant at) {}
+
+  private record Owner(String caller, String namespace) {}
+
+  private record Dispatch(RunEventBatch batch, RunEvent.CallDispatched event) {}
+
+  void add(StoredJournalRow row, RunEventBatch batch) {
+    for (RunEvent event : batch.facts()) {
+      if (event instanceof RunEvent.CallUnknown it && mayBeLostModelCall(it, batch)) {
+        losses.add(new Loss(row, it.key(), batch.at()));
+      }
+    }
+  }
+
+  /** A call that its run cancels is unknown too, but its executor is alive and logs it. */
+  private static boolean mayBeLostModelCall(RunEvent.CallUnknown unknown, RunEventBatch batch) {
+    return batch.copiedFrom().isEmpty()
+        && dispatch(batch, unknown.key())
+            .map(repetition -> repetition.event().kind() == CallKind.MODEL)
+            .orElseGet(() -> unknown.errorCode() == ErrorCode.NODE_LOST);
+  }
+
+  void add(StoredJournalRow row, SessionEventBatch batch) {
+    for (SessionEvent event : batch.facts()) {
+      if (event instanceof SessionEvent.ModelAsked it && it.again()) {
+        losses.add(new Loss(row, it.key(), batch.at()));
+      }
+    }
+  }
+
+  void store(Connection connection, ContentKeyStore keys) throws SQLException {
+    for (Loss loss : losses) {
+      String id = loss.row().persistenceId();
+      History history =
+          new History(
+              connection,
+              loss,
+              Optional.ofNullable(keys.lookUp(connection, List.of(id)).ciphers().get(id)));
+      Optional<ModelCallRecord> call =
+          UnreadableRows.read(
+                  "event_journal",
+                  id,
+                  () ->
+                      loss.row().manifest().equals(ViewSlice.RUN)
+                          ? runCall(history, loss)
+                          : agentCall(history, loss))
+              .flatMap(Function.identity());
+      if (call.isPresent()) {
+        LostCallLog.add(connection, call.get(), loss.at());
+      }
+    }
+  }
+
+  private static Optional<ModelCallRecord> runCall(History history, Loss loss) throws SQLException {
+    Optional<Dispatch> sent =
+        history
+            .findLast(RunEventBatch.class, it -> dispatch(it, loss.key()), loss.key())
+            .filter(it -> it.event().kind() == CallKind.MODEL && it.batch().copiedFrom().isEmpty());
+    Optional<ModelCallReference> reference =
+        sent.flatMap(it -> ModelCallReference.find(it.event().arguments().path("request")));
+    if (sent.isEmpty() || reference.filter(ModelCallReference::countsTokens).isPresent()) {
+      return Optional.empty();
+    }
+    Owner owner =
+        history
+            .findLast(
+                RunEventBatch.class, LostModelCallProjection::owner, "runStarted", "runForked")
+            .orElseThrow();
+    RunId run = RunId.parse(loss.row().entityId());
+    return Optional.of(
+        toRecord(
+            loss,
+            new ModelCallRecord.Origin(
+                run.tenant(),
+                Optional.of(run.id()),
+                owner.caller(),
+                owner.namespace(),
+                Optional.empty(),
+                sent.get().event().target(),
+                reference.map(ModelCallReference::tags).orElse(Map.of())),
+            reference,
+            sent.get().batch().at()));
+  }
+
+  private static Optional<Dispatch> dispatch(RunEventBatch batch, String key) {
+    return events(batch.facts(), RunEvent.CallDispatched.class)
+        .filter(it -> it.key().equals(key))
+        .findFirst()
+        .map(it -> new Dispatch(batch, it));
+  }
+
+  private static Optional<Owner> owner(RunEventBatch batch) {
+    return Stream.concat(
+            events(batch.facts(), RunEvent.RunForked.class)
+                .map(it -> new Owner(it.by(), it.workflow().namespace())),
+            events(batch.facts(), RunEvent.RunStarted.class)
+                .map(it -> new Owner(it.startedBy(), it.workflow().namespace())))
+        .findFirst();
+  }
+
+  private static Optional<ModelCallRecord> agentCall(History history, Loss loss)
+      throws SQLException {
+    Optional<Instant> askedAt =
+        history.findLast(
+            SessionEventBatch.class,
+            batch -> event(batch, SessionEvent.ModelAsked.class, loss.key()).map(_ -> batch.at()),
+            loss.key());
+    return history
+        .findLast(
+            SessionEventBatch.class,
+            batch -> event(batch, SessionEvent.MessageReceived.class, loss.key()),
+            loss.key())
+        .filter(it -> !it.agent().model().startsWith("a2a/")) // A remote agent is not a model.
+        .map(it -> toRecord(loss, it.callOrigin(), Optional.empty(), askedAt.orElse(loss.at())));
+  }
+
+  private static <T extends SessionEvent> Optional<T> event(
+      SessionEventBatch batch, Class<T> type, String key) {
+    return events(batch.facts(), type).filter(it -> it.key().equals(key)).findFirst();
+  }
+
+  private static <T> Stream<T> events(List<?> events, Class<T> type) {
+    return events.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  /** The id depends only on the attempt, so that no attempt is counted twice. */
+  private static ModelCallRecord toRecord(
+      Loss loss,
+      ModelCallRecord.Origin origin,
+      Optional<ModelCallReference> reference,
+      Instant startedAt) {
+    String attempt = loss.row().persistenceId() + "\n" + loss.key() + "\n" + startedAt;
+    return new ModelCallRecord(
+        UUID.nameUUIDFromBytes(attempt.getBytes(StandardCharsets.UTF_8)).toString(),
+        origin,
+        reference.map(ModelCallReference::stored),
+        reference.map(ModelCallReference::api).orElse(ModelApi.CHAT),
+        origin.requestedModel(),
+        new ModelCallRecord.Result(
+            ModelCallRecord.LOST_STATUS,
+            ErrorCode.NODE_LOST.asField(),
+            startedAt,
+            Duration.ZERO,
+            Optional.empty(),
+            false),
+        TokenUsage.NONE,
+        Optional.empty());
+  }
+
+  /** The rows of an entity that precede a loss. */
+  private record History(Connection connection, Loss loss, Optional<ContentCipher> cipher) {
+    /** Returns the first result among the rows that have one of the JSON strings, newest first. */
+    <B extends Stored, T> Optional<T> findLast(
+        Class<B> type, Function<B, Optional<T>> find, String... strings) throws SQLException {
+      try (PreparedStatement statement = connection.prepareStatement(EARLIER_ROWS)) {
+        statement.setString(1, loss.row().persistenceId());
+        statement.setLong(2, loss.row().sequenceNumber());
+        statement.setArray(
+            3,
+            connection.createArrayOf("text", Stream.of(strings).map(ViewRows::toJson).toArray()));
+        statement.setFetchSize(FETCH_SIZE);
+        try (ResultSet row = statement.executeQuery()) {
+          Optional<T> found = Optional.empty();
+          while (found.isEmpty() && row.next()) {
+            found = find.apply(JournalRow.read(row.getBytes(1), type, cipher).batch());
+          }
+          return found;
+        }
+      }
+    }
+  }
+}
