@@ -119,11 +119,15 @@ final class GeminiPartialCall {
       switch (GeminiFields.camelCase(field.getKey())) {
         case "jsonPath", CONTINUES -> {}
         case "nullValue" -> set(path, NullNode.getInstance());
-        case "stringValue" -> set(path, new POJONode(new StringBuilder(value.asText())));
+        case "stringValue" -> set(path, growing(new StringBuilder(value.asText())));
         case "numberValue", "boolValue" -> set(path, value);
         default -> throw invalid(path, "has the unknown field " + field.getKey());
       }
     }
+  }
+
+  private static JsonNode growing(StringBuilder text) {
+    return new POJONode(text);
   }
 
   private void set(String path, JsonNode value) throws InvalidPieceException {
