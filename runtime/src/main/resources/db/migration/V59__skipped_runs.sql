@@ -3,6 +3,3 @@ create table skipped_run (
   persistence_id text   primary key,
   first_row      bigint not null
 );
-
--- A dismissed entry stays pending, so that its run is still suspended if it is started again.
-create index affected_run_pending on affected_run (number) where pending;
