@@ -64,9 +64,9 @@ final class RequestAuthenticator {
     return rolesGrantNothing && Grant.ENDPOINT_ACCESS.covers(permission)
         ? ProblemException.notPermitted(
             permission,
-            ("%s has no role that grants a permission. Ask an administrator for the role member, or for a role that"
-                    + " permits the call, such as one with model:NAME:call or tool:NAME:call.")
-                .formatted(principal.id()))
+            ("%s has no role that grants a permission, so it lacks %s. Ask an administrator for the role member,"
+                    + " or for a role that permits the call, such as one with model:NAME:call or tool:NAME:call.")
+                .formatted(principal.id(), permission))
         : ProblemException.notPermitted(permission);
   }
 
