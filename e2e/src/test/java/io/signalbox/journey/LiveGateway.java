@@ -92,8 +92,16 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private static GatewayNode start(
       Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
       throws Exception {
+    // Pekko resets a new connection that is not set up within five seconds. Loading the classes for
+    // the first one can take longer on a busy machine.
     String defaults =
-        "signalbox.http.ask-timeout = " + ASK_TIMEOUT + "\nsignalbox.stop-timeout = 30s\n";
+        """
+        signalbox.http.ask-timeout = %1$s
+        signalbox.stop-timeout = 30s
+        pekko.io.tcp.register-timeout = %1$s
+        pekko.stream.materializer.subscription-timeout.timeout = %1$s
+        """
+            .formatted(ASK_TIMEOUT);
     Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);
     ServerArguments arguments =
         ServerArguments.parse(
