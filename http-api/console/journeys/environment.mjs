@@ -10,6 +10,7 @@ import { chromium } from 'playwright-core'
 
 const home = fileURLToPath(new URL('../../../', import.meta.url))
 const example = join(home, 'examples/compliance')
+const launcher = process.env.SIGNALBOX_LAUNCHER || join(home, 'signalbox')
 const SECRET = 'it-is-no-secret-in-the-sandbox'
 const TIMEOUT = 240_000
 
@@ -68,7 +69,7 @@ export class Environment {
   async launch(name, line, environment, ...words) {
     const file = join(this.folder, `${name}.out`)
     const out = openSync(file, 'w')
-    const child = spawn(join(home, 'signalbox'), words, { cwd: this.folder, env: { ...process.env, ...environment }, stdio: ['ignore', out, out] })
+    const child = spawn(launcher, words, { cwd: this.folder, env: { ...process.env, ...environment }, stdio: ['ignore', out, out] })
     const url = await until(`${name} is ready`, () => {
       const said = readFileSync(file, 'utf8')
       if (child.exitCode !== null) throw new Error(`${name} ended: ${said}`)
