@@ -1,12 +1,18 @@
 import { Link } from '@tanstack/react-router'
-import { Page, ADMIN_PAGES } from '../ui/Shell'
-import css from './HomePage.module.css'
+import { useNavigation } from '../ui/navigation'
+import { Page } from '../ui/Shell'
+import css from './MorePage.module.css'
 
-/** Links to the administration pages on screens that are too narrow for the sidebar. */
+/** Links to the pages that do not fit in the bottom bar of a narrow screen. */
 export default function MorePage() {
   return (
     <Page title="More">
-      <nav aria-label="More pages" className={css.mine}>{ADMIN_PAGES.map(({ to, label, icon: Icon }) => <Link key={to} to={to} className={css.question}><Icon size={18} aria-hidden /><b>{label}</b></Link>)}</nav>
+      {useNavigation().groups.map(({ title, entries }) => (
+        <section key={title} className={css.group}>
+          <h2>{title}</h2>
+          <div>{entries.map(({ to, label, icon: Icon }) => <Link key={to} to={to}><Icon size={18} aria-hidden />{label}</Link>)}</div>
+        </section>
+      ))}
     </Page>
   )
 }

@@ -6,8 +6,11 @@ import { heading } from '../workflow/names'
 import { ActionDialog } from './ActionDialog'
 import css from './Dialog.module.css'
 import { formatFieldError } from './fieldError'
+import { MultiPicker, Picker, type Choice } from './Picker'
 
-export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Marks a multi-line field as prose instead of code. */ prose?: boolean; options?: string[] }
+export interface Field { name: string; label?: string; hint?: string; value?: string; needed?: boolean; lines?: number; /** Marks a multi-line field as prose instead of code. */ prose?: boolean; options?: string[]
+  /** Shows a picker. With `multiple`, the value has one line for each choice. */
+  choices?: readonly (Choice | string)[]; multiple?: boolean; allowCustom?: boolean }
 export type FormValues = Record<string, string>
 
 /** A dialog that edits a resource. The gateway's validation errors appear beside the fields. */
@@ -22,7 +25,13 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
   return (
     <ActionDialog button={button} title={title} act={act} run={{ ...run, error: faults.length > 0 ? null : run.error }} ready={fields.every(({ name, needed }) => !needed || values[name]!.trim() !== '')} look={look} stop={stop}>
       {children}
-      {fields.map(({ name, label = heading(name), hint, needed, lines, prose, options }) => options ? (
+      {fields.map(({ name, label = heading(name), hint, needed, lines, prose, options, choices, multiple, allowCustom }) => choices && multiple ? (
+        <MultiPicker key={name} label={label} hint={hint} optional={!needed} options={choices} allowCustom={allowCustom} error={about(name, label)}
+          values={values[name]!.split('\n').filter(Boolean)} onChange={(chosen) => fill({ ...filled, [name]: chosen.join('\n') })} />
+      ) : choices ? (
+        <Picker key={name} label={label} hint={hint} optional={!needed} options={choices} allowCustom={allowCustom} error={about(name, label)}
+          value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} />
+      ) : options ? (
         <div key={name}><label htmlFor={`field-${name}`}>{label}</label><select id={`field-${name}`} value={values[name]} onChange={(event) => fill({ ...filled, [name]: event.target.value })}>{options.map((option) => <option key={option}>{option}</option>)}</select></div>
       ) : (
         <TextField key={name} value={values[name]!} onChange={(value) => fill({ ...filled, [name]: value })} isRequired={!!needed} validationBehavior="aria" isInvalid={about(name, label) !== ''}>

@@ -1,0 +1,61 @@
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { gateway, unwrap } from '../api/gateway'
+import { ActionDialog } from './ActionDialog'
+import { Notice } from './Notice'
+
+interface Reference { kind: string; name: string; field: string }
+
+/** The query for the resources that refer to a resource. */
+export const references = (kind: string, name: string) => ({
+  queryKey: ['/v1/references', kind, name],
+  queryFn: () => unwrap<{ items: Reference[] }>(gateway.GET('/v1/references' as never, { params: { query: { kind, name } } } as never) as never),
+  staleTime: 0,
+})
+
+interface DeleteDialogProps {
+  /** The kind as `GET /v1/references` names it, such as `secret`. */
+  kind: string
+  name: string
+  /** Sends the request. `inUse` is true if the dialog has shown users of the resource, so the user has confirmed that. */
+  remove: (inUse: boolean) => Promise<unknown>
+  /** Runs after the deletion, for example to leave the resource's page. */
+  done?: () => unknown
+  look?: 'quiet' | 'plain' | 'stop'
+  children?: ReactNode
+}
+
+/** A button that deletes a resource after a dialog has named the resources that use it. */
+export function DeleteDialog({ kind, name, remove, done, look, children }: DeleteDialogProps) {
+  const cache = useQueryClient()
+  // The dialog's content starts this query, so that a table does not send one request for each row.
+  const users = useQuery({ ...references(kind, name), enabled: false })
+  const inUse = (users.data?.items.length ?? 0) > 0
+  const run = useMutation({
+    mutationFn: () => remove(inUse),
+    onSuccess: async () => {
+      await done?.()
+      void cache.invalidateQueries()
+    },
+    onError: () => void users.refetch(),
+  })
+  return (
+    <ActionDialog button="Delete …" title={`Delete ${name}?`} act={inUse ? 'Delete anyway' : 'Delete'} stop look={look} run={run} ready={!users.isFetching}>
+      <Users kind={kind} name={name} />
+      {children}
+    </ActionDialog>
+  )
+}
+
+function Users({ kind, name }: { kind: string; name: string }) {
+  const { data, error } = useQuery(references(kind, name))
+  if (error) return <Notice>The gateway could not check whether {name} is in use. {error.message}</Notice>
+  if (!data) return <p className="quiet" role="status">Checking whether it is in use …</p>
+  if (data.items.length === 0) return <p>No other resource refers to it.</p>
+  return (
+    <Notice>
+      <p>It is in use. These may stop working:</p>
+      <ul>{data.items.map((user) => <li key={`${user.kind} ${user.name} ${user.field}`}>{user.kind.replaceAll('-', ' ')} <b>{user.name}</b></li>)}</ul>
+    </Notice>
+  )
+}

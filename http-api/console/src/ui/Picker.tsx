@@ -1,0 +1,97 @@
+import { useContext, useState, type ReactNode } from 'react'
+import { ComboBox, ComboBoxStateContext, Input, Label, ListBox, ListBoxItem, Popover, Text } from 'react-aria-components'
+import { matchChoices, resolveChoice, toChoice, type Choice } from './choices'
+import { Close, Down } from './icons'
+import css from './Picker.module.css'
+
+export type { Choice }
+
+interface PickerProps {
+  label: string
+  options: readonly (Choice | string)[]
+  hint?: ReactNode
+  placeholder?: string
+  /** Shows "optional" after the label. */
+  optional?: boolean
+  /** Accepts text that is not among the options, such as a pattern or a name that will exist later. */
+  allowCustom?: boolean
+  /** The text of a list without options. It should say how to create one. */
+  empty?: string
+  error?: string
+}
+
+/** Chooses one value from a searchable list. The empty string means that nothing is chosen. */
+export function Picker({ value, onChange, ...props }: PickerProps & { value: string; onChange: (value: string) => void }) {
+  const choices = props.options.map(toChoice)
+  const text = choices.find((choice) => choice.value === value)?.label ?? value
+  return <SearchField {...props} choices={choices} selected={value} text={text} onPick={onChange} />
+}
+
+/** Chooses several values from a searchable list, and keeps them in the order in which they were chosen. */
+export function MultiPicker({ values, onChange, ...props }: PickerProps & { values: readonly string[]; onChange: (values: string[]) => void }) {
+  const all = props.options.map(toChoice)
+  const labelOf = (value: string) => all.find((choice) => choice.value === value)?.label ?? value
+  const add = (value: string) => {
+    if (value !== '' && !values.includes(value)) onChange([...values, value])
+  }
+  // The list closes when its selection changes, so the newest value serves as the selection.
+  return (
+    <SearchField {...props} choices={all.filter(({ value }) => !values.includes(value))} selected={values.at(-1) ?? ''} text="" onPick={add}>
+      {values.length > 0 && (
+        <ul className={css.chosen}>
+          {values.map((value) => (
+            <li key={value}>
+              <span>{labelOf(value)}</span>
+              <button type="button" aria-label={`Remove ${labelOf(value)}`} onClick={() => onChange(values.filter((other) => other !== value))}>
+                <Close size={14} aria-hidden />
+              </button>
+            </li>
+          ))}
+        </ul>
+      )}
+    </SearchField>
+  )
+}
+
+interface SearchFieldProps extends PickerProps { choices: Choice[]; selected: string; text: string; onPick: (value: string) => void; children?: ReactNode }
+
+function SearchField({ label, hint, placeholder, optional, allowCustom = false, empty, error, choices, selected, text, onPick, children }: SearchFieldProps) {
+  const [search, setSearch] = useState<string>()
+  const choose = (key: string | number | null) => {
+    // Leaving the field reports the current selection again. The typed text then decides.
+    const picked = key !== null && key !== selected ? String(key) : resolveChoice(choices, search, allowCustom)
+    if (picked !== undefined) onPick(picked)
+    setSearch(undefined)
+  }
+  return (
+    <ComboBox className={css.picker!} items={matchChoices(choices, search, allowCustom)} allowsEmptyCollection
+      selectedKey={selected || null} onSelectionChange={choose} inputValue={search ?? text} onInputChange={setSearch}
+      isInvalid={!!error} validationBehavior="aria">
+      <Label>{label} {optional && <span>optional</span>}</Label>
+      {children}
+      <SearchInput placeholder={placeholder ?? (allowCustom ? 'Choose or type' : 'Choose')} />
+      {hint && <Text slot="description" className="quiet">{hint}</Text>}
+      {error && <Text slot="errorMessage" className={css.error}>{error}</Text>}
+      <Popover className={css.popover!} maxHeight={280} offset={4}>
+        <ListBox<Choice> renderEmptyState={() => <p className={css.empty}>{search ? 'Nothing matches.' : empty ?? 'There is nothing to choose from.'}</p>}>
+          {({ value, label: name = value, description }) => (
+            <ListBoxItem id={value} textValue={name} className={css.option!}>
+              <Text slot="label">{name}</Text>
+              {description && <Text slot="description" className={css.description}>{description}</Text>}
+            </ListBoxItem>
+          )}
+        </ListBox>
+      </Popover>
+    </ComboBox>
+  )
+}
+
+function SearchInput({ placeholder }: { placeholder: string }) {
+  const state = useContext(ComboBoxStateContext)
+  return (
+    <div className={css.field}>
+      <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} />
+      <Down size={16} aria-hidden />
+    </div>
+  )
+}

@@ -1,0 +1,49 @@
+import type { ComponentType } from 'react'
+import { usePermissions } from '../api/permissions'
+import * as icons from './icons'
+
+export interface NavigationEntry {
+  to: string
+  label: string
+  icon: ComponentType<{ size: number; strokeWidth?: number }>
+  /** The permission that the page needs in order to load. Users without it do not see the entry. */
+  needs?: string
+}
+
+/** The pages for daily work. A phone shows them in its bottom bar, which has room for five. */
+const DAILY: NavigationEntry[] = [
+  { to: '/', label: 'Home', icon: icons.Home },
+  { to: '/approvals', label: 'Approvals', icon: icons.Approvals, needs: 'approval:read' },
+  { to: '/runs', label: 'Runs', icon: icons.Runs, needs: 'run:read' },
+]
+
+/** The other pages. A phone lists them on the page More. */
+const GROUPS: Record<string, NavigationEntry[]> = {
+  Build: [
+    { to: '/workflows', label: 'Workflows', icon: icons.Workflows, needs: 'workflow:read' },
+    { to: '/agents', label: 'Agents', icon: icons.Agent, needs: 'agent:read' },
+    { to: '/crews', label: 'Crews', icon: icons.Crew, needs: 'workflow:read' },
+    { to: '/memory', label: 'Memory', icon: icons.Memory },
+  ],
+  Connect: [
+    { to: '/tools', label: 'Tools', icon: icons.Tool, needs: 'tool:read' },
+  ],
+  Govern: [
+    { to: '/access', label: 'Keys and roles', icon: icons.Key, needs: 'admin:key:read' },
+    { to: '/limits', label: 'Limits', icon: icons.Limits, needs: 'admin:budget:read' },
+    { to: '/policies', label: 'Policies', icon: icons.Policies, needs: 'admin:policy:read' },
+    { to: '/audit', label: 'Audit log', icon: icons.Seal, needs: 'admin:audit:read' },
+  ],
+  Operate: [
+    { to: '/cluster', label: 'Cluster', icon: icons.Cluster, needs: 'cluster:read' },
+    { to: '/dead-letters', label: 'Dead letters', icon: icons.Letter, needs: 'dead-letter:read' },
+  ],
+}
+
+/** Returns the entries that the signed-in user may open. */
+export function useNavigation(): { daily: NavigationEntry[]; groups: { title: string; entries: NavigationEntry[] }[] } {
+  const may = usePermissions()
+  const visible = (entries: NavigationEntry[]) => entries.filter(({ needs }) => !needs || may(needs))
+  const groups = Object.entries(GROUPS).map(([title, entries]) => ({ title, entries: visible(entries) }))
+  return { daily: visible(DAILY), groups: groups.filter(({ entries }) => entries.length > 0) }
+}
