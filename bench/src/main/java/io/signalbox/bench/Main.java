@@ -20,6 +20,7 @@ import io.signalbox.bench.runs.RunsBench;
 import io.signalbox.bench.scale.ScaleBench;
 import io.signalbox.bench.soak.SoakBenchmark;
 import io.signalbox.bench.steps.StepsBenchmark;
+import io.signalbox.bench.usage.UsageBenchmark;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +53,8 @@ public final class Main {
               Map.entry("scale", new ScaleBench()),
               Map.entry("soak", new SoakBenchmark()),
               Map.entry("steps", new StepsBenchmark()),
-              Map.entry("streams", new RollingStreamsBenchmark())));
+              Map.entry("streams", new RollingStreamsBenchmark()),
+              Map.entry("usage", new UsageBenchmark())));
 
   private Main() {}
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +168,7 @@ class AuditJourney {
   }
 
   @Test
+  @Tag("long")
   void eachOfAThousandRandomChangesIsFoundOffline() throws Exception {
     work("tampered", 40);
     Path checkpoint = exported("heads");

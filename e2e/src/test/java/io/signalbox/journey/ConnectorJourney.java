@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -128,6 +129,7 @@ class ConnectorJourney {
   }
 
   @Test
+  @Tag("long")
   void aCallWhoseConnectorIsKilledIsLookedForByAnotherAndNotDoneTwice() throws Exception {
     var go = new CountDownLatch(1);
     inside

@@ -22,12 +22,14 @@ import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Checks that a valid certificate determines a connector's identity and that refusals are audited.
  */
+@Tag("long")
 class ConnectorTrustJourney {
   private static final ConnectorTrustSetup BANK = ConnectorTrustSetup.open();
   private static final String NAMES = "uri:spiffe://bank.example/tenant/%s/connector/%s";

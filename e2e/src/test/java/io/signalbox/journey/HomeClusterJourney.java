@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs two clusters with separate databases. Requests of the tenant acme are forwarded to its home
  * cluster, and the other cluster stores none of its data.
  */
+@Tag("long")
 class HomeClusterJourney {
   private static final String MARKER = "amethyst-heron-4711";
   private static final int LARGE = 20_000_000;

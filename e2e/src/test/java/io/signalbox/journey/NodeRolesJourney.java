@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests one node that only serves the API together with one that only hosts entities. */
+@Tag("long")
 class NodeRolesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 

@@ -68,6 +68,7 @@ class NodeRegistryTest {
   }
 
   @Test
+  @Tag("long")
   void whoIsOfAnotherClusterIsNotLetInUntilThatOneIsGone() throws Exception {
     NodeRegistry first = enter("a:1", "a:1");
     try (NodeRegistry fellow = enter("a:2", "a:1", "a:2")) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,10 +23,8 @@ class JqResourceLimitsTest {
         "[limit(1000000000; repeat(1))]",
         "[range(30) | [0, 1]] | [combinations]",
         "reduce range(40) as $i (.; . + .) | explode",
-        "[range(200000)] | map(tostring) as $all | $all - $all",
         "[.[0:1] * range(100000)]",
         ".[500000000] = 1",
-        "[range(100000)] | [range(100000) as $i | index($i)]",
         "def f(g): f(g | g); f(.)",
         "reduce range(100000) as $i (1; [.])",
         "until(false; . + \"a\")"
@@ -34,6 +33,18 @@ class JqResourceLimitsTest {
     JsonNode input = expression.startsWith(".[5") ? JqValues.newArray() : LETTERS;
     assertThatExceptionOfType(ExpressionException.class)
         .isThrownBy(() -> Expressions.evaluateExpression(expression, input, Map.of()));
+  }
+
+  /** These expressions take many seconds to reach the limit. */
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[range(200000)] | map(tostring) as $all | $all - $all",
+        "[range(100000)] | [range(100000) as $i | index($i)]"
+      })
+  void quadraticWorkEndsWithAClearError(String expression) {
+    endsWithAClearError(expression);
   }
 
   @Test

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random requests in random order against random budgets, some repeated, some answered late or
- * never. {@code -Dproof.seed} begins elsewhere, {@code -Dproof.cases} plays more.
+ * never. {@code -Dproof.seed} begins elsewhere, and {@code -Dproof.cases} sets the number of cases
+ * in the long tier.
  *
  * <p>Longer than 300 lines because the world that is played, what it remembers and the laws belong
  * together.
@@ -43,17 +45,27 @@ class QuotaLawsTest {
 
   @Test
   void nothingIsOverspentWhateverComesInWhateverOrder() {
+    playCases(200);
+  }
+
+  @Test
+  @Tag("long")
+  void nothingIsOverspentInManyCases() {
+    playCases(CASES);
+  }
+
+  private static void playCases(int cases) {
     int refused = 0;
     int granted = 0;
-    for (int i = 0; i < CASES; i++) {
+    for (int i = 0; i < cases; i++) {
       var play = new Play(SEED + i);
       play.play();
       refused += play.refused;
       granted += play.told.size();
     }
-    // it is no proof where nothing was refused, or everything
-    assertThat(refused).isGreaterThan(CASES);
-    assertThat(granted).isGreaterThan(CASES);
+    // The cases prove nothing if no request or every request was refused.
+    assertThat(refused).isGreaterThan(cases);
+    assertThat(granted).isGreaterThan(cases);
   }
 
   private static final class Play {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * unseen harmless texts. The threshold is slightly below the measured value: it detects a
  * regression and does not show that the detector is good.
  */
+@Tag("long")
 class InjectionDetectionRateTest {
   private static final double FLOOR = 0.20;
 

@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs random definitions with random inputs and a crash after any event batch. {@code
  * -Dproof.seed} sets the seed ({@code now} picks a new one), and {@code -Dproof.cases} sets the
- * number of cases. A failing case is shrunk and printed with its inputs.
+ * number of cases in the long tier. A failing case is shrunk and printed with its inputs.
  */
 @Tag("slow")
 class CrashPropertyTest {
   private static final DefinitionReader READER = new DefinitionReader();
-  private static final int CASES = Integer.getInteger("proof.cases", 1000);
+  static final int QUICK_CASES = 200;
+  static final int ALL_CASES = Integer.getInteger("proof.cases", 1000);
   private static final long SEED = seed();
 
   private static long seed() {
@@ -41,8 +42,19 @@ class CrashPropertyTest {
 
   @Test
   void aRunThatCrashedEndsAsOneThatDidNot() {
+    compareWithCrashes(QUICK_CASES);
+  }
+
+  @Test
+  @Tag("long")
+  void manyRunsThatCrashedEndAsThoseThatDidNot() {
+    compareWithCrashes(ALL_CASES);
+  }
+
+  private static void compareWithCrashes(int cases) {
     int[] compared = {0};
     all(
+        cases,
         true,
         (source, seed, only) -> {
           Optional<WorkflowDefinition> read = read(source);
@@ -79,12 +91,13 @@ class CrashPropertyTest {
                   "ends otherwise:\n%s\n%s\n-- whole:\n%s\n-- crashed:\n%s"
                       .formatted(one, other, whole.told(), crashed.told()));
         });
-    assertThat(compared[0]).as("runs that could be compared").isGreaterThan(CASES * 2 / 3);
+    assertThat(compared[0]).as("runs that could be compared").isGreaterThan(cases * 2 / 3);
   }
 
   /** Checks the invariants of random runs with random inputs. {@link TransitionsTest} runs this. */
-  static void disturbed() {
+  static void disturbed(int cases) {
     all(
+        cases,
         false,
         (source, seed, only) -> {
           Optional<WorkflowDefinition> read = read(source);
@@ -105,11 +118,11 @@ class CrashPropertyTest {
         });
   }
 
-  private static void all(boolean steady, Property property) {
-    System.getLogger("proof").log(System.Logger.Level.INFO, "seed " + SEED + ", cases " + CASES);
+  private static void all(int cases, boolean steady, Property property) {
+    System.getLogger("proof").log(System.Logger.Level.INFO, "seed " + SEED + ", cases " + cases);
     SplittableRandom seeds = new SplittableRandom(SEED);
     int valid = 0;
-    for (int i = 0; i < CASES; i++) {
+    for (int i = 0; i < cases; i++) {
       long seed = seeds.nextLong();
       ObjectNode source =
           RandomDefinition.of(seed, 2 + (int) Long.remainderUnsigned(seed, 12), steady);
@@ -119,7 +132,7 @@ class CrashPropertyTest {
         throw new AssertionError(shrunk(source, seed, property, failure.get()));
       }
     }
-    assertThat(valid).as("definitions that are valid").isGreaterThan(CASES * 9 / 10);
+    assertThat(valid).as("definitions that are valid").isGreaterThan(cases * 9 / 10);
   }
 
   private static String shrunk(ObjectNode source, long seed, Property property, String failure) {

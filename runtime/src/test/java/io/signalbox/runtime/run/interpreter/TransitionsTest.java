@@ -27,14 +27,13 @@ class TransitionsTest {
   private static final Path LISTS = Path.of("src/test/resources/transitions");
   private static final Set<String> OWN = Set.of("TransitionsTest.class", "CrashPropertyTest.class");
 
-  private static boolean randomRunsPassed;
-
   @Test
   void theLawsHoldWhateverArrives() {
-    playRandomRuns();
+    CrashPropertyTest.disturbed(CrashPropertyTest.QUICK_CASES);
   }
 
   @Test
+  @Tag("long")
   void everyTransitionIsVisitedAndNoOther() throws Exception {
     visitAll();
     compare("facts.txt", TransitionCoverage.EVER.facts());
@@ -47,17 +46,9 @@ class TransitionsTest {
     assertThat(subjects("decisions.txt")).isEqualTo(names(RunInput.class));
   }
 
-  /** Two tests need these runs, which take many seconds, so they are played only once. */
-  private static void playRandomRuns() {
-    if (!randomRunsPassed) {
-      CrashPropertyTest.disturbed();
-      randomRunsPassed = true;
-    }
-  }
-
   /** Random runs, and every test of this package that plays a run. */
   private static void visitAll() throws Exception {
-    playRandomRuns();
+    CrashPropertyTest.disturbed(CrashPropertyTest.ALL_CASES);
     for (Class<?> test : tests()) {
       for (Method method : test.getDeclaredMethods()) {
         if (method.isAnnotationPresent(Test.class)) {

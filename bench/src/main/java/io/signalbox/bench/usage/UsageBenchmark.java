@@ -1,0 +1,84 @@
+package io.signalbox.bench.usage;
+
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkResults;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.LatencyRecorder;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/** Measures how fast the call log and the usage report answer when the log has a million calls. */
+public final class UsageBenchmark implements Benchmark {
+  private static final int WARM_UP_REQUESTS = 5;
+  private static final int REQUESTS = 40;
+
+  @Override
+  public Set<String> options() {
+    return Set.of("calls");
+  }
+
+  @Override
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
+    int calls = options.number("calls", options.quick() ? 100_000 : 1_000_000);
+    BenchmarkResults results = new BenchmarkResults();
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
+      BenchPostgres.DatabaseHandle database = postgres.createDatabase("calls");
+      try (GatewayProcess server =
+          GatewayProcess.start(scratch.folder().resolve("ours"), database, List.of())) {
+        ProgressLog.print("writing " + calls + " calls");
+        CallHistory.write(database, calls);
+        for (String path : paths()) {
+          ProgressLog.print(path);
+          results.put("p95 ms " + path, p95Millis(server, path));
+        }
+      }
+    }
+    results.print(options);
+    return 0;
+  }
+
+  /** The filters include those whose matches are rare or old, which an index by time misses. */
+  private static List<String> paths() {
+    return List.of(
+        "/v1/model-calls",
+        "/v1/model-calls?key=service:team-0",
+        "/v1/model-calls?key=service:team-99",
+        "/v1/model-calls?key=" + CallHistory.RETIRED_KEY,
+        "/v1/model-calls?model=route/fast",
+        "/v1/model-calls?model=" + CallHistory.RETIRED_MODEL,
+        "/v1/model-calls?key=service:team-99&model=openai/model-4&status=429",
+        "/v1/model-calls?status=499",
+        "/v1/model-calls?to=" + Instant.now().minus(Duration.ofDays(20)),
+        "/v1/usage?by=day,model",
+        "/v1/usage?by=day,key",
+        "/v1/usage?by=tag:team",
+        "/v1/usage?by=key,model,day",
+        "/v1/usage?by=key,model,day&format=csv");
+  }
+
+  private static double p95Millis(GatewayProcess server, String path) throws IOException {
+    LatencyRecorder latencies = new LatencyRecorder();
+    try (BenchHttpConnection connection = server.connect()) {
+      for (int i = -WARM_UP_REQUESTS; i < REQUESTS; i++) {
+        long start = System.nanoTime();
+        BenchHttpConnection.Response response = connection.get(path);
+        if (i >= 0) {
+          latencies.add(System.nanoTime() - start);
+        }
+        if (response.status() != 200 || response.body().contains("\"items\":[]")) {
+          throw new IOException("GET " + path + " returned no items: " + response);
+        }
+      }
+    }
+    return latencies.quantileMillis(0.95);
+  }
+}
