@@ -36,10 +36,13 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
     }
   })
 
+  const long = process.env.SIGNALBOX_TIER === 'long'
   // These run first, so that the screenshots contain no data from other journeys.
-  for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
-  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) {
-    for (const user of [mouse, keyboard]) go(`${title}, ${user.name}`, journey, user)
-  }
+  if (!long) for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
+  // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
+  const input = long ? keyboard : mouse
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) go(`${title}, ${input.name}`, journey, input)
+  if (long) return
+
   for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys })) go(title, journey, keyboard)
 })

@@ -37,6 +37,21 @@ final class ModelCallRows {
     return select(connection, where, "started_at desc, id desc limit " + limit);
   }
 
+  /** Each of a call's two model names is queried apart, so that an index gives the order. */
+  static List<ModelCallRecord> newestOfModel(
+      Connection connection, SqlConditions where, String model, int limit) throws SQLException {
+    String sql =
+        """
+      with calls as not materialized (select * from model_call where %%s)
+      select %1$s from (
+        (select * from calls where model = ? %2$s) union all
+        (select * from calls where requested_model = ? and requested_model <> model %2$s)
+      ) model_call %2$s
+      """
+            .formatted(COLUMNS, "order by started_at desc, id desc limit " + limit);
+    return where.followedBy(model, model).query(connection, sql, ModelCallRows::read);
+  }
+
   static List<ModelCallRecord> oldest(Connection connection, SqlConditions where, int limit)
       throws SQLException {
     return select(connection, where, "started_at, id limit " + limit);

@@ -37,7 +37,6 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
           SqlConditions where =
               SqlConditions.visibleTo(connection, visibility)
                   .andIf("caller = ?", filter.caller())
-                  .andIf("? in (model, requested_model)", filter.model())
                   .andIf("run = ?", filter.run())
                   .andIf("status = ?", filter.status())
                   .andIf("started_at >= ?", filter.from())
@@ -53,7 +52,10 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
                           it));
           cursor.ifPresent(it -> where.and("(started_at, id) < (?, ?)", it.at(), it.id()));
           return CallLogCursor.page(
-              ModelCallRows.newest(connection, where, page.limit() + 1),
+              filter.model().isPresent()
+                  ? ModelCallRows.newestOfModel(
+                      connection, where, filter.model().get(), page.limit() + 1)
+                  : ModelCallRows.newest(connection, where, page.limit() + 1),
               page.limit(),
               ModelCallRows::toJson,
               CallLogCursor::of);

@@ -47,6 +47,12 @@ final class SqlConditions {
     return this;
   }
 
+  /** Adds the parameters of the part of the query that follows the conditions. */
+  SqlConditions followedBy(Object... values) {
+    parameters.addAll(List.of(values));
+    return this;
+  }
+
   SqlConditions andIf(String condition, Optional<?> value) {
     return value.isPresent() ? and(condition, value.get()) : this;
   }
