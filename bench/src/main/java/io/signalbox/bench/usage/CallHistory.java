@@ -13,8 +13,23 @@ final class CallHistory {
 
   static final String RETIRED_MODEL = "openai/retired";
 
-  private static final String CALLS =
+  private static final String TOTALS =
       """
+      insert into model_usage (tenant, day, dimensions, shard, caller, namespace, model, tags, calls,
+        unpriced_calls, failed_calls, input_tokens, cached_tokens, cache_write_tokens, output_tokens,
+        reasoning_tokens, cost_micros)
+      select tenant, cast(started_at at time zone 'UTC' as date),
+        cast(md5(cast(row(caller, model, tags) as text)) as uuid), mod(latency_ms, 3), caller, namespace,
+        model, tags, count(*), 0, 0, sum(input_tokens), 0, 0, sum(output_tokens), 0, sum(cost_micros)
+      from model_call group by 1, 2, 4, caller, namespace, model, tags
+      """;
+
+  private CallHistory() {}
+
+  static void write(BenchPostgres.DatabaseHandle database, int calls) throws IOException {
+    database.execute(
+        """
+      select setseed(0.5);
       insert into model_call (started_at, cost_micros, input_tokens, cached_tokens,
         cache_write_tokens, long_write_tokens, output_tokens, reasoning_tokens, latency_ms, status,
         passthrough, thread, id, tenant, run, caller, namespace, api, requested_model, model, tags,
@@ -31,23 +46,8 @@ final class CallHistory {
         from (select n, cast(floor(100 * power(random(), 3)) as integer) as team,
             n < %1$d / 10 and mod(n, 4) = 0 as retired
           from generate_series(1, %1$d) n) drawn) calls
-      """;
-
-  private static final String TOTALS =
       """
-      insert into model_usage (tenant, day, dimensions, shard, caller, namespace, model, tags, calls,
-        unpriced_calls, failed_calls, input_tokens, cached_tokens, cache_write_tokens, output_tokens,
-        reasoning_tokens, cost_micros)
-      select tenant, cast(started_at at time zone 'UTC' as date),
-        cast(md5(cast(row(caller, model, tags) as text)) as uuid), mod(latency_ms, 3), caller, namespace,
-        model, tags, count(*), 0, 0, sum(input_tokens), 0, 0, sum(output_tokens), 0, sum(cost_micros)
-      from model_call group by 1, 2, 4, caller, namespace, model, tags
-      """;
-
-  private CallHistory() {}
-
-  static void write(BenchPostgres.DatabaseHandle database, int calls) throws IOException {
-    database.execute("select setseed(0.5); " + CALLS.formatted(calls, RETIRED_KEY, RETIRED_MODEL));
+            .formatted(calls, RETIRED_KEY, RETIRED_MODEL));
     database.execute(TOTALS);
     database.execute("analyze");
   }

@@ -38,7 +38,9 @@ public final class UsageBenchmark implements Benchmark {
         CallHistory.write(database, calls);
         for (String path : paths()) {
           ProgressLog.print(path);
-          results.put("p95 ms " + path, p95Millis(server, path));
+          results.put(
+              "ms at p95: " + path.replaceAll("to=.*", "to=(20 days ago)"),
+              p95Millis(server, path));
         }
       }
     }
