@@ -204,6 +204,10 @@ final class NodeAssembly implements AutoCloseable {
         agents.tools(),
         resourceKinds,
         agents.models(),
+        new ConfiguredResources(
+            settings.agents().models().providerNames(),
+            agents.secrets(),
+            settings.runtime().tokens().issuers()),
         metrics,
         health::latest,
         JournalLatency.of(system)::delay);

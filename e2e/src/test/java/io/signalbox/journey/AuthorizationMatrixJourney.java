@@ -56,6 +56,10 @@ class AuthorizationMatrixJourney {
           "GET /v1/tools/{name}",
           "GET /v1/agents",
           "GET /v1/agents/{name}",
+          "GET /v1/agents/{name}/versions",
+          "GET /v1/agents/{name}/versions/{version}",
+          "GET /v1/agents/{name}/versions/{version}/diff",
+          "GET /v1/references",
           "POST /v1/tools/{name}/call",
           "POST /v1/agents/{name}/sessions/{session}/messages",
           "GET /v1/grants",
@@ -79,7 +83,12 @@ class AuthorizationMatrixJourney {
 
   /** They tell everybody with a credential what is theirs, which may be nothing. */
   private static final Set<String> EVERYBODYS =
-      Set.of("GET /v1/me", "GET /v1/summary", "GET /v1/changes", "GET /v1/memory");
+      Set.of(
+          "GET /v1/me",
+          "GET /v1/summary",
+          "GET /v1/changes",
+          "GET /v1/memory",
+          "GET /v1/knowledge");
 
   /** Only for who runs the gateway, whatever the tenant. */
   private static final Set<String> OPERATORS =

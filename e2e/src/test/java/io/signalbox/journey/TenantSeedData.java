@@ -266,6 +266,12 @@ final class TenantSeedData {
 
   /** The path with its parameters filled in; a new kind of thing has to be planted first. */
   String path(String pattern) {
+    if (pattern.equals("/v1/references")) {
+      return pattern + "?kind=tool&name=" + values.get("tools/name");
+    }
+    if (pattern.startsWith("/v1/agents/{name}/versions/{version}")) {
+      return path(pattern.replace("{version}", "1"));
+    }
     String kind = pattern.replaceFirst("^/(v1/)?", "").replaceFirst("/.*", "");
     return PARAMETER
         .matcher(pattern)
@@ -318,6 +324,7 @@ final class TenantSeedData {
               "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";
           case "POST /mcp", "POST /jobs/{job}/mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
           case "PUT /v1/agents/{name}" -> "{model: scripted/x, script: [{reply: x}]}";
+          case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";
           case "POST /v1/agents/{name}/sessions/{session}/rewind" -> "{through: none}";

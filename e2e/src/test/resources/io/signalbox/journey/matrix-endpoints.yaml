@@ -55,7 +55,7 @@ unrelated:
     /a2a/{skill}/0.3/.well-known/agent-card.json: GET
   They manage definitions:
     /v1/workflows: GET
-    /v1/workflows/{namespace}/{name}: GET
+    /v1/workflows/{namespace}/{name}: GET DELETE
     /v1/workflows/{namespace}/{name}/{version}: GET DELETE
     /v1/schedules: GET
     /v1/tools: GET
@@ -65,6 +65,12 @@ unrelated:
     /v1/mcp-servers/{name}/accept: POST
     /v1/agents: GET
     /v1/agents/{name}: GET PUT DELETE
+    /v1/agents/{name}/versions: GET
+    /v1/agents/{name}/versions/{version}: GET
+    /v1/agents/{name}/versions/{version}/diff: GET
+    /v1/agents/{name}/rollback: POST
+    /v1/references: GET
+    /v1/knowledge: GET
     /v1/crews: GET
     /v1/crews/{name}: GET PUT DELETE
     /v1/knowledge/{name}: GET DELETE

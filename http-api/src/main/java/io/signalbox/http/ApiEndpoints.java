@@ -61,6 +61,7 @@ final class ApiEndpoints {
             dependencies.sharedServices(),
             dependencies.audit(),
             dependencies.toolHealth(),
+            dependencies.externalResources(),
             dependencies.resourceKinds());
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(

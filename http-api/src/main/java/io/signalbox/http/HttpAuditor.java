@@ -124,7 +124,13 @@ final class HttpAuditor {
         AuditNote.done(
             caller.tenant(), caller.id(), action(match.endpoint()), target(request, match));
     if (response instanceof ApiResponse.JsonResponse document) {
-      AuditNote withStatus = note.with("status", Integer.toString(document.status()));
+      AuditNote withStatus =
+          document
+              .body()
+              .map(it -> it.path("restoredVersion").textValue())
+              .map(it -> note.with("restoredVersion", it))
+              .orElse(note)
+              .with("status", Integer.toString(document.status()));
       return document
           .body()
           .flatMap(HttpAuditor::createdName)

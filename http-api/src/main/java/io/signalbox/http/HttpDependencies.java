@@ -16,6 +16,7 @@ import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.view.ViewQuery;
@@ -37,6 +38,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param toolHealth the health of tools on this node
  * @param resourceKinds the kinds of tenant resources to serve
  * @param models the models of the configured providers
+ * @param externalResources the providers, secrets and roles that exist outside the catalog
  * @param prometheus supplies the metrics in Prometheus text format
  * @param health supplies the readiness checks from memory, without blocking
  * @param journalLatency supplies the current latency of journal writes, also from memory
@@ -54,6 +56,7 @@ public record HttpDependencies(
     ToolHealth.Source toolHealth,
     ResourceKindRegistry resourceKinds,
     ModelDirectory models,
+    ExternalResources externalResources,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,
     Supplier<Duration> journalLatency) {

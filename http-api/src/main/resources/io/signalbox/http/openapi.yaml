@@ -304,6 +304,13 @@ paths:
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses: {"200": {$ref: "#/components/responses/Workflows"}, default: {$ref: "#/components/responses/Problem"}}
+    delete:
+      operationId: deleteAllWorkflowVersions
+      summary: Delete a workflow
+      description: Deletes all versions, oldest first. It stops with 409 at a version that has an active run.
+      tags: [workflows]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/workflows/{namespace}/{name}/{version}:
     parameters:
       - {$ref: "#/components/parameters/Namespace"}
@@ -327,7 +334,8 @@ paths:
       summary: Delete a workflow version
       description: Returns 409 while a run of this version is still active.
       tags: [workflows]
-      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
 
   /v1/runs:
     post:
@@ -1135,7 +1143,7 @@ paths:
         "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteChannel, summary: Delete a notification channel, description: Removes the channel's definition., tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteChannel, summary: Delete a notification channel, description: Removes the channel's definition., tags: [approvals], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/tools:
     get:
@@ -1167,7 +1175,7 @@ paths:
         "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteTool, summary: Delete a tool, description: Removes the tool's definition., tags: [tools], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTool, summary: Delete a tool, description: Removes the tool's definition., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/tools/{name}/call:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -1223,7 +1231,7 @@ paths:
       responses:
         "200": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteMcpServer, summary: Remove an MCP server, description: Removes the server and its tools., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteMcpServer, summary: Remove an MCP server, description: Removes the server and its tools., tags: [mcp], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers/{name}/accept:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -1346,7 +1354,7 @@ paths:
         "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, description: Its checks are no longer applied., tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, description: Its checks are no longer applied., tags: [guardrails], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/agents:
     get:
@@ -1378,7 +1386,52 @@ paths:
         "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteAgent, summary: Delete an agent, description: Removes the agent's definition., tags: [agents], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteAgent, summary: Delete an agent, description: Removes the agent's definition., tags: [agents], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/agents/{name}/versions:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: listAgentVersions
+      summary: List the versions of an agent
+      description: Lists all versions with their authors, newest first. The versions of a deleted agent are kept.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of versions., content: {application/json: {schema: {$ref: "#/components/schemas/AgentVersionPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/versions/{version}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {name: version, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getAgentVersion
+      summary: Get a version of an agent
+      description: Returns the definition as it was saved, with its author.
+      tags: [agents]
+      responses:
+        "200": {description: The version., content: {application/json: {schema: {$ref: "#/components/schemas/AgentVersion"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/versions/{version}/diff:
+    parameters: [{$ref: "#/components/parameters/Name"}, {name: version, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: compareAgentVersions
+      summary: Compare two versions of an agent
+      description: Lists the fields that differ between this version and another one.
+      tags: [agents]
+      parameters: [{name: to, in: query, description: The other version. The default is the newest one., schema: {type: string}}]
+      responses:
+        "200": {description: The differences., content: {application/json: {schema: {$ref: "#/components/schemas/AgentDiff"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/rollback:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: rollBackAgent
+      summary: Roll back an agent
+      description: Saves the definition of an earlier version as a new version, with the permissions and checks of a PUT. It also restores a deleted agent.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [version], properties: {version: {type: [string, integer]}}}}}}
+      responses:
+        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
+        "200": {description: The current version already has this definition., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
@@ -1557,7 +1610,9 @@ paths:
       summary: Delete a crew
       description: Deletes all versions of the crew's workflow.
       tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}]
       responses:
+        "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/conversations/{conversation}:
@@ -1637,6 +1692,16 @@ paths:
       responses:
         "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/knowledge:
+    get:
+      operationId: listKnowledge
+      summary: List knowledge bases
+      description: Lists the knowledge bases that the caller may read, by name.
+      tags: [memory]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of knowledge bases., content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/knowledge/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
@@ -1661,7 +1726,9 @@ paths:
       summary: Delete a knowledge base
       description: Deletes the knowledge base and all its indexed documents.
       tags: [memory]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}]
       responses:
+        "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/knowledge/{name}/documents/{document}:
@@ -1842,6 +1909,19 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
     get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/references:
+    get:
+      operationId: listReferences
+      summary: List the users of a resource
+      description: Lists the resources that name this one, which need not exist. It requires the permission to read the resource. Users that the caller may not read are only counted.
+      tags: [governance]
+      parameters:
+        - {name: kind, in: query, required: true, schema: {enum: [agent, budget, channel, crew, grant, guardrail, key, knowledge, mcp-server, model-route, openapi-service, policy, provider, role, secret, taint-rule, tool, workflow]}}
+        - {name: name, in: query, required: true, description: "The name, which is `NAMESPACE/NAME` for a workflow.", schema: {type: string}}
+        - {name: version, in: query, description: Lists only the users that need this version of a workflow., schema: {type: string}}
+      responses:
+        "200": {description: The users., content: {application/json: {schema: {$ref: "#/components/schemas/ResourceUsers"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access-settings:
     get:
       operationId: getAccessSettings
@@ -1866,7 +1946,7 @@ paths:
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}
       responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{$ref: "#/components/parameters/IfUnused"}, {name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
     get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
@@ -2015,7 +2095,9 @@ paths:
       summary: Delete a model route
       description: Removes the route's definition.
       tags: [models]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}]
       responses:
+        "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/chat/completions:
@@ -2383,6 +2465,7 @@ components:
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
+    IfUnused: {name: ifUnused, in: query, description: "Refuses the deletion with 409 and `usedBy` if another resource uses this one.", schema: {type: boolean}}
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
@@ -2407,6 +2490,7 @@ components:
     Down: {description: The check failed., content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Steered: {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
     Workflows: {description: A page of workflow versions., content: {application/json: {schema: {$ref: "#/components/schemas/WorkflowPage"}}}}
+    DeletedInUse: {description: "The resource is deleted, but other resources still name it.", content: {application/json: {schema: {$ref: "#/components/schemas/DeletedInUse"}}}}
     Gone: {description: The request succeeded. The response has no body.}
     Pending: {description: The operation is still in progress., content: {application/json: {schema: {$ref: "#/components/schemas/Pending"}}}}
     Problem:
@@ -2441,6 +2525,7 @@ components:
       type: object
       required: [models]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         description: {type: string}
         models:
@@ -2739,6 +2824,7 @@ components:
     Role:
       type: object
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         description: {type: string}
         permissions: {type: array, items: {$ref: "#/components/schemas/Permission"}}
@@ -2753,6 +2839,7 @@ components:
       type: object
       required: [rules]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         description: {type: string}
         mode: {enum: [enforce, shadow]}
@@ -2813,6 +2900,7 @@ components:
       type: object
       required: [type, title, status, detail, instance]
       properties:
+        usedBy: {type: array, description: The users of a resource whose deletion is refused., items: {$ref: "#/components/schemas/ResourceUse"}}
         type: {type: string, format: uri}
         title: {type: string}
         status: {type: integer}
@@ -2903,9 +2991,31 @@ components:
         properties:
           id: {type: string, description: It is shown only to callers who may read every namespace.}
           detail: {type: string}
+    ResourceUse:
+      type: object
+      required: [kind, name, field]
+      properties:
+        kind: {type: string}
+        name: {type: string, description: "The user's name, which is `NAMESPACE/NAME` for a workflow and the ID for a key."}
+        field: {type: string, description: The JSON pointer of the reference in the user's definition.}
+    ResourceUsers:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, maxItems: 1000, items: {$ref: "#/components/schemas/ResourceUse"}}
+        omitted: {type: integer, description: The number of uses beyond the first 1000.}
+        hidden: {type: integer, description: The number of users that the caller may not read.}
+    DeletedInUse:
+      type: object
+      required: [usedBy, warnings]
+      properties:
+        usedBy: {type: array, items: {$ref: "#/components/schemas/ResourceUse"}}
+        omitted: {type: integer, description: The number of uses beyond the first 1000.}
+        hidden: {type: integer, description: The number of users that the caller may not read.}
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings"}
     WorkflowWarnings:
       type: array
-      description: The parts of the definition that need a permission that its author lacks now, or that hold a credential in plain text. The workflow keeps running. The field is absent if there are none.
+      description: The parts of a definition that name an unknown resource, which only the response to a save reports. For a workflow, also the parts that need a permission that its author lacks now, or that hold a credential in plain text. The field is absent if there are none.
       items: {type: object, required: [pointer, message], properties: {pointer: {type: string}, message: {type: string}}}
     DeployedWorkflow:
       allOf: [{$ref: "#/components/schemas/WorkflowVersion"}]
@@ -3286,6 +3396,7 @@ components:
       type: object
       required: [name, transport, digest, health, changes]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         transport: {enum: [http, stdio]}
         digest: {type: string}
@@ -3308,6 +3419,7 @@ components:
       type: object
       required: [name, version, digest, createdAt]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {$ref: "#/components/schemas/Name"}
         version: {type: string}
         digest: {type: string}
@@ -3474,6 +3586,31 @@ components:
             topP: {type: number, minimum: 0, maximum: 1}
             promptCaching: {type: boolean, default: true}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
+    AgentVersion:
+      allOf: [{$ref: "#/components/schemas/Agent"}]
+      required: [current]
+      properties:
+        author: {type: string, description: The principal that saved the version. It is absent for versions from before authors were recorded.}
+        current: {type: boolean, description: Whether the agent runs with this version. A deleted agent has no current version.}
+    AgentVersionPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/AgentVersion"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    AgentDiff:
+      type: object
+      required: [name, from, to, changes]
+      properties:
+        name: {type: string}
+        from: {type: string}
+        to: {type: string}
+        changes:
+          type: array
+          description: The changed fields. A list is compared as a whole. An added field has no `from`, and a removed one has no `to`.
+          items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}
+    RestoredAgent:
+      allOf: [{$ref: "#/components/schemas/Agent"}]
+      required: [restoredVersion]
+      properties: {restoredVersion: {type: string}}
     AgentPage:
       type: object
       required: [items]
@@ -3648,6 +3785,22 @@ components:
         sources: {$ref: "#/components/schemas/KnowledgeSources"}
         lookedAt: {type: string, format: date-time}
         documents: {type: array, items: {$ref: "#/components/schemas/KnowledgeDocument"}}
+    KnowledgePage:
+      type: object
+      required: [items]
+      properties:
+        nextCursor: {type: string}
+        items:
+          type: array
+          items:
+            type: object
+            required: [name, documentCount, passageCount, failedCount]
+            properties:
+              name: {type: string}
+              documentCount: {type: integer}
+              passageCount: {type: integer}
+              failedCount: {type: integer, description: The number of documents whose last read failed.}
+              lookedAt: {type: string, format: date-time}
     KnowledgeDocument:
       type: object
       required: [name, passages, readAt]
@@ -3659,6 +3812,7 @@ components:
     Budget:
       type: object
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {$ref: "#/components/schemas/Name"}
         scope:
           description: >-
@@ -3722,6 +3876,7 @@ components:
       type: object
       required: [id, principal, roles, createdAt]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         id: {type: string}
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
         notice: {type: string, description: "Explains the default role, undefined roles, scopes that can never match or the absence of any permission."}

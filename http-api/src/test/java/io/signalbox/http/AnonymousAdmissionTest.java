@@ -52,6 +52,7 @@ class AnonymousAdmissionTest {
             dependencies.toolHealth(),
             dependencies.resourceKinds(),
             dependencies.models(),
+            dependencies.externalResources(),
             dependencies.prometheus(),
             dependencies.health(),
             () -> Duration.ofSeconds(10));

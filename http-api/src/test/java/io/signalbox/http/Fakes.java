@@ -13,6 +13,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.view.RunDiagnosis;
@@ -147,6 +148,8 @@ final class Fakes {
       case CatalogCommand.List it -> page(world, it.tenant() + "|" + it.kind() + "|", it.limit());
       case CatalogCommand.ListVersions it ->
           page(world, key(it.tenant(), it.kind(), it.name()), it.limit());
+      case CatalogCommand.ListAgentVersions _ -> new CatalogReply.AgentVersions(List.of());
+      case CatalogCommand.GetReferences _ -> new CatalogReply.References(ReferenceGraph.EMPTY);
       case CatalogCommand.GetRoles _ -> new CatalogReply.Roles(TenantRoles.BUILT_IN);
       case CatalogCommand.McpCommand _ -> new CatalogReply.McpStatuses(List.of());
       case CatalogCommand.Delete it -> gone(world, key(it.tenant(), it.kind(), it.name()));

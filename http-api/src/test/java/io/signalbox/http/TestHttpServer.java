@@ -10,6 +10,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.run.RunCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,6 +102,7 @@ final class TestHttpServer {
         ResourceKindRegistry.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         ModelDirectory.EMPTY,
+        ExternalResources.NONE,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),
         () -> Duration.ZERO);

@@ -1,6 +1,7 @@
 package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -52,6 +53,13 @@ public sealed interface ApiResponse {
     public RawResponse withHeaders(Map<String, String> headers) {
       return new RawResponse(response.addHeaders(ResponseRenderer.toHeaders(headers)));
     }
+  }
+
+  /** Returns the body if it is a JSON object. A route may add fields to it before it is sent. */
+  default Optional<ObjectNode> objectBody() {
+    return this instanceof JsonResponse json
+        ? json.body().filter(JsonNode::isObject).map(ObjectNode.class::cast)
+        : Optional.empty();
   }
 
   static JsonResponse ok(Object value) {

@@ -10,6 +10,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.WorkflowCredentials;
+import io.signalbox.http.runs.WorkflowRemover;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -31,7 +32,6 @@ public final class CrewRoutes {
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
   private static final String DEFINITION_POINTER = CatalogCommand.PutCrew.DEFINITION_POINTER;
   private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
-  private static final int PAGE_SIZE = 500;
   private final ModuleClients modules;
 
   public CrewRoutes(ModuleClients modules) {
@@ -121,23 +121,9 @@ public final class CrewRoutes {
     return saved.created() ? ApiResponse.created("/v1/crews/" + name, body) : ApiResponse.ok(body);
   }
 
-  /**
-   * Deletes the oldest version first, so that the latest definition remains if a run still uses a
-   * version.
-   */
   private ApiResponse delete(ApiCall call) {
-    String name = find(call).name();
-    for (CatalogResource it :
-        listWorkflows(call, Optional.of(name), PAGE_SIZE, Optional.empty()).items().reversed()) {
-      Blocking.await(
-          modules
-              .catalog()
-              .ask(
-                  CatalogReply.Deleted.class,
-                  replyTo ->
-                      new CatalogCommand.DeleteWorkflow(
-                          call.tenant(), InternalTools.CREWS, name, it.version(), replyTo)));
-    }
+    new WorkflowRemover(modules, call.tenant(), InternalTools.CREWS, find(call).name())
+        .deleteAllVersions();
     return ApiResponse.noContent();
   }
 

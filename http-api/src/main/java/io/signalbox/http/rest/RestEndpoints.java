@@ -29,6 +29,10 @@ import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
 import io.signalbox.http.rest.ops.ConnectorRoutes;
 import io.signalbox.http.rest.ops.SummaryRoutes;
+import io.signalbox.http.rest.reference.ReferenceChecker;
+import io.signalbox.http.rest.reference.ReferenceFilter;
+import io.signalbox.http.rest.reference.ReferenceRoutes;
+import io.signalbox.http.rest.reference.ReferenceVisibility;
 import io.signalbox.http.rest.resource.ResourceRoutes;
 import io.signalbox.http.rest.run.BlobRoutes;
 import io.signalbox.http.rest.run.ConversationRoutes;
@@ -60,6 +64,7 @@ import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.tool.ToolHealth;
 import java.time.InstantSource;
 import java.util.List;
@@ -77,6 +82,7 @@ public record RestEndpoints(
     SharedAgentServices sharedServices,
     AuditArchive audit,
     ToolHealth.Source toolHealth,
+    ExternalResources externalResources,
     ResourceKindRegistry resourceKinds) {
 
   public RestEndpoints {
@@ -98,6 +104,13 @@ public record RestEndpoints(
         new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
     RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
+    ReferenceChecker references =
+        new ReferenceChecker(
+            modules,
+            sharedServices.knowledge(),
+            externalResources,
+            ReferenceVisibility.of(resourceKinds.kinds()),
+            clock);
     return Stream.of(
             new CurrentCallerRoutes(modules).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
@@ -138,6 +151,7 @@ public record RestEndpoints(
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
+            new ReferenceRoutes(references).endpoints(),
             new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules).endpoints(),
@@ -147,6 +161,7 @@ public record RestEndpoints(
             new JournalDeletionRoutes(modules, audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
+        .map(new ReferenceFilter(references)::wrap)
         .map(modelContent::wrap)
         .toList();
   }

@@ -37,7 +37,9 @@ public record Role(String name, String description, Set<Grant> grants, List<Stri
    */
   public static final String RESTRICTED = "(restricted)";
 
-  static final Set<String> BUILT_IN_NAMES = Set.of(ADMIN, MEMBER, EXTERNAL, OPERATOR, RESTRICTED);
+  /** The roles that exist without being defined. */
+  public static final Set<String> BUILT_IN_NAMES =
+      Set.of(ADMIN, MEMBER, EXTERNAL, OPERATOR, RESTRICTED);
 
   public Role {
     grants = Set.copyOf(grants);

@@ -6,12 +6,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the name that a misspelled one was meant to be. */
-final class SimilarNames {
+public final class SimilarNames {
   private SimilarNames() {}
 
   /** Returns the nearest candidate within the given edits. Case and separators do not count. */
-  static Optional<String> closest(String name, Collection<String> candidates, int maxEdits) {
+  public static Optional<String> closest(String name, Collection<String> candidates, int maxEdits) {
+    int length = normalize(name).length();
     return candidates.stream()
+        .filter(it -> Math.abs(normalize(it).length() - length) <= maxEdits)
         .filter(it -> distance(name, it) <= maxEdits)
         .min(
             Comparator.<String>comparingInt(it -> distance(name, it))
@@ -43,6 +45,6 @@ final class SimilarNames {
   }
 
   private static String normalize(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
+    return name.toLowerCase(Locale.ROOT).replace(".", "").replace("_", "").replace("-", "");
   }
 }

@@ -138,8 +138,30 @@ public sealed interface CatalogCommand {
       AgentDefinition agent,
       JsonNode body,
       Permissions rights,
+      Optional<String> author,
       ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    /** Stores an agent without recording an author. */
+    public PutAgent(
+        String tenant,
+        AgentDefinition agent,
+        JsonNode body,
+        Permissions rights,
+        ActorRef<CatalogReply> replyTo) {
+      this(tenant, agent, body, rights, Optional.empty(), replyTo);
+    }
+  }
+
+  /**
+   * Lists the versions of an agent from the given number downwards, even if it was deleted. The
+   * reply is {@link CatalogReply.AgentVersions}.
+   */
+  record ListAgentVersions(
+      String tenant, String name, long newest, int limit, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
+
+  /** Gets the references of all resources. The reply is {@link CatalogReply.References}. */
+  record GetReferences(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
 
   /** Stores a tool. Weakening its safeguards is administration. */
   record PutTool(

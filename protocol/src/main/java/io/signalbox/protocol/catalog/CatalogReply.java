@@ -5,6 +5,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -87,6 +88,16 @@ public sealed interface CatalogReply {
     public record ExternalRequest(
         String task, String wants, String what, JsonNode with, boolean answered) {}
   }
+
+  /** Versions of an agent, newest first. */
+  record AgentVersions(List<AgentVersion> items) implements CatalogReply {
+    public AgentVersions {
+      items = List.copyOf(items);
+    }
+  }
+
+  /** The references between the stored and built-in resources of a tenant. */
+  record References(ReferenceGraph graph) implements CatalogReply {}
 
   /** The resource exists. */
   record Exists() implements CatalogReply {}

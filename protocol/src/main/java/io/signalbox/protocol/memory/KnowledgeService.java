@@ -42,6 +42,21 @@ public interface KnowledgeService {
     }
   }
 
+  /**
+   * A collection without its documents.
+   *
+   * @param failedCount the number of documents whose last read failed
+   */
+  record Overview(
+      String name,
+      int documentCount,
+      long passageCount,
+      int failedCount,
+      Optional<Instant> lookedAt) {}
+
+  /** Lists the tenant's collections by name. */
+  List<Overview> list(String tenant);
+
   /** Creates or updates a collection. Its sources are then read in the background. */
   KnowledgeCollection put(String tenant, String name, Sources sources);
 

@@ -37,6 +37,7 @@ public record Catalog(
             new DryRunQueue(stage),
             new AuthorRightsMonitor(database, catalogs, reader),
             new WorkflowCredentialCache(database),
+            new ReferenceGraphLoader(database, builtins, builtIn),
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
     return new Catalog(
         CatalogActor.create(service),

@@ -38,6 +38,7 @@ record CatalogService(
     DryRunQueue dryRuns,
     AuthorRightsMonitor authors,
     WorkflowCredentialCache credentials,
+    ReferenceGraphLoader references,
     Set<String> builtinTools) {
   CatalogService {
     builtinTools = Set.copyOf(builtinTools);
@@ -84,6 +85,9 @@ record CatalogService(
               connection ->
                   SafeguardCheck.putAgent(
                       connection, it, catalogs.current(it.tenant()).rules().tools().values()));
+      case CatalogCommand.ListAgentVersions it ->
+          database.call(connection -> AgentVersionTable.list(connection, it));
+      case CatalogCommand.GetReferences it -> references.load(it.tenant());
       case CatalogCommand.PutTool it ->
           validate(
               "tool",

@@ -74,7 +74,7 @@ final class ResourceRows {
     }
   }
 
-  private static Row readRow(ResultSet result) throws SQLException {
+  static Row readRow(ResultSet result) throws SQLException {
     return new Row(
         result.getLong("ordinal"),
         new CatalogResource(

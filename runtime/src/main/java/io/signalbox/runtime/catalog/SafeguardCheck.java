@@ -67,7 +67,12 @@ final class SafeguardCheck {
                 + "' excludes from approving");
       }
     }
-    return ResourceRepository.put(connection, it.tenant(), "agent", agent.name(), it.body());
+    CatalogReply reply =
+        ResourceRepository.put(connection, it.tenant(), "agent", agent.name(), it.body());
+    if (reply instanceof CatalogReply.Saved saved && saved.created() && it.author().isPresent()) {
+      AgentVersionTable.recordAuthor(connection, it.tenant(), saved.resource(), it.author().get());
+    }
+    return reply;
   }
 
   private static List<String> findWeakened(CatalogResource last, ToolDefinition next) {

@@ -118,6 +118,27 @@ public final class KnowledgeRepository implements KnowledgeService {
         .orElseThrow(KnowledgeRepository::collectionNotFound);
   }
 
+  @Override
+  public List<Overview> list(String tenant) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                """
+                select l.name, count(d.name), coalesce(sum(d.passages), 0), count(d.trouble), l.looked_at
+                from library l left join library_document d on d.tenant = l.tenant and d.library = l.name
+                where l.tenant = ? group by l.name, l.looked_at order by l.name collate "C"
+                """,
+                row ->
+                    new Overview(
+                        row.getString(1),
+                        row.getInt(2),
+                        row.getLong(3),
+                        row.getInt(4),
+                        Sql.optionalInstant(row, "looked_at")),
+                tenant));
+  }
+
   private static RefusalException collectionNotFound() {
     return RefusalException.notFound("The knowledge collection does not exist.");
   }

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The routes for defining agents, inspecting their sessions and sending them messages. */
 public final class AgentRoutes {
@@ -56,15 +57,18 @@ public final class AgentRoutes {
   }
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/agents", agents::list),
-        HttpEndpoint.get("/v1/agents/{name}", agents::get),
-        HttpEndpoint.put("/v1/agents/{name}", this::put),
-        HttpEndpoint.delete("/v1/agents/{name}", agents::delete),
-        HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions),
-        HttpEndpoint.get("/v1/agents/{name}/sessions/{session}", this::getSession),
-        HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
-            .requiresPermission("agent:{name}:message"));
+    Stream<HttpEndpoint> own =
+        Stream.of(
+            HttpEndpoint.get("/v1/agents", agents::list),
+            HttpEndpoint.get("/v1/agents/{name}", agents::get),
+            HttpEndpoint.put("/v1/agents/{name}", this::put),
+            HttpEndpoint.delete("/v1/agents/{name}", agents::delete),
+            HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions),
+            HttpEndpoint.get("/v1/agents/{name}/sessions/{session}", this::getSession),
+            HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
+                .requiresPermission("agent:{name}:message"));
+    return Stream.concat(own, new AgentVersionRoutes(modules, this::put).endpoints().stream())
+        .toList();
   }
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
@@ -100,12 +104,14 @@ public final class AgentRoutes {
                                 agent,
                                 Json.tree(agent),
                                 call.caller().rights(),
+                                Optional.of(call.caller().id()),
                                 replyTo)))
         .thenApply(agents::storedResponse);
   }
 
   private static AgentDefinition parseAgent(String name, JsonFieldReader fields) {
     NamedResourceHandler.validateCommonFields(fields, name);
+    fields.ignore("author", "current", "restoredVersion");
     String model = fields.requiredText("model");
     fields.matching(
         "model", MODEL, "must be of the form provider/model, such as openai/gpt-5-mini");

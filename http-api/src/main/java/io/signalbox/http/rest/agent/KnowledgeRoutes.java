@@ -6,9 +6,11 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -16,6 +18,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The routes for knowledge bases, which are collections of documents. They are searched through the
@@ -29,6 +32,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
+        HttpEndpoint.get("/v1/knowledge", HttpEndpoint.blocking(this::list)).anyAuthenticated(),
         HttpEndpoint.get(
                 KNOWLEDGE_PATH,
                 HttpEndpoint.blocking(
@@ -63,6 +67,21 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
                       return ApiResponse.noContent();
                     }))
             .requiresPermission(WRITE_PERMISSION));
+  }
+
+  /** Lists the knowledge bases that the caller may read. A cursor is the last name of a page. */
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    String after = QueryParameters.cursor(call).orElse("");
+    Permissions rights = call.caller().rights();
+    List<KnowledgeService.Overview> found =
+        knowledge.list(call.tenant()).stream()
+            .filter(it -> it.name().compareTo(after) > 0)
+            .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
+            .toList();
+    return QueryParameters.pageResponse(
+        found.stream().limit(limit).map(Json::tree).toList(),
+        found.size() > limit ? Optional.of(found.get(limit - 1).name()) : Optional.empty());
   }
 
   private static String knowledgeName(ApiCall call) {

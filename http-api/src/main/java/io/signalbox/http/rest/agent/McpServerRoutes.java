@@ -122,7 +122,15 @@ public final class McpServerRoutes {
 
   private static McpServerDefinition parseServer(String name, JsonFieldReader fields) {
     fields.ignore(
-        "digest", "health", "trouble", "since", "seenAt", "offered", "changes", "leftOut");
+        "digest",
+        "health",
+        "trouble",
+        "since",
+        "seenAt",
+        "offered",
+        "changes",
+        "leftOut",
+        "warnings");
     if (!fields.text("name").orElse(name).equals(name)) {
       fields.addError("name", "must be the name in the path, " + name);
     }

@@ -32,7 +32,7 @@ public final class NamedResourceHandler {
    * definition, and checks the name against the path.
    */
   public static void validateCommonFields(JsonFieldReader fields, String name) {
-    fields.ignore("version", "digest", "createdAt");
+    fields.ignore("version", "digest", "createdAt", "warnings");
     if (!fields.text("name").orElse(name).equals(name)) {
       fields.addError("name", "must be the name in the path, " + name);
     }

@@ -15,6 +15,7 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
 import io.signalbox.http.runs.WorkflowCredentials;
+import io.signalbox.http.runs.WorkflowRemover;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -56,6 +57,8 @@ public final class WorkflowRoutes {
         HttpEndpoint.post("/v1/workflows/check", this::check).requiresPermission("workflow:read"),
         HttpEndpoint.get("/v1/workflows", this::list),
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}", this::versions),
+        HttpEndpoint.delete(
+            "/v1/workflows/{namespace}/{name}", HttpEndpoint.blocking(this::deleteAll)),
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}/{version}", this::get),
         HttpEndpoint.delete("/v1/workflows/{namespace}/{name}/{version}", this::delete));
   }
@@ -219,6 +222,13 @@ public final class WorkflowRoutes {
                 new CatalogCommand.DeleteWorkflow(
                     call.tenant(), namespace, name, call.path("version"), replyTo))
         .thenApply(_ -> ApiResponse.noContent());
+  }
+
+  private ApiResponse deleteAll(ApiCall call) {
+    String namespace = ResourceNames.requireValid("workflow", call.path("namespace"));
+    String name = ResourceNames.requireValid("workflow", call.path("name"));
+    new WorkflowRemover(modules, call.tenant(), namespace, name).deleteAllVersions();
+    return ApiResponse.noContent();
   }
 
   private static ObjectNode toSummary(CatalogResource it) {

@@ -1,0 +1,178 @@
+package io.signalbox.http.rest.reference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.reference.ExternalResources;
+import io.signalbox.protocol.reference.ReferenceExtractor;
+import io.signalbox.protocol.reference.ReferenceGraph;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.reference.ResourceReference;
+import io.signalbox.protocol.reference.UnknownReferenceFinder;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks references against everything that a tenant has: its catalog, keys and knowledge bases,
+ * and the gateway's settings. Methods block, so call them on a virtual thread.
+ */
+public record ReferenceChecker(
+    ModuleClients modules,
+    KnowledgeService knowledge,
+    ExternalResources external,
+    ReferenceVisibility visibility,
+    InstantSource clock) {
+
+  /**
+   * Returns the warnings that these definitions would get if all of them were stored.
+   *
+   * @param given the definitions in the form that the API takes
+   */
+  public Map<ResourceId, List<ValidationError>> check(
+      ApiCall call, Map<ResourceId, JsonNode> given) {
+    Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
+    ReferenceGraph stored = loadCatalog(call);
+    Map<ResourceId, Set<String>> versions = new HashMap<>(stored.versions());
+    // The versions that a given workflow or crew will have are not known here.
+    versions.keySet().removeAll(given.keySet());
+    given.forEach((id, body) -> references.put(id, ReferenceExtractor.extract(id.kind(), body)));
+    ReferenceGraph graph = new ReferenceGraph(stored.resources(), versions).with(references);
+    List<String> prefixes =
+        given.entrySet().stream()
+            .filter(it -> isToolSource(it.getKey()))
+            .map(it -> it.getValue().path("prefix").asText(it.getKey().name() + "."))
+            .toList();
+    UnknownReferenceFinder finder = finder(call, graph, given.keySet(), prefixes);
+    return given.keySet().stream().collect(Collectors.toMap(it -> it, finder::find));
+  }
+
+  /** Returns the warnings of a resource that has just been saved. */
+  List<ValidationError> checkSaved(ApiCall call, ResourceId id) {
+    ReferenceGraph catalog = loadCatalog(call);
+    ReferenceGraph graph = id.kind().equals(ResourceId.KEY) ? withKeys(call, catalog) : catalog;
+    return graph.resources().getOrDefault(id, List.of()).isEmpty()
+        ? List.of()
+        : finder(call, graph, Set.of(id), List.of()).find(id);
+  }
+
+  /** Returns whether the tenant has the resource itself, so that it can be deleted. */
+  boolean isStored(ApiCall call, ResourceId id) {
+    return id.kind().equals(ResourceId.KNOWLEDGE)
+        ? namesOutsideCatalog(call, id.kind()).anyMatch(id.name()::equals)
+        : loadCatalog(call).resources().containsKey(id);
+  }
+
+  /** Returns the users of a resource, or of one version of a workflow. */
+  ResourceUsers findUsers(ApiCall call, ResourceId id, Optional<String> version) {
+    ReferenceGraph graph = withKeys(call, loadCatalog(call));
+    return ResourceUsers.of(
+        version.map(it -> graph.findUses(id, it)).orElseGet(() -> graph.findUses(id)),
+        it -> visibility.mayRead(call.caller().rights(), it));
+  }
+
+  /**
+   * Completes the graph with the kinds that the given resources name.
+   *
+   * @param prefixes the prefixes of tools whose names are not known yet
+   */
+  private UnknownReferenceFinder finder(
+      ApiCall call, ReferenceGraph graph, Set<ResourceId> users, List<String> prefixes) {
+    Set<String> kinds =
+        users.stream()
+            .flatMap(it -> graph.resources().getOrDefault(it, List.of()).stream())
+            .map(it -> it.target().kind())
+            .collect(Collectors.toSet());
+    Map<ResourceId, List<ResourceReference>> others = new HashMap<>();
+    for (String kind : kinds) {
+      namesOutsideCatalog(call, kind)
+          .forEach(it -> others.put(new ResourceId(kind, it), List.of()));
+    }
+    others.keySet().removeAll(graph.resources().keySet());
+    ReferenceGraph complete = graph.with(others);
+    Supplier<List<String>> pending =
+        Suppliers.memoize(() -> Stream.concat(prefixes.stream(), awaitedPrefixes(call)).toList());
+    return new UnknownReferenceFinder(
+        kinds.contains(ResourceId.ROLE) ? withKeys(call, complete) : complete,
+        it ->
+            it.kind().equals(ResourceId.TOOL)
+                ? pending.get().stream().anyMatch(it.name()::startsWith)
+                : external.hasUnlisted(call.tenant(), it),
+        it -> visibility.mayRead(call.caller().rights(), it));
+  }
+
+  /** Returns the prefixes of the MCP servers that have not listed their tools yet. */
+  private Stream<String> awaitedPrefixes(ApiCall call) {
+    return Blocking.await(
+            modules
+                .catalog()
+                .ask(
+                    CatalogReply.McpStatuses.class,
+                    replyTo ->
+                        new CatalogCommand.GetMcpStatus(
+                            Optional.of(call.tenant()), Optional.empty(), replyTo)))
+        .standings()
+        .stream()
+        .filter(it -> it.seenAt().isEmpty())
+        .map(it -> it.server().prefix());
+  }
+
+  private Stream<String> namesOutsideCatalog(ApiCall call, String kind) {
+    Stream<String> own =
+        switch (kind) {
+          case ResourceId.ROLE -> Role.BUILT_IN_NAMES.stream();
+          case ResourceId.KNOWLEDGE ->
+              knowledge.list(call.tenant()).stream().map(KnowledgeService.Overview::name);
+          default -> Stream.empty();
+        };
+    return Stream.concat(own, external.names(call.tenant(), kind).stream());
+  }
+
+  private static boolean isToolSource(ResourceId id) {
+    return id.kind().equals(ResourceId.MCP_SERVER) || id.kind().equals(ResourceId.OPENAPI_SERVICE);
+  }
+
+  private ReferenceGraph loadCatalog(ApiCall call) {
+    return Blocking.await(
+            modules
+                .catalog()
+                .ask(
+                    CatalogReply.References.class,
+                    replyTo -> new CatalogCommand.GetReferences(call.tenant(), replyTo)))
+        .graph();
+  }
+
+  private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
+    AccessCommand.Reply.Keys keys =
+        Blocking.await(
+            modules
+                .access()
+                .ask(
+                    AccessCommand.Reply.Keys.class,
+                    replyTo -> new AccessCommand.ListKeys(call.tenant(), replyTo)));
+    Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
+    for (AccessCommand.Key key : keys.items()) {
+      if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
+        references.put(
+            new ResourceId(ResourceId.KEY, key.id()),
+            ReferenceExtractor.extract(ResourceId.KEY, Json.tree(key)));
+      }
+    }
+    return graph.with(references);
+  }
+}

@@ -1,0 +1,140 @@
+package io.signalbox.http.rest.reference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.WorkflowWarnings;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds the handling of references to the routes that save and delete resources, so that every kind
+ * behaves alike. A save gets warnings about unknown references, and a deletion names the users.
+ */
+public record ReferenceFilter(ReferenceChecker checker) {
+  private static final Logger log = LoggerFactory.getLogger(ReferenceFilter.class);
+  private static final Pattern RESOURCE_ROUTE =
+      Pattern.compile("/v1/([a-z-]+)(/\\{namespace})?(/\\{name})?(/\\{version}|/rollback)?");
+
+  /** The kinds that are deleted only with a confirmation while they are in use. */
+  private static final Set<String> PROTECTED_KINDS = Set.of(ResourceId.SECRET, ResourceId.PROVIDER);
+
+  /** Returns the endpoint itself, unless it saves or deletes a resource. */
+  public HttpEndpoint wrap(HttpEndpoint endpoint) {
+    Matcher route = RESOURCE_ROUTE.matcher(endpoint.pattern());
+    if (!route.matches()) {
+      return endpoint;
+    }
+    String kind = HttpEndpoint.permissionKind(route.group(1));
+    boolean isUsable = ReferenceRoutes.USABLE_KINDS.contains(kind);
+    HttpEndpoint.Handler inner = endpoint.handler();
+    return switch (endpoint.method()) {
+      case "PUT", "POST" ->
+          (isUsable || ReferenceRoutes.OTHER_KINDS.contains(kind))
+              ? endpoint.withHandler(call -> save(call, kind, inner))
+              : endpoint;
+      case "DELETE" ->
+          isUsable ? endpoint.withHandler(call -> delete(call, kind, inner)) : endpoint;
+      default -> endpoint;
+    };
+  }
+
+  private CompletionStage<ApiResponse> save(ApiCall call, String kind, HttpEndpoint.Handler inner) {
+    return inner
+        .handle(call)
+        .thenCompose(
+            response ->
+                Blocking.<ApiResponse>runOnVirtualThread(
+                    () -> {
+                      response.objectBody().ifPresent(it -> addWarnings(call, kind, it));
+                      return response;
+                    }));
+  }
+
+  private void addWarnings(ApiCall call, String kind, ObjectNode saved) {
+    ResourceId id =
+        switch (kind) {
+          case ResourceId.WORKFLOW ->
+              ResourceId.workflow(saved.path("namespace").asText(), saved.path("name").asText());
+          case ResourceId.KEY -> new ResourceId(kind, saved.path("id").asText());
+          default -> new ResourceId(kind, call.path("name"));
+        };
+    findWarnings(call, id)
+        .forEach(it -> saved.withArrayProperty(WorkflowWarnings.FIELD).add(Json.tree(it)));
+  }
+
+  /** The resource is already stored, so a failure of the check must not fail the request. */
+  private List<ValidationError> findWarnings(ApiCall call, ResourceId id) {
+    try {
+      return checker.checkSaved(call, id);
+    } catch (RuntimeException e) {
+      log.warn("The references of the {} could not be checked: {}", id.describe(), e.toString());
+      return List.of(new ValidationError("", "is saved, but its references could not be checked"));
+    }
+  }
+
+  private CompletionStage<ApiResponse> delete(
+      ApiCall call, String kind, HttpEndpoint.Handler inner) {
+    ResourceId id =
+        kind.equals(ResourceId.WORKFLOW)
+            ? ResourceId.workflow(call.path("namespace"), call.path("name"))
+            : new ResourceId(kind, call.path("name"));
+    Optional<String> version = Optional.ofNullable(call.path().get("version"));
+    boolean ifUnused = flag(call, "ifUnused");
+    boolean needsConfirmation = PROTECTED_KINDS.contains(kind) && !flag(call, "confirm");
+    return Blocking.runOnVirtualThread(
+            () -> {
+              ResourceUsers users = checker.findUsers(call, id, version);
+              if (!users.isEmpty()
+                  && (ifUnused || needsConfirmation)
+                  && checker.isStored(call, id)) {
+                throw inUse(id, users, ifUnused ? "without ?ifUnused=true" : "with ?confirm=true");
+              }
+              return users;
+            })
+        .thenCompose(
+            users -> inner.handle(call).thenApply(it -> users.isEmpty() ? it : deleted(id, users)));
+  }
+
+  private static boolean flag(ApiCall call, String name) {
+    return QueryParameters.choice(call, name, List.of("true", "false")).equals(Optional.of("true"));
+  }
+
+  private static ProblemException inUse(ResourceId id, ResourceUsers users, String alternative) {
+    ProblemException problem =
+        ProblemException.conflict(
+                "The %s is used by %s. Change its users first, or repeat the request %s."
+                    .formatted(id.describe(), users.describe(), alternative))
+            .withCode(ErrorCode.RESOURCE_IN_USE);
+    for (Map.Entry<String, JsonNode> member : users.toJson("usedBy").properties()) {
+      problem = problem.withMember(member.getKey(), member.getValue());
+    }
+    return problem;
+  }
+
+  private static ApiResponse deleted(ResourceId id, ResourceUsers users) {
+    String message =
+        "The %s is deleted, but it is still named by %s."
+            .formatted(id.describe(), users.describe());
+    return ApiResponse.ok(
+        users
+            .toJson("usedBy")
+            .set(WorkflowWarnings.FIELD, Json.tree(List.of(new ValidationError("", message)))));
+  }
+}

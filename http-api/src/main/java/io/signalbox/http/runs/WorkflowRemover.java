@@ -1,0 +1,64 @@
+package io.signalbox.http.runs;
+
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Deletes a whole workflow. Its methods block, so call them on a virtual thread. */
+public record WorkflowRemover(ModuleClients modules, String tenant, String namespace, String name) {
+  private static final int PAGE_SIZE = 500;
+
+  /**
+   * Deletes the oldest version first, so that the latest definition remains if a run still uses a
+   * version.
+   */
+  public void deleteAllVersions() {
+    List<String> versions = listVersions();
+    if (versions.isEmpty()) {
+      throw ProblemException.notFound("There is no workflow " + namespace + "/" + name + ".")
+          .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
+    }
+    for (String version : versions.reversed()) {
+      Blocking.await(
+          modules
+              .catalog()
+              .ask(
+                  CatalogReply.Deleted.class,
+                  replyTo ->
+                      new CatalogCommand.DeleteWorkflow(
+                          tenant, namespace, name, version, replyTo)));
+    }
+  }
+
+  private List<String> listVersions() {
+    List<String> versions = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      CatalogReply.Page page = loadPage(cursor);
+      page.items().forEach(it -> versions.add(it.version()));
+      cursor = page.nextCursor();
+    } while (cursor.isPresent());
+    return versions;
+  }
+
+  private CatalogReply.Page loadPage(Optional<String> cursor) {
+    return Blocking.await(
+        modules
+            .catalog()
+            .ask(
+                CatalogReply.Page.class,
+                replyTo ->
+                    new CatalogCommand.ListWorkflows(
+                        tenant,
+                        Optional.of(namespace),
+                        Optional.of(name),
+                        PAGE_SIZE,
+                        cursor,
+                        replyTo)));
+  }
+}

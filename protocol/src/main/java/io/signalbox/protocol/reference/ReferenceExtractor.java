@@ -1,0 +1,168 @@
+package io.signalbox.protocol.reference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.reference.ReferenceCollector.Place;
+import io.signalbox.protocol.reference.ResourceReference.Relation;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the resources that a definition names. It is a pure function that reads both the stored
+ * form and the API's form of a definition, and it never fails on an invalid one.
+ */
+public final class ReferenceExtractor {
+  private static final Pattern ROLE_TEST =
+      Pattern.compile("['\"]([A-Za-z0-9._-]{1,128})['\"]\\s+in\\s+principal\\.roles");
+  private static final Pattern PERMISSION =
+      Pattern.compile("(tool|agent|model|memory:knowledge):(.+):[a-z*]+");
+
+  private final ReferenceCollector found = new ReferenceCollector();
+
+  private ReferenceExtractor() {}
+
+  /** Returns the references of a definition. A kind that is not known here has none. */
+  public static List<ResourceReference> extract(String kind, JsonNode definition) {
+    ReferenceExtractor extractor = new ReferenceExtractor();
+    JsonNode crew = definition.at(CatalogCommand.PutCrew.DEFINITION_POINTER);
+    if (crew.isObject()) {
+      extractor.read(ResourceId.CREW, new Place(crew, ""));
+    } else {
+      extractor.read(
+          definition.has("document") ? ResourceId.WORKFLOW : kind, new Place(definition, ""));
+    }
+    return extractor.found.found();
+  }
+
+  private void read(String kind, Place root) {
+    switch (kind) {
+      case ResourceId.WORKFLOW -> new WorkflowReferences(found).workflow(root);
+      case ResourceId.CREW -> new WorkflowReferences(found).crew(root);
+      case ResourceId.AGENT -> agent(root);
+      case ResourceId.TOOL -> tool(root);
+      case ResourceId.MCP_SERVER, ResourceId.OPENAPI_SERVICE -> toolSource(root);
+      case ResourceId.ROUTE -> root.at("models").each().forEach(it -> found.models(it.at("model")));
+      case ResourceId.PROVIDER -> found.secrets(root.at("apiKeySecret"));
+      case ResourceId.CHANNEL -> channel(root);
+      case ResourceId.ROLE -> role(root);
+      case ResourceId.KEY -> {
+        holds(root.at("roles"));
+        permissions(root.at("scopes"));
+      }
+      case ResourceId.GUARDRAIL, "taint-rule" -> safeguard(root);
+      case "budget" -> budget(root);
+      case "policy" -> root.at("rules").each().forEach(this::policyRule);
+      case StandingGrant.KIND -> {
+        found.tools(root.at("tool"), Relation.NEEDS);
+        found.needs(ResourceId.AGENT, root.at("agent"));
+      }
+      default -> {}
+    }
+  }
+
+  private void agent(Place agent) {
+    found.models(agent.at("model"));
+    found.models(agent.at("fallbacks"));
+    found.tools(agent.at("tools"), Relation.NEEDS);
+    found.needs(ResourceId.AGENT, agent.at("handoffs"));
+    found.needs(ResourceId.AGENT, agent.at("messages"));
+    found.needs(ResourceId.KNOWLEDGE, agent.at("knowledge"));
+    found.needs(ResourceId.GUARDRAIL, agent.at("guardrails"));
+  }
+
+  private void tool(Place tool) {
+    Place config = tool.at("config");
+    if (tool.at("kind").text().equals("mcp")) {
+      // The server's definition holds the references, and its tools only repeat them.
+      found.add(ResourceId.MCP_SERVER, config.at("server"), Relation.BELONGS_TO);
+      return;
+    }
+    found.approvers(tool.at("approvers"));
+    found.approval(tool.at("approval"));
+  }
+
+  private void toolSource(Place source) {
+    // The stored form of an MCP server nests the fields that the API shows at the top.
+    for (Place connection : List.of(source, new Place(source.at("reach").value(), ""))) {
+      found.secrets(connection.at("secrets"));
+      found.authentication(connection.at("authentication"));
+    }
+    source.at("tools").each().forEach(it -> found.approvers(it.at("approvers")));
+  }
+
+  private void channel(Place channel) {
+    Place config = channel.at("config");
+    switch (channel.at("kind").text()) {
+      case "slack" -> found.needs(ResourceId.SECRET, config.at("token"));
+      case "teams" -> found.needs(ResourceId.SECRET, config.at("url"));
+      case "email" -> found.needs(ResourceId.SECRET, config.at("password"));
+      case "webhook" -> found.needs(ResourceId.SECRET, config.at("secret"));
+      default -> {}
+    }
+    channel.at("people").each().forEach(it -> holds(it.at("roles")));
+  }
+
+  private void holds(Place roles) {
+    roles.each().forEach(it -> found.add(ResourceId.ROLE, it, Relation.HOLDS));
+  }
+
+  private void role(Place role) {
+    permissions(role.at("permissions"));
+    // The stored order of a role's grants is not the order in which the API shows them.
+    role.at("grants").each().forEach(it -> permission(new Place(it.value(), "/permissions")));
+    role.at("bindings").each().forEach(it -> permissions(it.at("permissions")));
+  }
+
+  private void permissions(Place list) {
+    list.each().forEach(it -> permission(new Place(it.value(), list.pointer())));
+  }
+
+  private void permission(Place grant) {
+    String text = grant.value().isTextual() ? grant.text() : grant.at("permission").text();
+    Matcher parts = PERMISSION.matcher(text);
+    if (parts.matches()) {
+      Place name = grant.part(parts.group(2));
+      switch (parts.group(1)) {
+        case "tool" -> found.tools(name, Relation.NEEDS);
+        case "agent" -> found.needs(ResourceId.AGENT, name);
+        case "model" -> found.models(name);
+        default -> found.needs(ResourceId.KNOWLEDGE, name);
+      }
+    }
+  }
+
+  private void safeguard(Place rule) {
+    found.needs(ResourceId.AGENT, rule.at("agents"));
+    found.tools(rule.at("tools"), Relation.SELECTS);
+    found.tools(rule.at("reveal").at("tools"), Relation.SELECTS);
+    found.approvers(rule.at("approvers"));
+    for (Place check : rule.at("checks").each()) {
+      found.models(check.at("model"));
+      found.models(check.at("options").at("model"));
+    }
+  }
+
+  private void budget(Place budget) {
+    Place scope = budget.at("scope");
+    Function<String, Place> dimension =
+        name -> scope.value().isTextual() ? scope.after(name + ":") : scope.at(name);
+    found.needs(ResourceId.AGENT, dimension.apply(Budget.AGENT));
+    found.tools(dimension.apply(Budget.TOOL), Relation.SELECTS);
+    found.models(dimension.apply(Budget.MODEL));
+    found.needs(ResourceId.CHANNEL, budget.at("warn").at("channels"));
+  }
+
+  private void policyRule(Place rule) {
+    found.tools(rule.at("tools"), Relation.NEEDS);
+    found.approvers(rule.at("approvers"));
+    Place when = rule.at("when");
+    ROLE_TEST
+        .matcher(when.text())
+        .results()
+        .forEach(it -> found.add(ResourceId.ROLE, when.part(it.group(1)), Relation.MENTIONS));
+  }
+}

@@ -1,0 +1,124 @@
+package io.signalbox.protocol.reference;
+
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.SimilarNames;
+import io.signalbox.protocol.reference.ResourceReference.Relation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the references whose target does not exist, and words a warning for each. */
+public final class UnknownReferenceFinder {
+  /** The number of a resource's warnings that are listed. A last warning counts the others. */
+  static final int MAX_WARNINGS = 50;
+
+  private final ReferenceGraph graph;
+  private final Predicate<ResourceId> existsElsewhere;
+  private final Predicate<ResourceId> isReadable;
+  private final Map<ResourceId, List<ReferenceGraph.Use>> roleUses;
+
+  /**
+   * Creates a finder.
+   *
+   * @param existsElsewhere whether a resource exists although the graph does not have it
+   * @param isReadable whether the reader of the warnings may learn of a resource
+   */
+  public UnknownReferenceFinder(
+      ReferenceGraph graph,
+      Predicate<ResourceId> existsElsewhere,
+      Predicate<ResourceId> isReadable) {
+    this.graph = graph;
+    this.existsElsewhere = existsElsewhere;
+    this.isReadable = isReadable;
+    this.roleUses =
+        graph
+            .uses()
+            .filter(it -> it.reference().target().kind().equals(ResourceId.ROLE))
+            .collect(Collectors.groupingBy(it -> it.reference().target()));
+  }
+
+  /** Returns the warnings of one resource of the graph. */
+  public List<ValidationError> find(ResourceId user) {
+    List<ResourceReference> unknown =
+        graph.resources().getOrDefault(user, List.of()).stream()
+            .filter(it -> isUnknown(user, it))
+            .toList();
+    Stream<ValidationError> listed =
+        unknown.stream().limit(MAX_WARNINGS).map(it -> new ValidationError(it.pointer(), word(it)));
+    int others = unknown.size() - MAX_WARNINGS;
+    return others <= 0
+        ? listed.toList()
+        : Stream.concat(
+                listed,
+                Stream.of(new ValidationError("", "has further unknown references: " + others)))
+            .toList();
+  }
+
+  private boolean isUnknown(ResourceId user, ResourceReference reference) {
+    ResourceId target = reference.target();
+    // The API does not tell whether a workflow exists in a namespace that the caller cannot read.
+    if (reference.isPattern() || (target.namespace().isPresent() && !isReadable.test(target))) {
+      return false;
+    }
+    return switch (reference.relation()) {
+      case MENTIONS, BELONGS_TO -> false;
+      case SELECTS -> !exists(target) && !exists(new ResourceId(ResourceId.AGENT, target.name()));
+      case HOLDS -> !exists(target) && usesOf(target).allMatch(it -> it.user().equals(user));
+      case NEEDS -> (!exists(target) && !isHeld(target)) || lacksVersion(reference);
+    };
+  }
+
+  private boolean exists(ResourceId target) {
+    return graph.resources().containsKey(target) || existsElsewhere.test(target);
+  }
+
+  private Stream<ReferenceGraph.Use> usesOf(ResourceId role) {
+    return roleUses.getOrDefault(role, List.of()).stream();
+  }
+
+  private boolean isHeld(ResourceId role) {
+    return usesOf(role).anyMatch(it -> it.reference().relation() == Relation.HOLDS);
+  }
+
+  private boolean lacksVersion(ResourceReference reference) {
+    Set<String> deployed = graph.versions().get(reference.target());
+    return deployed != null && !reference.version().map(deployed::contains).orElse(true);
+  }
+
+  private String word(ResourceReference reference) {
+    ResourceId target = reference.target();
+    if (lacksVersion(reference)) {
+      return "names version %s of the %s, which is not deployed; deploy it or name another version"
+          .formatted(reference.version().orElseThrow(), target.describe());
+    }
+    String fault =
+        !target.kind().equals(ResourceId.ROLE)
+            ? "which does not exist"
+            : reference.relation() == Relation.HOLDS
+                ? "which is not defined and is not named as an approver"
+                : "which is not defined and which no key holds";
+    String remedy =
+        suggest(reference)
+            .map(it -> "did you mean '" + it + "'?")
+            .orElse("create it or correct the name");
+    return "names the %s, %s; %s".formatted(target.describe(), fault, remedy);
+  }
+
+  private Optional<String> suggest(ResourceReference reference) {
+    ResourceId target = reference.target();
+    int maxEdits = target.name().length() < 5 ? 1 : 2;
+    List<String> candidates =
+        Stream.concat(
+                graph.resources().keySet().stream(),
+                roleUses.keySet().stream().filter(this::isHeld))
+            .filter(it -> it.kind().equals(target.kind()) && !it.equals(target))
+            .filter(isReadable)
+            .map(ResourceId::name)
+            .toList();
+    return SimilarNames.closest(target.name(), candidates, maxEdits);
+  }
+}
