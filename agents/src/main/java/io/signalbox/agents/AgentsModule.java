@@ -9,6 +9,8 @@ import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.ModelCallExecutor;
 import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.NodeConnectionDirectory;
+import io.signalbox.agents.model.provider.StoredProviderPrices;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.notify.NotificationDispatcher;
 import io.signalbox.agents.session.SessionDependencies;
@@ -44,6 +46,7 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -121,7 +124,8 @@ public final class AgentsModule {
       Predicate<String> secrets,
       DetectorCatalog detectors,
       ModelDirectory models,
-      MemoryCallGuard memoryCalls) {
+      MemoryCallGuard memoryCalls,
+      ConnectionDirectory connections) {
     public Services {
       builtins = List.copyOf(builtins);
       processes = Set.copyOf(processes);
@@ -167,22 +171,24 @@ public final class AgentsModule {
             QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
     SystemCallAccounting systemCalls =
         new SystemCallAccounting(limits, accounts, InstantSource.system());
+    SecretStore secrets = new SecretStore(settings.tools().secrets(), InstantSource.system());
+    ModelDispatcher models =
+        ModelDispatcher.of(settings.models(), settings.tools().egress(), secrets);
+    StoredProviderPrices prices = models.providers().prices();
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
             settings.guardrails(),
             new EgressGuard(settings.tools().egress()),
             pseudonyms,
-            new JudgeCallLogger(
-                callLog, settings.models().prices()::costMicros, InstantSource.system()),
+            new JudgeCallLogger(callLog, prices.pricing(), InstantSource.system()),
             systemCalls);
     ClusterSharding sharding = ClusterSharding.get(system);
-    ModelDispatcher models = ModelDispatcher.of(settings.models(), settings.tools().egress());
 
     ModelAccounting modelAccounts =
         new ModelAccounting(
             limits,
             accounts,
-            settings.models().prices(),
+            prices,
             settings.estimate(),
             settings.sessions().modelTimeout(),
             new ModelFallbackRouter(InstantSource.system()),
@@ -206,7 +212,6 @@ public final class AgentsModule {
     ActorRef<McpDirectRequest> mcp =
         system.systemActorOf(McpQueryService.create(servers), "signalbox-mcp", Props.empty());
     InlineExecutor inlineExecutor = new InlineExecutor();
-    SecretStore secrets = new SecretStore(settings.tools().secrets(), InstantSource.system());
     FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.tools().maxInFlight());
     ToolCircuitBreakers circuitBreakers =
         new ToolCircuitBreakers(
@@ -249,8 +254,13 @@ public final class AgentsModule {
         accounts::whenSettled,
         secrets::has,
         guardrails.detectors(),
-        new ConfiguredModelDirectory(models, settings.models(), limits),
-        new MemoryCallGuard(systemCalls, guardrails, settings.models().prices()::costMicros));
+        new ConfiguredModelDirectory(models, limits),
+        new MemoryCallGuard(systemCalls, guardrails, prices.pricing()),
+        new NodeConnectionDirectory(
+            settings.models(),
+            models.providers(),
+            secrets,
+            new EgressGuard(settings.tools().egress())));
   }
 
   /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */

@@ -11,6 +11,7 @@ import io.signalbox.agents.session.SessionSettings;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.util.Optional;
 
@@ -43,5 +44,18 @@ public record AgentsSettings(
         section.getString("embeddings.model").isEmpty()
             ? new LocalEmbedder()
             : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()));
+  }
+
+  /** Returns these settings for a node whose catalog provides stored secrets and providers. */
+  public AgentsSettings withStored(TenantConnectionSource source) {
+    return new AgentsSettings(
+        sessions,
+        models,
+        tools.withStored(source),
+        notifications,
+        quota,
+        estimate,
+        guardrails,
+        embeddings);
   }
 }

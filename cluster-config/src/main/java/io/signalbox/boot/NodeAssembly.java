@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.agents.model.call.MemoryCallGuard;
+import io.signalbox.agents.model.provider.StoredProviderPrices;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -18,6 +19,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
@@ -124,6 +126,9 @@ final class NodeAssembly implements AutoCloseable {
   /** Starts the modules that need the database. */
   void startModules() throws SQLException {
     rejectForeignTenants();
+    CompletableFuture<TenantConnectionSource> catalog = new CompletableFuture<>();
+    TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
+    AgentsSettings agentSettings = settings.agents().withStored(stored);
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     CompletableFuture<MemoryCallGuard> memoryCalls = new CompletableFuture<>();
@@ -135,14 +140,14 @@ final class NodeAssembly implements AutoCloseable {
             settings.runtime().memories(),
             MemoryCallGuard.guarding(
                 settings.agents().embeddings(), () -> Blocking.await(memoryCalls)),
-            settings.agents().models().prices()::costMicros,
+            new StoredProviderPrices(agentSettings.models(), stored).pricing(),
             (tenant, url) -> Blocking.await(memoryCalls).fetch(tenant, () -> fetcher.apply(url)),
             AgentsModule.pushNotifier(settings.agents()),
             tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant));
     AgentsModule.Services agents =
         AgentsModule.start(
             system,
-            settings.agents(),
+            agentSettings,
             blobs,
             tenant -> modelCallRules.thenCompose(it -> it.of(tenant)),
             RuntimeModule.pseudonyms(system, database),
@@ -161,6 +166,7 @@ final class NodeAssembly implements AutoCloseable {
             blobs,
             Optional.of(settings.adminKey().administrator()),
             this::isHomedElsewhere);
+    catalog.complete(runtime.connections());
     modelCallRules.complete(runtime.modelCallRules()::apply);
     memoryCalls.complete(agents.memoryCalls());
     AgentsModule.startMcpMonitor(
@@ -169,7 +175,7 @@ final class NodeAssembly implements AutoCloseable {
     CoordinatedShutdown.get(system).addTask("settle-calls", "last-calls", calls::finishCalls);
     drain = Optional.of(calls);
     if (hasApiRole()) {
-      backends.complete(apiBackends(agents, runtime, blobs, sharedServices));
+      backends.complete(apiBackends(agentSettings, agents, runtime, blobs, sharedServices));
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
@@ -177,13 +183,14 @@ final class NodeAssembly implements AutoCloseable {
   }
 
   private HttpDependencies apiBackends(
+      AgentsSettings agentSettings,
       AgentsModule.Services agents,
       RuntimeModule.Services runtime,
       BlobStore blobs,
       SharedAgentServices sharedServices) {
     ResourceKindRegistry resourceKinds =
         ResourceKindRegistry.builtIn(
-            agents.detectors(), settings.agents().models().providerNames());
+            agents.detectors(), settings.agents().models().providerNames(), agents.connections());
     for (ResourceKind<?> kind : additionalKinds) {
       resourceKinds = resourceKinds.with(kind);
     }
@@ -197,7 +204,7 @@ final class NodeAssembly implements AutoCloseable {
             system,
             database,
             settings.runtime(),
-            AgentsModule.startNotifier(system, settings.agents())),
+            AgentsModule.startNotifier(system, agentSettings)),
         runtime.audit(),
         blobs,
         sharedServices,

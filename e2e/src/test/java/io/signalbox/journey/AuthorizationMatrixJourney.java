@@ -29,7 +29,8 @@ class AuthorizationMatrixJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          """
+          LiveGateway.masterKey()
+              + """
           signalbox.runtime.tokens {
             issuer { audiences = [signalbox], roles { claim = "/realm/groups", map { ops = admin, all = member } } }
             issuers = [{ issuer = "%s", tenant = acme }, { issuer = "%s", tenant = globex }]
@@ -40,7 +41,7 @@ class AuthorizationMatrixJourney {
           signalbox.http { max-inline-bytes = 40 KiB, open-metrics = false }
           signalbox.agents.tools.secrets.values { hook-key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" }
           """
-              .formatted(ACME.name(), GLOBEX.name()));
+                  .formatted(ACME.name(), GLOBEX.name()));
 
   /** What is the same for everybody who has the permission in some namespace. */
   private static final Set<String> SHARED =

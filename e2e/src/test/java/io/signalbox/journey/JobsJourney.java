@@ -7,10 +7,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -40,23 +36,13 @@ class JobsJourney {
       new LiveGateway(
           MODEL.settings()
               + "\nsignalbox.runtime.runs { snapshot-every = 3, idle-timeout = 1s }\n"
-              + contentKey());
+              + LiveGateway.masterKey());
 
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
   private final String name = "t" + UUID.randomUUID().toString().substring(0, 8);
   private final AtomicInteger paid = new AtomicInteger();
   private final AtomicInteger asked = new AtomicInteger();
-
-  private static String contentKey() {
-    try {
-      Path key = Files.writeString(Files.createTempFile("content", ".key"), "ab".repeat(32));
-      key.toFile().deleteOnExit();
-      return "signalbox.runtime.erasure.key-file = \"" + key + "\"";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
 
   @AfterAll
   static void close() {

@@ -46,6 +46,17 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     this.additionalKinds = additionalKinds;
   }
 
+  /** Returns the line of settings that gives a gateway a master key. */
+  static String masterKey() {
+    try {
+      Path key = Files.writeString(Files.createTempFile("content", ".key"), "ab".repeat(32));
+      key.toFile().deleteOnExit();
+      return "signalbox.runtime.erasure.key-file = \"" + key + "\"\n";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** With the settings in a file. */
   static LiveGateway configured(Path settings) {
     try {

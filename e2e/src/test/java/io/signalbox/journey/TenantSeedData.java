@@ -129,6 +129,8 @@ final class TenantSeedData {
         .put("/v1/crews/" + MARKER + "-crew", "{process: swarm, members: [" + MARKER + "-agent]}")
         .expect(201);
     put(admin, "knowledge", "books", "{}");
+    put(admin, "secrets", "secret", "value: " + MARKER + "-value");
+    put(admin, "providers", "provider", "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}");
     put(admin, "model-routes", "route", "models: [{model: nowhere/" + MARKER + "}]");
     admin.send("PUT", "/jobs/" + MARKER + "-job", "").expect(200);
     // The route's provider does not exist, but the failed call is stored and logged.
@@ -188,6 +190,8 @@ final class TenantSeedData {
             Map.entry("agents/session", MARKER + "-session"),
             Map.entry("freezes/id", freeze),
             Map.entry("model-routes/name", MARKER + "-route"),
+            Map.entry("secrets/name", MARKER + "-secret"),
+            Map.entry("providers/name", MARKER + "-provider"),
             Map.entry("jobs/job", MARKER + "-job"),
             Map.entry("a2a/skill", MARKER + "-agent"),
             Map.entry("crews/name", MARKER + "-crew"),
@@ -319,6 +323,9 @@ final class TenantSeedData {
           case "POST /v1/tools/{name}/call" -> "{arguments: {}}";
           case "PUT /v1/mcp-servers/{name}" -> "{transport: http, url: 'http://127.0.0.1:1/x'}";
           case "POST /v1/mcp-servers/{name}/accept" -> "{}";
+          case "PUT /v1/secrets/{name}" -> "{value: own-value}";
+          case "PUT /v1/providers/{name}" -> "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}";
+          case "POST /v1/providers/{name}/test" -> "{}";
           case "PUT /v1/model-routes/{name}" -> "{models: [{model: nowhere/m}]}";
           case "POST /a2a", "POST /a2a/{skill}" ->
               "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";

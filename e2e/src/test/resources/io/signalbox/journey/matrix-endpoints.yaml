@@ -74,12 +74,19 @@ unrelated:
     /v1/crews: GET
     /v1/crews/{name}: GET PUT DELETE
     /v1/knowledge/{name}: GET DELETE
+    /v1/secrets: GET
+    /v1/secrets/{name}: GET PUT DELETE
+    /v1/provider-kinds: GET
+    /v1/providers: GET
+    /v1/providers/{name}: GET PUT DELETE
     /v1/model-routes: GET
     /v1/model-routes/{name}: GET PUT DELETE
     /v1/channels: GET
     /v1/channels/{name}: GET PUT DELETE
     /v1/searches: GET
     /v1/searches/{name}: PUT DELETE
+  They let an administrator test a connection, with a fixed prompt and at most one token:
+    /v1/providers/{name}/test: POST
   They manage the controls themselves:
     /v1/keys: GET POST
     /v1/keys/{id}: DELETE

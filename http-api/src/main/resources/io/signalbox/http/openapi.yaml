@@ -39,6 +39,7 @@ tags:
   - {name: jobs, description: Durable jobs for agents that run outside the gateway.}
   - {name: a2a, description: "The Agent2Agent (A2A) protocol, versions 1.0 and 0.3."}
   - {name: memory}
+  - {name: secrets, description: These operations require the `admin` role.}
   - {name: keys, description: These operations require the `admin` role.}
   - {name: audit, description: These operations require the `admin` role.}
 
@@ -2060,6 +2061,102 @@ paths:
           content: {application/json: {schema: {type: object, required: [decision, rule, rules], properties: {decision: {enum: [allow, ask, deny]}, rule: {type: string}, reason: {type: string}, approvers: {type: array, items: {type: string}}, rules: {type: array, items: {type: object}}, shadow: {type: array, items: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/secrets:
+    get:
+      operationId: listSecrets
+      summary: List secrets
+      description: Lists the names of the stored secrets. The last page adds those in the gateway's settings.
+      tags: [secrets]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of secrets., content: {application/json: {schema: {$ref: "#/components/schemas/SecretPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/secrets/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getSecret
+      summary: Get a secret without its value
+      description: No operation returns the value or a digest of it.
+      tags: [secrets]
+      responses:
+        "200": {description: The secret., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSecret
+      summary: Store a secret
+      description: Encrypts the value and destroys the previous one. It is refused with 409 if the gateway's settings define this name, or if the gateway has no master key.
+      tags: [secrets]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SecretInput"}}}}
+      responses:
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        "200": {description: The secret already has this value., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSecret
+      summary: Delete a secret
+      description: Destroys the encrypted value and its key.
+      tags: [secrets]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/provider-kinds:
+    get:
+      operationId: listProviderKinds
+      summary: List the kinds of provider
+      description: Lists the kinds that a stored provider can have.
+      tags: [models]
+      responses:
+        "200": {description: The kinds., content: {application/json: {schema: {$ref: "#/components/schemas/ProviderKindList"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/providers:
+    get:
+      operationId: listProviders
+      summary: List model providers
+      description: Lists the stored providers. The last page adds those that the gateway's settings configure.
+      tags: [models]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of providers., content: {application/json: {schema: {$ref: "#/components/schemas/ProviderPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/providers/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getProvider
+      summary: Get a model provider
+      description: Returns the current version of the provider.
+      tags: [models]
+      responses:
+        "200": {description: The provider., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putProvider
+      summary: Create or update a model provider
+      description: Its models can be called at once as `NAME/MODEL`. The egress rules must allow its address. It is refused with 409 if the gateway's settings configure this name. Requires the `admin` role.
+      tags: [models]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+      responses:
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteProvider
+      summary: Delete a model provider
+      description: Removes the provider and keeps its secret.
+      tags: [models]
+      responses:
+        "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/providers/{name}/test:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: testProvider
+      summary: Test the connection to a provider
+      description: Lists the provider's models, or asks the given model for one token. A failed test is also answered with 200. Requires the `admin` role.
+      tags: [models]
+      requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/ProviderTestRequest"}}}}
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/ProviderTestResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/model-routes:
     get:
       operationId: listModelRoutes
@@ -2521,6 +2618,82 @@ components:
       additionalProperties: true
       properties:
         model: {type: string, description: "`PROVIDER/MODEL`, the name of a route, or `agent:NAME`. A name without a provider is resolved by its prefix and by the endpoint."}
+    SecretInput:
+      type: object
+      required: [value]
+      properties:
+        value:
+          description: A string of 4 characters to 64 KiB, or an object of such strings. Line breaks at the end of a string are removed.
+          oneOf: [{type: string}, {type: object}]
+    Secret:
+      type: object
+      required: [name, source]
+      properties:
+        name: {type: string}
+        source: {type: string, enum: [api, file], description: "`file` stands for the gateway's settings and environment."}
+        shadowed: {type: boolean, description: "True if it is stored but unused, because the gateway's settings define the same name."}
+        version: {type: string}
+        createdAt: {type: string, format: date-time}
+    SecretPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Secret"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    Provider:
+      type: object
+      required: [kind]
+      properties:
+        name: {type: string}
+        kind: {type: string, description: "One of `GET /v1/provider-kinds`. Use `openai` for any server with OpenAI's API."}
+        baseUrl: {type: string, description: "The address of the API, such as `http://127.0.0.1:8000/v1`. The default is that of the kind."}
+        apiKeySecret: {type: string, description: "The secret that holds the key, as `NAME` or `NAME.FIELD`."}
+        apis: {type: array, description: The APIs that the server speaks. The default is those of the kind., items: {type: string, enum: [chat, responses, anthropic, gemini, bedrock, ollama]}}
+        prices: {type: object, description: "The prices by the provider's name for a model, or by `*` for all its models.", additionalProperties: {$ref: "#/components/schemas/ProviderPrice"}}
+        digest: {type: string}
+        source: {type: string, enum: [api, file], description: "`file` stands for the gateway's settings and environment."}
+        shadowed: {type: boolean, description: "True if it is stored but unused, because the gateway's settings define the same name."}
+        version: {type: string}
+        createdAt: {type: string, format: date-time}
+    ProviderPrice:
+      type: object
+      description: Dollars per million tokens. A rate that is absent equals the next more general one.
+      required: [input, output]
+      properties:
+        input: {type: number, minimum: 0}
+        output: {type: number, minimum: 0}
+        cachedInput: {type: number, minimum: 0}
+        cacheWrite: {type: number, minimum: 0}
+        cacheWrite1h: {type: number, minimum: 0}
+        reasoning: {type: number, minimum: 0}
+        maxOutputTokens: {type: integer, minimum: 1}
+    ProviderPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Provider"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    ProviderKindList:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [kind, requiresKey]
+            properties:
+              kind: {type: string}
+              defaultBaseUrl: {type: string, description: Absent if a provider of this kind needs `baseUrl`.}
+              requiresKey: {type: boolean, description: Whether the default address needs a key.}
+    ProviderTestRequest:
+      type: object
+      properties:
+        model: {type: string, description: The provider's name for the model to call.}
+    ProviderTestResult:
+      type: object
+      required: [ok, message, models, latencyMs]
+      properties:
+        ok: {type: boolean}
+        message: {type: string, description: "What happened, and the remedy for a failure."}
+        models: {type: array, items: {type: string}}
+        latencyMs: {type: integer}
     ModelRoute:
       type: object
       required: [models]

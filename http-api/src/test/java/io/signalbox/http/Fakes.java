@@ -123,6 +123,9 @@ final class Fakes {
               FakeBackendState.resource("tool", "", it.tool().name(), "1", it.body(), ""));
       case CatalogCommand.PutCrew _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot compile crews."));
+      case CatalogCommand.PutSecret it ->
+          throw new UnsupportedOperationException(
+              "The fake catalog stores no secret, such as " + it.name());
       case CatalogCommand.PutPolicy it ->
           kept(
               world,

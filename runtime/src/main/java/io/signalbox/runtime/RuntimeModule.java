@@ -9,6 +9,7 @@ import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
@@ -98,7 +99,8 @@ public final class RuntimeModule {
       ActorRef<ViewQuery> views,
       ActorRef<AccessCommand> access,
       AuditArchive audit,
-      Function<String, CompletionStage<ModelCallRules>> modelCallRules) {}
+      Function<String, CompletionStage<ModelCallRules>> modelCallRules,
+      TenantConnectionSource connections) {}
 
   /** Creates this node's store for large values, which needs only the database. */
   public static BlobStore blobs(
@@ -151,7 +153,8 @@ public final class RuntimeModule {
                 settings.definitions(),
                 settings.schemas().load(),
                 new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
-            DryRunExecutor.withBounds(settings.limits()));
+            DryRunExecutor.withBounds(settings.limits()),
+            keys);
     ActorRef<CatalogCommand> catalogActor = spawn(system, catalog.actor(), "catalog");
     ActorRef<EventCommand> events =
         spawn(
@@ -242,7 +245,8 @@ public final class RuntimeModule {
             catalog
                 .tenantRules()
                 .load(tenant)
-                .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))));
+                .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))),
+        catalog.tenantRules().connections());
   }
 
   /** Starts the background work of nodes that host runs. */

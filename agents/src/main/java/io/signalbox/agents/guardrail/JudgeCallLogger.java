@@ -61,7 +61,7 @@ public record JudgeCallLogger(
     Optional<Long> cost =
         usage.equals(TokenUsage.NONE)
             ? Optional.of(0L).filter(_ -> status != 200)
-            : pricing.costMicros(model, usage);
+            : pricing.forTenant(source.run().tenant()).costMicros(model, usage);
     ModelCallRecord entry =
         new ModelCallRecord(
             UUID.randomUUID().toString(),

@@ -93,7 +93,7 @@ final class NotificationChannels {
   /** Returns the value of the secret that the channel's config names in this field. */
   String secret(Notification notification, String field) throws CallException {
     String name = notification.channel().config().path(field).asText("");
-    String value = secretStore.fields(name).get("");
+    String value = secretStore.forTenant(notification.tenant()).fields(name).get("");
     if (value == null) {
       throw CallException.failed(
               "configuration",

@@ -126,7 +126,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
   private Outcome executeMasked(Perform call) {
     SecretMasker masker;
     try {
-      masker = SecretMasker.maskingOnly(secretStore);
+      masker = SecretMasker.maskingOnly(secretStore.forCall(call));
     } catch (CallException e) {
       return e.outcome(); // The call is not sent if its response could not be masked.
     }

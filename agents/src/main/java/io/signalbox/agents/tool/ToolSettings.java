@@ -15,6 +15,7 @@ import io.signalbox.agents.tool.secrets.SecretsSettings;
 import io.signalbox.agents.tool.slack.SlackSettings;
 import io.signalbox.agents.tool.sql.DatasourceSettings;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.protocol.connection.TenantConnectionSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +69,26 @@ public record ToolSettings(
         slack,
         datasources,
         secrets,
+        tokens,
+        openapi,
+        gateway,
+        processes,
+        mcp,
+        circuitBreaker);
+  }
+
+  /** Returns these settings for executors that can also use the tenants' stored secrets. */
+  public ToolSettings withStored(TenantConnectionSource source) {
+    return new ToolSettings(
+        maxInFlight,
+        http,
+        egress,
+        credentials,
+        github,
+        jira,
+        slack,
+        datasources,
+        secrets.withStored(source),
         tokens,
         openapi,
         gateway,

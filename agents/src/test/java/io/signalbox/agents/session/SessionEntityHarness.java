@@ -19,6 +19,7 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
@@ -87,7 +88,10 @@ final class SessionEntityHarness implements AutoCloseable {
       session() {
     var settings = ModelsSettings.from(ConfigFactory.load().getConfig("signalbox.agents.models"));
     return session(
-        ModelDispatcher.of(settings, new EgressSettings(List.of("*"), List.of(), false, Set.of())),
+        ModelDispatcher.of(
+            settings,
+            new EgressSettings(List.of("*"), List.of(), false, Set.of()),
+            TestSecrets.none()),
         SETTINGS);
   }
 

@@ -25,7 +25,7 @@ record ModelAuthorizer(ModelDirectory directory) {
       throw ProblemException.notPermitted(permission(model));
     }
     authorizeProviderTools(call, request);
-    return qualify(rules, request.api(), model);
+    return qualify(call, rules, request.api(), model);
   }
 
   void authorizeProviderTools(ApiCall call, ClientRequest request) {
@@ -43,16 +43,16 @@ record ModelAuthorizer(ModelDirectory directory) {
   boolean allows(ApiCall call, ModelCallRules rules, ModelApi api, String model) {
     return model.startsWith(AdmittedRequest.AGENT_PREFIX)
         ? call.caller().rights().allowsInAnyNamespace(permission(model))
-        : ModelPermissions.allows(call.caller().rights(), model, qualify(rules, api, model));
+        : ModelPermissions.allows(call.caller().rights(), model, qualify(call, rules, api, model));
   }
 
-  String qualify(ModelCallRules rules, ModelApi api, String model) {
+  String qualify(ApiCall call, ModelCallRules rules, ModelApi api, String model) {
     if (model.startsWith(AdmittedRequest.AGENT_PREFIX) || model.startsWith(ModelRoute.PREFIX)) {
       return model;
     }
     return rules.routes().containsKey(model)
         ? ModelRoute.PREFIX + model
-        : directory.qualify(api, model);
+        : directory.qualify(call.tenant(), api, model);
   }
 
   private static String permission(String model) {

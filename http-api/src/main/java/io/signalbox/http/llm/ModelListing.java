@@ -55,9 +55,10 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
   private String require(ApiCall call, ModelApi api) {
     String name = call.path("model");
     ModelCallRules rules = authorizer.rules(call);
-    String qualified = authorizer.qualify(rules, api, name);
+    String qualified = authorizer.qualify(call, rules, api, name);
     if (!authorizer.allows(call, rules, api, name)
-        || names(call, api).noneMatch(it -> authorizer.qualify(rules, api, it).equals(qualified))) {
+        || names(call, api)
+            .noneMatch(it -> authorizer.qualify(call, rules, api, it).equals(qualified))) {
       throw ProblemException.of(
               404,
               "model-not-found",
@@ -73,13 +74,13 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
     ModelCallRules rules = authorizer.rules(call);
     Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it);
     Stream<String> models =
-        authorizer.directory().listed().stream()
+        authorizer.directory().listed(call.tenant()).stream()
             .filter(it -> !it.endsWith("*"))
             .sorted()
             .flatMap(
                 model ->
                     Stream.of(model, model.substring(model.indexOf('/') + 1))
-                        .filter(it -> authorizer.qualify(rules, api, it).equals(model))
+                        .filter(it -> authorizer.qualify(call, rules, api, it).equals(model))
                         .filter(allowed)
                         .limit(1));
     return Stream.concat(

@@ -60,7 +60,7 @@ public final class ModelRunAuthorizer {
     JsonNode request = input.path("request");
     Optional<ModelCallReference> reference = ModelCallReference.find(request);
     ModelApi api = reference.map(ModelCallReference::api).orElse(ModelApi.CHAT);
-    String qualified = authorizer.qualify(authorizer.rules(call), api, model);
+    String qualified = authorizer.qualify(call, authorizer.rules(call), api, model);
     if (!ModelPermissions.allows(call.caller().rights(), model, qualified)) {
       throw ProblemException.notPermitted(ModelPermissions.permission(model));
     }

@@ -3,6 +3,9 @@ package io.signalbox.http.rest;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
 import io.signalbox.http.rest.approval.ChannelKind;
+import io.signalbox.http.rest.connection.ProviderKind;
+import io.signalbox.http.rest.connection.SecretKind;
+import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.governance.BudgetKind;
 import io.signalbox.http.rest.governance.GuardrailKind;
 import io.signalbox.http.rest.governance.ModelRouteKind;
@@ -12,6 +15,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.PermissionKinds;
+import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import java.util.List;
 import java.util.Set;
@@ -37,17 +41,36 @@ public final class ResourceKindRegistry {
    * Returns the kinds that Signalbox ships with. Add a line here to register a new one.
    *
    * @param modelProviders the providers that a budget may name; if empty, it may name any
+   * @param connections the secrets and providers in the settings
    */
   public static ResourceKindRegistry builtIn(
-      DetectorCatalog detectors, Set<String> modelProviders) {
+      DetectorCatalog detectors, Set<String> modelProviders, ConnectionDirectory connections) {
     return new ResourceKindRegistry(List.of())
         .with(new BudgetKind(new BudgetScopeValidator(modelProviders)))
-        .with(new ChannelKind())
+        .with(new ChannelKind(new SecretUseCheck(connections)))
         .with(new GuardrailKind(detectors))
         .with(new ModelRouteKind())
         .with(new PolicyKind())
+        .with(new ProviderKind(connections))
         .with(new RoleKind(PermissionKinds.BUILT_IN))
+        .with(new SecretKind(connections))
         .with(new TaintRuleKind());
+  }
+
+  /** Returns the kinds that Signalbox ships with, for a node without secrets and providers. */
+  public static ResourceKindRegistry builtIn(
+      DetectorCatalog detectors, Set<String> modelProviders) {
+    return builtIn(detectors, modelProviders, ConnectionDirectory.EMPTY);
+  }
+
+  /** Returns the check for definitions that name secrets and have routes of their own. */
+  public SecretUseCheck secretUse() {
+    return new SecretUseCheck(
+        kinds.stream()
+            .filter(SecretKind.class::isInstance)
+            .map(it -> ((SecretKind) it).directory())
+            .findFirst()
+            .orElseThrow());
   }
 
   /**

@@ -154,7 +154,7 @@ public record RestEndpoints(
             new ReferenceRoutes(references).endpoints(),
             new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
-            new McpServerRoutes(modules).endpoints(),
+            new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
             resourceEndpoints(modules, quotas),
             new AuditRoutes(modules, audit, clock).endpoints(),

@@ -13,26 +13,34 @@ public final class PermissionActions {
 
   /** The actions of {@code KIND:ACTION} other than {@code read} and {@code write}. */
   private static final Map<String, String> ACTIONS =
-      Map.of(
-          "affected-run", "dismiss",
-          "approval", "decide claim delegations",
-          "audit", "erasures keys",
-          "cluster", "drain",
-          "dead-letter", "resend",
-          "key", "rotate",
-          "mcp-server", "accept",
-          "policy", "replay simulate",
-          "run", "start cancel fork migrate resolve resume retry say suspend",
-          "workflow", "check try");
+      Map.ofEntries(
+          Map.entry("affected-run", "dismiss"),
+          Map.entry("approval", "decide claim delegations"),
+          Map.entry("audit", "erasures keys"),
+          Map.entry("cluster", "drain"),
+          Map.entry("dead-letter", "resend"),
+          Map.entry("key", "rotate"),
+          Map.entry("mcp-server", "accept"),
+          Map.entry("policy", "replay simulate"),
+          Map.entry("provider", "test"),
+          Map.entry("run", "start cancel fork migrate resolve resume retry say suspend"),
+          Map.entry("workflow", "check try"));
 
   /** The actions of {@code KIND:NAME:ACTION}, with the most common one first. */
   private static final Map<String, List<String>> NAMED_ACTIONS =
       Map.of(
-          "agent", List.of("message", "steer"),
-          "memory", List.of("read", "write"),
-          "model", List.of("call"),
-          "provider-tool", List.of("use"),
-          "tool", List.of("call"));
+          "agent",
+          List.of("message", "steer"),
+          "memory",
+          List.of("read", "write"),
+          "model",
+          List.of("call"),
+          "provider-tool",
+          List.of("use"),
+          "secret",
+          List.of("use"),
+          "tool",
+          List.of("call"));
 
   private PermissionActions() {}
 
@@ -57,6 +65,9 @@ public final class PermissionActions {
         || action.contains("*")) {
       return Optional.empty();
     }
+    if (permission.startsWith("secret:")) {
+      return Optional.of(describe(permission, "admin:" + permission));
+    }
     List<String> named = NAMED_ACTIONS.getOrDefault(kind, List.of());
     List<String> plain =
         Stream.of(("read write " + ACTIONS.getOrDefault(kind, "")).split(" ")).toList();
@@ -80,8 +91,11 @@ public final class PermissionActions {
               .orElseGet(
                   () -> named.isEmpty() ? start + ":*" : permission + ":" + named.getFirst());
     }
-    return Optional.of(
-        "The permission '%s' can never match, so it grants nothing. Did you mean '%s'?"
-            .formatted(permission, suggestion));
+    return Optional.of(describe(permission, suggestion));
+  }
+
+  private static String describe(String permission, String suggestion) {
+    return "The permission '%s' can never match, so it grants nothing. Did you mean '%s'?"
+        .formatted(permission, suggestion);
   }
 }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.policy.Policy;
@@ -187,6 +188,10 @@ public sealed interface CatalogCommand {
     /** The place in the compiled workflow that holds the crew's definition. */
     public static final String DEFINITION_POINTER = "/document/metadata/crew";
   }
+
+  /** Encrypts and stores the value of a secret. */
+  record PutSecret(String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
 
   /** Stores a guardrail, which the catalog validates. */
   record PutGuardrail(

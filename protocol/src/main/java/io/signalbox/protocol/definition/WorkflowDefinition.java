@@ -2,6 +2,7 @@ package io.signalbox.protocol.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param extensions the extensions in declaration order
  * @param delegated the permissions that its author had at deployment, which limit its runs; absent
  *     if there is no limit
+ * @param author the principal that deployed it, if that is known
  */
 public record WorkflowDefinition(
     WorkflowRef ref,
@@ -31,7 +33,8 @@ public record WorkflowDefinition(
     StepList root,
     Map<String, WorkflowStep> steps,
     List<WorkflowExtension> extensions,
-    Optional<Permissions> delegated) {
+    Optional<Permissions> delegated,
+    Optional<Caller> author) {
   public WorkflowDefinition {
     secrets = Map.copyOf(secrets);
     steps = Map.copyOf(steps);
@@ -41,6 +44,34 @@ public record WorkflowDefinition(
   /** Returns a copy whose runs are limited to its author's permissions. */
   public WorkflowDefinition withDelegated(Optional<Permissions> limit) {
     return new WorkflowDefinition(
-        ref, digest, source, inputFrom, outputAs, timeout, secrets, root, steps, extensions, limit);
+        ref,
+        digest,
+        source,
+        inputFrom,
+        outputAs,
+        timeout,
+        secrets,
+        root,
+        steps,
+        extensions,
+        limit,
+        author);
+  }
+
+  /** Returns a copy whose runs may use the stored secrets that this principal may use. */
+  public WorkflowDefinition withAuthor(Optional<Caller> caller) {
+    return new WorkflowDefinition(
+        ref,
+        digest,
+        source,
+        inputFrom,
+        outputAs,
+        timeout,
+        secrets,
+        root,
+        steps,
+        extensions,
+        delegated,
+        caller);
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The connection settings of an MCP server. They refer to secrets by name and never contain them.
@@ -16,6 +17,22 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "stdio", value = McpTransportConfig.Stdio.class),
 })
 public sealed interface McpTransportConfig {
+  /** Returns the secrets that the server receives, each as {@code NAME} or {@code NAME.FIELD}. */
+  default List<String> secretReferences() {
+    return switch (this) {
+      case Stdio it -> List.copyOf(it.secrets().values());
+      case Http it ->
+          Stream.concat(
+                  it.secrets().values().stream(),
+                  it.authentication().stream()
+                      .flatMap(JsonNode::valueStream)
+                      .map(options -> options.path("use"))
+                      .filter(JsonNode::isTextual)
+                      .map(JsonNode::textValue))
+              .toList();
+    };
+  }
+
   /**
    * The Streamable HTTP transport.
    *

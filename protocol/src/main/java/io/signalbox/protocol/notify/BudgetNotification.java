@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A request to deliver a notice about a budget. */
 public record BudgetNotification(
     String id,
+    String tenant,
     NotificationChannel channel,
     Optional<NotificationChannel.Person> person,
     BudgetNotice notice,

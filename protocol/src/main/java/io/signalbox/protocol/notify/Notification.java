@@ -10,6 +10,9 @@ public sealed interface Notification permits NotificationRequest, BudgetNotifica
   /** Returns the message's id, which is the same for every attempt. */
   String id();
 
+  /** Returns the tenant that owns the channel. */
+  String tenant();
+
   NotificationChannel channel();
 
   /** Returns the recipient, if the channel addresses individuals. */

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record NotificationRequest(
     String id,
+    String tenant,
     NotificationChannel channel,
     Optional<NotificationChannel.Person> person,
     Topic what,

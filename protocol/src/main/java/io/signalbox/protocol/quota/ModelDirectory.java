@@ -11,12 +11,12 @@ public interface ModelDirectory {
   ModelDirectory EMPTY =
       new ModelDirectory() {
         @Override
-        public String qualify(ModelApi api, String name) {
+        public String qualify(String tenant, ModelApi api, String name) {
           return name;
         }
 
         @Override
-        public Set<String> listed() {
+        public Set<String> listed(String tenant) {
           return Set.of();
         }
 
@@ -27,10 +27,10 @@ public interface ModelDirectory {
       };
 
   /** Returns {@code provider/model} for a name that a client of the API may write without one. */
-  String qualify(ModelApi api, String name);
+  String qualify(String tenant, ModelApi api, String name);
 
   /** Returns the models to offer in lists, as {@code provider/model}. */
-  Set<String> listed();
+  Set<String> listed(String tenant);
 
   /** Returns the tenant's routes and limits. */
   CompletionStage<ModelCallRules> rules(String tenant);

@@ -24,6 +24,11 @@ public interface CallLog {
   @FunctionalInterface
   interface Pricing {
     Optional<Long> costMicros(String model, TokenUsage usage);
+
+    /** Returns the pricing that also knows the tenant's stored providers. */
+    default Pricing forTenant(String tenant) {
+      return this;
+    }
   }
 
   /**

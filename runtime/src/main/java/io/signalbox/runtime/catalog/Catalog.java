@@ -3,6 +3,7 @@ package io.signalbox.runtime.catalog;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,11 +22,16 @@ public record Catalog(
    *
    * @param builtins the tools that exist without being deployed
    * @param reader validates definitions against the operator's restrictions
+   * @param keys encrypts the values of secrets
    */
   public static Catalog open(
-      Database database, List<ToolDefinition> builtins, DefinitionReader reader, DryRunner stage) {
+      Database database,
+      List<ToolDefinition> builtins,
+      DefinitionReader reader,
+      DryRunner stage,
+      ContentKeyStore keys) {
     BuiltInWorkflows builtIn = BuiltInWorkflows.load(reader);
-    TenantCatalogCache catalogs = new TenantCatalogCache(database, reader, builtins);
+    TenantCatalogCache catalogs = new TenantCatalogCache(database, reader, builtins, keys);
     CatalogService service =
         new CatalogService(
             database,

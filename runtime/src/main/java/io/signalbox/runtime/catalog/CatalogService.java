@@ -124,6 +124,8 @@ record CatalogService(
               connection ->
                   ResourceRepository.put(
                       connection, it.tenant(), "policy", it.policy().name(), it.body()));
+      case CatalogCommand.PutSecret it ->
+          change(it.tenant(), connection -> SecretTable.put(connection, catalogs.keys(), it));
       case CatalogCommand.PutGuardrail it ->
           validate(
               "guardrail",

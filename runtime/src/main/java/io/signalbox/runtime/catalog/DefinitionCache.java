@@ -124,7 +124,9 @@ public final class DefinitionCache {
     return switch (reader.readStored(resource.body())) {
       case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
         WorkflowDefinition limited =
-            definition.withDelegated(found.author().flatMap(WorkflowAuthor::delegated));
+            definition
+                .withDelegated(found.author().flatMap(WorkflowAuthor::delegated))
+                .withAuthor(found.author().map(WorkflowAuthor::caller));
         cache(new Key(tenant, digest), limited);
         yield limited;
       }

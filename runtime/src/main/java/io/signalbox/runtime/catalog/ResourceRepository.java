@@ -9,6 +9,7 @@ import io.signalbox.protocol.catalog.CatalogReply.Deleted;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
 import io.signalbox.protocol.catalog.CatalogReply.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -151,6 +152,9 @@ final class ResourceRepository {
             name);
     if (deleted == 0) {
       return notFound("There is no " + kind + " '" + name + "'.", kind);
+    }
+    if (kind.equals(StoredSecret.KIND)) {
+      SecretTable.destroy(connection, tenant, name);
     }
     incrementRevision(connection, tenant);
     return new Deleted();

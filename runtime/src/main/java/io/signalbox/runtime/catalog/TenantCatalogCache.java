@@ -4,6 +4,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -16,6 +19,7 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.storage.Database;
@@ -49,6 +53,7 @@ final class TenantCatalogCache {
 
   private final Database database;
   private final DefinitionReader reader;
+  private final ContentKeyStore keys;
   private final Map<String, ToolDefinition> builtins;
   private final CompiledPolicyCache policyCache = new CompiledPolicyCache();
   private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
@@ -69,7 +74,12 @@ final class TenantCatalogCache {
     }
   }
 
-  TenantCatalogCache(Database database, DefinitionReader reader, List<ToolDefinition> builtins) {
+  TenantCatalogCache(
+      Database database,
+      DefinitionReader reader,
+      List<ToolDefinition> builtins,
+      ContentKeyStore keys) {
+    this.keys = keys;
     this.database = database;
     this.reader = reader;
     Map<String, ToolDefinition> tools = new HashMap<>();
@@ -166,6 +176,10 @@ final class TenantCatalogCache {
     return snapshot.server() == database.serverChanges().count();
   }
 
+  ContentKeyStore keys() {
+    return keys;
+  }
+
   static Map<String, Long> versions(Connection connection, List<String> tenants)
       throws SQLException {
     try (PreparedStatement statement =
@@ -198,6 +212,8 @@ final class TenantCatalogCache {
     List<CompiledPolicy> policies = new ArrayList<>();
     List<TaintRule> taint = new ArrayList<>();
     Map<String, ModelRoute> routes = new HashMap<>();
+    Map<String, String> secretVersions = new HashMap<>();
+    Map<String, ProviderDefinition> providers = new HashMap<>();
     List<ResourceRows.Row> rows =
         ResourceRows.query(
             connection,
@@ -226,6 +242,9 @@ final class TenantCatalogCache {
               case "guardrail" -> put(guardrails, parse(it, Guardrail.class), Guardrail::name);
               case "grant" -> put(grants, parse(it, StandingGrant.class), StandingGrant::id);
               case ModelRoute.KIND -> put(routes, parse(it, ModelRoute.class), ModelRoute::name);
+              case StoredSecret.KIND -> secretVersions.put(it.name(), it.version());
+              case ProviderDefinition.KIND ->
+                  put(providers, parse(it, ProviderDefinition.class), ProviderDefinition::name);
               case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
               default -> {} // Other kinds, such as channels, are read when they are needed.
             }
@@ -256,7 +275,9 @@ final class TenantCatalogCache {
             new TenantLimits(budgets, freezes),
             accessRules,
             guardrails,
-            routes),
+            routes,
+            new TenantConnections(
+                SecretTable.load(connection, keys, tenant, secretVersions), providers)),
         scheduled,
         server);
   }

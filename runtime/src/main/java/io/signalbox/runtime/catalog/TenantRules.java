@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The current rules by which a tenant's runs are governed: its tools, agents, grants, budgets,
- * freezes, roles, policies, guardrails and model routes.
+ * freezes, roles, policies, guardrails, model routes, secrets and providers.
  */
 public record TenantRules(
     long version,
@@ -31,7 +32,8 @@ public record TenantRules(
     TenantLimits limits,
     AccessRules accessRules,
     Map<String, Guardrail> guardrails,
-    Map<String, ModelRoute> modelRoutes) {
+    Map<String, ModelRoute> modelRoutes,
+    TenantConnections connections) {
   public TenantRules {
     tools = Map.copyOf(tools);
     agents = Map.copyOf(agents);
@@ -43,7 +45,7 @@ public record TenantRules(
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
     return new TenantRules(
-        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes);
+        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes, connections);
   }
 
   /** Returns the check of a workflow's calls against the permissions of its author. */
@@ -54,6 +56,30 @@ public record TenantRules(
   /** Returns the rules that apply to model calls. */
   public ModelCallRules forModelCalls(boolean metadataOnly) {
     return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails);
+  }
+
+  /** Creates rules without stored secrets and providers. */
+  public TenantRules(
+      long version,
+      Map<String, ToolDefinition> tools,
+      Map<String, AgentDefinition> agents,
+      Map<String, StandingGrant> grants,
+      TaintPolicy taint,
+      TenantLimits limits,
+      AccessRules access,
+      Map<String, Guardrail> guardrails,
+      Map<String, ModelRoute> routes) {
+    this(
+        version,
+        tools,
+        agents,
+        grants,
+        taint,
+        limits,
+        access,
+        guardrails,
+        routes,
+        TenantConnections.NONE);
   }
 
   /** Creates rules without guardrails and model routes. */

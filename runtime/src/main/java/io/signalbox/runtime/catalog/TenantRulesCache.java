@@ -1,5 +1,7 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.connection.TenantConnections;
 import java.util.concurrent.CompletionStage;
 
 /** This node's copy of every tenant's rules, which is at most about a second old. */
@@ -24,6 +26,21 @@ public final class TenantRulesCache {
    */
   public CompletionStage<TenantRules> load(String tenant) {
     return load(tenant, 0);
+  }
+
+  /** Returns the stored secrets and providers, which change together with the rules. */
+  public TenantConnectionSource connections() {
+    return new TenantConnectionSource() {
+      @Override
+      public TenantConnections current(String tenant) {
+        return TenantRulesCache.this.current(tenant).connections();
+      }
+
+      @Override
+      public CompletionStage<TenantConnections> load(String tenant) {
+        return catalogs.load(tenant).thenApply(it -> it.rules().connections());
+      }
+    };
   }
 
   /** Loads rules that are at least as recent as the given catalog revision. */

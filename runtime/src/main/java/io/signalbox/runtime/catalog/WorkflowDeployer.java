@@ -20,10 +20,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Deploys a valid workflow definition if its author may use everything that it reaches. */
 final class WorkflowDeployer {
@@ -63,7 +65,7 @@ final class WorkflowDeployer {
               yield masks;
             }
             yield it.rights().allowsIn(namespace, WRITE_PERMISSION)
-                ? findMissing(definition, WorkflowAuthor.limitOf(it.rights()), known).stream()
+                ? findAllMissing(definition, it.rights(), known).stream()
                     .map(WorkflowDeployer::toError)
                     .toList()
                 : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
@@ -123,9 +125,20 @@ final class WorkflowDeployer {
       CatalogCommand.DeployWorkflow command,
       WorkflowDefinition definition) {
     Optional<Permissions> limit = WorkflowAuthor.limitOf(command.rights());
-    return limit.isEmpty()
+    return limit.isEmpty() && definition.secrets().isEmpty()
         ? CompletableFuture.completedStage(List.of())
-        : catalogs.read(command.tenant()).thenApply(it -> findMissing(definition, limit, it));
+        : catalogs
+            .read(command.tenant())
+            .thenApply(it -> findAllMissing(definition, command.rights(), it));
+  }
+
+  private static List<Finding> findAllMissing(
+      WorkflowDefinition definition, Permissions rights, TenantCatalogCache.Snapshot catalog) {
+    Set<String> secrets = catalog.rules().connections().secrets().keySet();
+    return Stream.concat(
+            findMissing(definition, WorkflowAuthor.limitOf(rights), catalog).stream(),
+            DefinitionDelegationCheck.findMissingSecrets(definition, rights, secrets).stream())
+        .toList();
   }
 
   /** Returns a finding as an error of validation. */

@@ -126,6 +126,7 @@ public final class DefinitionReader {
             steps,
             compilation.steps,
             extensions,
+            Optional.empty(),
             Optional.empty()));
   }
 

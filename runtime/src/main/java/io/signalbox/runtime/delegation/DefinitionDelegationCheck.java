@@ -3,7 +3,9 @@ package io.signalbox.runtime.delegation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -13,6 +15,8 @@ import io.signalbox.runtime.match.EventMatcher;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -51,6 +55,22 @@ public final class DefinitionDelegationCheck {
         .filter(it -> !it.missing().isComputed())
         .distinct()
         .sorted(Comparator.comparing(Finding::pointer))
+        .toList();
+  }
+
+  /**
+   * Returns the stored secrets that the definition declares and its author may not use. This also
+   * applies to members. Each call checks it again, because a secret may be stored later.
+   */
+  public static List<Finding> findMissingSecrets(
+      WorkflowDefinition definition, Permissions rights, Set<String> stored) {
+    String namespace = definition.ref().namespace();
+    return definition.secrets().keySet().stream()
+        .filter(stored::contains)
+        .sorted()
+        .map(StoredSecret::permission)
+        .filter(it -> !rights.allowsIn(namespace, it))
+        .map(it -> new Finding("/use/secrets", new MissingPermission(it, Optional.of(namespace))))
         .toList();
   }
 

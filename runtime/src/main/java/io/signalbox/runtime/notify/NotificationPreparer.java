@@ -62,6 +62,7 @@ final class NotificationPreparer {
           ? Optional.of(
               new BudgetNotification(
                   due.id(),
+                  due.tenant(),
                   channel,
                   person(channel, due.recipient()),
                   due.notice().get(),
@@ -98,6 +99,7 @@ final class NotificationPreparer {
     return Optional.of(
         new NotificationRequest(
             due.id(),
+            due.tenant(),
             channel,
             person,
             topic,

@@ -51,7 +51,7 @@ public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, 
                 Optional.empty(),
                 true),
             usage,
-            pricing.costMicros(qualified, usage));
+            pricing.forTenant(scope.tenant()).costMicros(qualified, usage));
     try {
       Blocking.await(threads.record(List.of(entry), Optional.empty()));
     } catch (RefusalException e) {

@@ -121,7 +121,8 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
           return Optional.of(
               new Transcript(
                   thread.orElseThrow().describe(connection),
-                  new TranscriptReader(connection, content.get(), pricing)
+                  new TranscriptReader(
+                          connection, content.get(), pricing.forTenant(visibility.tenant()))
                       .read(visibility.tenant(), thread.orElseThrow().id(), page)));
         });
   }

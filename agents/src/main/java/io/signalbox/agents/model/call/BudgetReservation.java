@@ -102,7 +102,8 @@ record BudgetReservation(
     if (lower.isPresent() || requested.isPresent()) {
       return List.of(new Offer(lower.orElseGet(requested::get), lower.isPresent()));
     }
-    Optional<Integer> known = modelAccounts.prices().maxOutputTokens(target.model());
+    Optional<Integer> known =
+        modelAccounts.prices().forTenant(context.tenant()).maxOutputTokens(target.model());
     int largest = Math.max(known.orElse(LARGEST_OUTPUT), demand.largestLimit());
     List<Offer> offers = new ArrayList<>(List.of(new Offer(largest, false)));
     // A server may refuse a limit above its own, so only a known model gets a limit in between.
@@ -153,7 +154,10 @@ record BudgetReservation(
             new QuotaAmounts(
                 1,
                 inputTokens + most.outputTokens(),
-                modelAccounts.prices().maxCostMicros(model, inputTokens, most.outputTokens()),
+                modelAccounts
+                    .prices()
+                    .forTenant(context.tenant())
+                    .maxCostMicros(model, inputTokens, most.outputTokens()),
                 modelAccounts.reservedMillis()))
         .withAncestors(origin.namespaces(), origin.root());
   }

@@ -149,7 +149,8 @@ public record MemoryCallGuard(
     }
     // A token has at least one byte.
     long most = texts.stream().mapToLong(it -> it.getBytes(StandardCharsets.UTF_8).length).sum();
-    Optional<Long> cost = pricing.costMicros(name, TokenUsage.of(most, 0));
+    CallLog.Pricing prices = pricing.forTenant(tenant);
+    Optional<Long> cost = prices.costMicros(name, TokenUsage.of(most, 0));
     Bill bill = SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L));
     try (var reservation =
         accounting.reserve(cost.isPresent() ? bill : bill.withUnpricedModel(name))) {
@@ -159,7 +160,7 @@ public record MemoryCallGuard(
             long tokens = call.inputTokens() > 0 ? call.inputTokens() : most;
             if (call.status() == 200) {
               reservation.used(
-                  tokens, pricing.costMicros(name, TokenUsage.of(tokens, 0)).orElse(0L));
+                  tokens, prices.costMicros(name, TokenUsage.of(tokens, 0)).orElse(0L));
             } else if (call.status() < 500) {
               reservation.refund();
             }

@@ -1,10 +1,10 @@
 package io.signalbox.agents.model.call;
 
 import io.signalbox.agents.model.provider.ModelClient;
-import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptProfile;
 import io.signalbox.agents.model.provider.StreamedOutput;
+import io.signalbox.agents.model.provider.TenantPrices;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 public record ModelAccounting(
     ModelCallRulesSource rules,
     QuotaAccounting quotas,
-    ModelPriceTable prices,
+    TenantPrices prices,
     TokenEstimateSettings estimate,
     Duration maxCallDuration,
     ModelFallbackRouter router,
@@ -158,7 +158,7 @@ public record ModelAccounting(
    */
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
     String model = bill.path().getOrDefault(Budget.MODEL, "");
-    boolean unpriced = usesTokens(model) && prices.find(model).isEmpty();
+    boolean unpriced = usesTokens(model) && prices.forTenant(bill.tenant()).find(model).isEmpty();
     return quotas.reserve(unpriced ? bill.withUnpricedModel(model) : bill, until);
   }
 
@@ -228,7 +228,9 @@ public record ModelAccounting(
     return new QuotaAmounts(
         1,
         usage.inputTokens() + usage.outputTokens(),
-        prices.maxCostMicros(model, usage.inputTokens(), usage.outputTokens()),
+        prices
+            .forTenant(request.tenant())
+            .maxCostMicros(model, usage.inputTokens(), usage.outputTokens()),
         reservedMillis());
   }
 

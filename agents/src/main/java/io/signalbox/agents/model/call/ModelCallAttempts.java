@@ -108,7 +108,8 @@ final class ModelCallAttempts {
             context.origin().startedBy(),
             named != null
                 ? named
-                : ModelRoute.direct(models.qualify(context.request().api(), name)),
+                : ModelRoute.direct(
+                    models.qualify(context.tenant(), context.request().api(), name)),
             PromptProfile.of(context.request().body()),
             context.call().leaseUntil().minus(LEASE_MARGIN));
     return context.countsTokens()

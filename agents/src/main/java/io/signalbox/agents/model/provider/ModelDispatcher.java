@@ -2,22 +2,18 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Sets;
-import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
-import io.signalbox.agents.model.provider.transport.StreamPacing;
-import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ModelNames;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -28,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class ModelDispatcher implements ModelClient {
   private final Map<String, ModelClient> builtIn;
-  private final Map<String, ProviderEndpoint> providers;
+  private final ProviderResolver providers;
   private final ModelPriceTable prices;
   private final ModelCallLimiter limiter;
 
@@ -39,11 +35,11 @@ public final class ModelDispatcher implements ModelClient {
    */
   ModelDispatcher(
       Map<String, ModelClient> builtIn,
-      Map<String, ProviderEndpoint> providers,
+      ProviderResolver providers,
       ModelPriceTable prices,
       int maxInFlight) {
     this.builtIn = Map.copyOf(builtIn);
-    this.providers = Map.copyOf(providers);
+    this.providers = providers;
     this.prices = prices;
     this.limiter = new ModelCallLimiter(maxInFlight);
   }
@@ -52,30 +48,18 @@ public final class ModelDispatcher implements ModelClient {
    * Creates the dispatcher. A provider address that the operator configured may be called on any
    * network. All other addresses are subject to the egress rules.
    */
-  public static ModelDispatcher of(ModelsSettings settings, EgressSettings egressSettings) {
-    ProviderHttpClient transport =
-        new ProviderHttpClient(
-            new EgressGuard(settings.withTrustedProviders(egressSettings)),
-            new StreamPacing(settings.maxStreamDelay()));
-    Map<String, ProviderEndpoint> providers = new HashMap<>();
-    settings
-        .providers()
-        .forEach(
-            (name, config) ->
-                providers.put(
-                    name,
-                    new ProviderEndpoint(
-                        name,
-                        config,
-                        transport,
-                        settings.prices(),
-                        settings.maxAnswerBytes(),
-                        new AtomicBoolean())));
+  public static ModelDispatcher of(
+      ModelsSettings settings, EgressSettings egressSettings, SecretStore secrets) {
+    ProviderResolver providers = new ProviderResolver(settings, egressSettings, secrets);
     return new ModelDispatcher(
         Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()),
         providers,
         settings.prices(),
         settings.maxInFlight());
+  }
+
+  public ProviderResolver providers() {
+    return providers;
   }
 
   /**
@@ -84,10 +68,9 @@ public final class ModelDispatcher implements ModelClient {
    * openai} at proxies that serve all families, so at OpenAI's endpoints it keeps a family whose
    * own provider has no credentials.
    */
-  public String qualify(ModelApi clientApi, String name) {
+  public String qualify(String tenant, ModelApi clientApi, String name) {
     List<String> candidates = ModelNames.candidates(clientApi, name);
-    ProviderEndpoint vendor = providers.get(candidates.getFirst().split("/", 2)[0]);
-    return vendor != null && vendor.config().hasCredentials()
+    return candidates.size() == 1 || providers.isSetUp(tenant, providerName(candidates.getFirst()))
         ? candidates.getFirst()
         : candidates.getLast();
   }
@@ -135,13 +118,18 @@ public final class ModelDispatcher implements ModelClient {
   private ProviderResult dispatch(
       ProviderCall call, BiFunction<ProviderEndpoint, String, ProviderResult> action) {
     String name = call.model();
-    ProviderEndpoint provider = providers.get(providerName(name));
+    ProviderEndpoint provider;
+    try {
+      provider = providers.find(call.tenant(), providerName(name)).orElse(null);
+    } catch (ProviderCallException e) {
+      return unsent(e.failure());
+    }
     if (provider == null) {
       return unsent(
           new ModelAnswer.Failed(
               404,
               "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
-                  .formatted(name, new TreeSet<>(providers.keySet()))));
+                  .formatted(name, new TreeSet<>(providers.names(call.tenant())))));
     }
     return action.apply(provider, name.substring(provider.name().length() + 1));
   }
@@ -177,14 +165,22 @@ public final class ModelDispatcher implements ModelClient {
   public ModelAnswer generate(ModelRequest request) {
     String name = request.agent().model();
     String providerName = providerName(name);
-    ProviderEndpoint provider = providers.get(providerName);
+    ProviderEndpoint provider;
+    try {
+      provider = providers.find(request.tenant(), providerName).orElse(null);
+    } catch (ProviderCallException e) {
+      return e.failure();
+    }
     ModelClient client =
         provider == null ? builtIn.get(providerName) : it -> new AgentCall(provider, it).execute();
     if (client == null) {
       return new ModelAnswer.Failed(
               422,
               "'%s' names no model. Write provider/model, where the provider is one of %s."
-                  .formatted(name, new TreeSet<>(Sets.union(builtIn.keySet(), providers.keySet()))))
+                  .formatted(
+                      name,
+                      new TreeSet<>(
+                          Sets.union(builtIn.keySet(), providers.names(request.tenant())))))
           .withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     long startedAt = System.nanoTime();

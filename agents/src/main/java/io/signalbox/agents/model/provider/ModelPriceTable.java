@@ -14,15 +14,28 @@ import java.util.stream.Stream;
  *
  * @param byModel the operator's prices, keyed by model or by a wildcard for all models of a
  *     provider
+ * @param vendors the kind whose list prices apply to a provider that has another name
  */
-public record ModelPriceTable(Map<String, ModelPrice> byModel) {
+public record ModelPriceTable(Map<String, ModelPrice> byModel, Map<String, String> vendors)
+    implements TenantPrices {
   private static final ModelPrice FREE = new ModelPrice(0, 0);
 
   /** The providers at which a call names a deployment or a versioned id instead of the model. */
-  private static final Set<String> UNLISTED_PROVIDERS = Set.of("azure", "bedrock");
+  static final Set<String> UNLISTED_PROVIDERS = Set.of("azure", "bedrock");
 
   public ModelPriceTable {
     byModel = Map.copyOf(byModel);
+    vendors = Map.copyOf(vendors);
+  }
+
+  public ModelPriceTable(Map<String, ModelPrice> byModel) {
+    this(byModel, Map.of());
+  }
+
+  /** Returns this table, which is the same for all tenants. */
+  @Override
+  public ModelPriceTable forTenant(String tenant) {
+    return this;
   }
 
   /** Returns the price of a model, or a price of zero if it has none. */
@@ -55,10 +68,12 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel) {
 
   /** Returns the provider's models that have a shipped price and can be called by that name. */
   public List<String> shippedModels(String provider) {
-    return UNLISTED_PROVIDERS.contains(provider)
+    String vendor = vendors.getOrDefault(provider, provider);
+    return UNLISTED_PROVIDERS.contains(vendor)
         ? List.of()
         : ShippedModelPrices.BY_MODEL.keySet().stream()
-            .filter(it -> it.startsWith(provider + "/"))
+            .filter(it -> it.startsWith(vendor + "/"))
+            .map(it -> provider + it.substring(vendor.length()))
             .sorted()
             .toList();
   }
@@ -68,9 +83,12 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel) {
     int slash = model.indexOf('/');
     String provider = model.substring(0, Math.max(0, slash));
     List<String> names = ShippedModelPrices.namesOf(provider, model.substring(slash + 1));
+    String vendor = vendors.get(provider);
+    List<String> listed =
+        vendor == null ? names : ShippedModelPrices.namesOf(vendor, model.substring(slash + 1));
     return Stream.concat(
             Stream.concat(Stream.of(model, provider + "/*"), names.stream()).map(byModel::get),
-            names.stream().map(ShippedModelPrices.BY_MODEL::get))
+            listed.stream().map(ShippedModelPrices.BY_MODEL::get))
         .filter(Objects::nonNull);
   }
 }

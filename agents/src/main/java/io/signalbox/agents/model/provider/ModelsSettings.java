@@ -9,6 +9,7 @@ import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,16 +21,20 @@ import java.util.stream.Collectors;
  * @param maxInFlight the maximum number of concurrent model calls on this node
  * @param maxAnswerBytes the maximum size of a response
  * @param maxStreamDelay how long a busy node may collect a stream's tokens before it sends them
+ * @param configured the kind of each provider that the operator has set up, by name; a stored
+ *     provider cannot replace these
  */
 public record ModelsSettings(
     int maxInFlight,
     long maxAnswerBytes,
     Duration maxStreamDelay,
     Map<String, ProviderConfig> providers,
+    Map<String, String> configured,
     Set<String> publicHosts,
     ModelPriceTable prices) {
   public ModelsSettings {
     providers = Map.copyOf(providers);
+    configured = Map.copyOf(configured);
     publicHosts = Set.copyOf(publicHosts);
     if (maxInFlight < 1) {
       throw new IllegalArgumentException("max-in-flight must be at least 1, not " + maxInFlight);
@@ -84,8 +89,37 @@ public record ModelsSettings(
         config.getBytes("max-answer-bytes"),
         config.getDuration("max-stream-delay"),
         providers,
+        findConfigured(config, registry, providers),
         publicHosts,
         new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices"))));
+  }
+
+  /** A built-in provider is set up if it has credentials, or needs none and has another address. */
+  private static Map<String, String> findConfigured(
+      Config config, ProviderRegistry registry, Map<String, ProviderConfig> providers) {
+    Map<String, String> kinds = new TreeMap<>();
+    providers.forEach(
+        (name, provider) -> {
+          Optional<ProviderDescriptor> builtIn = registry.find(name);
+          if (builtIn.isEmpty()) {
+            kinds.put(name, kindOf(config.getConfig("providers." + name)));
+          } else if (provider.hasCredentials()
+              || (!provider.needsKey() && !hasDefaultAddress(builtIn.get(), provider))) {
+            kinds.put(name, name);
+          }
+        });
+    return kinds;
+  }
+
+  private static boolean hasDefaultAddress(ProviderDescriptor descriptor, ProviderConfig provider) {
+    return descriptor
+        .configure(descriptor.defaults())
+        .filter(it -> it.settings().baseUrl().equals(provider.settings().baseUrl()))
+        .isPresent();
+  }
+
+  private static String kindOf(Config provider) {
+    return provider.hasPath("kind") ? provider.getString("kind") : "openai";
   }
 
   private static Config settingsOf(
@@ -126,7 +160,7 @@ public record ModelsSettings(
                 + " dashes");
       }
       Config providerConfig = config.getConfig("providers." + name);
-      String kind = providerConfig.hasPath("kind") ? providerConfig.getString("kind") : "openai";
+      String kind = kindOf(providerConfig);
       ProviderDescriptor descriptor =
           registry
               .find(kind)

@@ -88,8 +88,12 @@ final class ProviderConnection {
       throw new ProviderCallException(
           new ModelAnswer.Failed(
                   422,
-                  "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key."
-                      .formatted(provider.name(), settings.keyVariable(), provider.name()))
+                  "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key. Without a restart, store the key with PUT /v1/secrets/NAME and the provider with PUT /v1/providers/%s."
+                      .formatted(
+                          provider.name(),
+                          settings.keyVariable(),
+                          provider.name(),
+                          provider.name()))
               .withCode(ErrorCode.SECRET_MISSING));
     }
   }

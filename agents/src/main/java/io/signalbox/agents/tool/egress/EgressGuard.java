@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Allows a request only to destinations that the egress rules permit. While a permit is held, every
@@ -79,6 +80,49 @@ public final class EgressGuard {
       throw e;
     }
     return () -> EgressResolverProvider.release(name);
+  }
+
+  /**
+   * Returns why the rules refuse an address, and the setting that would allow it. A host name that
+   * does not resolve is not refused. It blocks.
+   */
+  public Optional<String> findRefusal(URI uri) {
+    String host = String.valueOf(uri.getHost());
+    if (settings.trusted().contains(EgressSettings.hostAndPort(uri))) {
+      return Optional.empty();
+    }
+    if (settings.denialReason(host).isPresent()) {
+      return Optional.of(
+          remedy(host + " is not among the allowed hosts", "hosts += \"" + host + "\""));
+    }
+    try {
+      return Stream.of(InetAddress.getAllByName(stripBrackets(host)))
+          .filter(it -> settings.denialReason(it).isPresent())
+          .findFirst()
+          .map(it -> remedy(host, it));
+    } catch (EgressResolverProvider.BlockedAddressException e) {
+      return Optional.of(e.reason());
+    } catch (UnknownHostException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static String remedy(String host, InetAddress address) {
+    String number = address.getHostAddress();
+    String cause =
+        (host.equals(number) ? host : host + " (" + number + ")")
+            + " is "
+            + AddressClassifier.nonPublicCategory(address).orElse("not public");
+    return remedy(
+        cause,
+        AddressClassifier.isLoopback(address)
+            ? "loopback = allowed"
+            : "networks += \"" + number + "\"");
+  }
+
+  private static String remedy(String cause, String setting) {
+    return "The egress rules refuse the address, because %s. To allow it, add the line `signalbox.agents.tools.egress.%s` to the gateway's configuration file and restart."
+        .formatted(cause, setting);
   }
 
   /** Returns whether a connection failed because its host resolved to a forbidden address. */

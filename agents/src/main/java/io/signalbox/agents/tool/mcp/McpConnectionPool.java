@@ -95,7 +95,8 @@ public final class McpConnectionPool implements AutoCloseable {
    * Returns the connection for the key and opens it if necessary. The exception states why no
    * connection could be opened.
    */
-  McpConnection get(McpConnectionKey connectionKey) throws CallException {
+  McpConnection get(McpConnectionKey requested) throws CallException {
+    McpConnectionKey connectionKey = withCurrentSecrets(requested);
     Slot slot = acquireSlot(connectionKey);
     Instant requestedAt = Instant.now();
     slot.connectLock.lock();
@@ -135,7 +136,9 @@ public final class McpConnectionPool implements AutoCloseable {
           .removeIf(
               it -> {
                 boolean wanted =
-                    current.test(it.getKey()) && usedAt(it.getValue()).isAfter(idleCutoff);
+                    current.test(it.getKey())
+                        && it.getKey().equals(withCurrentSecrets(it.getKey()))
+                        && usedAt(it.getValue()).isAfter(idleCutoff);
                 boolean free = it.getValue().isFree();
                 if (!wanted && free) {
                   it.getValue().connection.ifPresent(evicted::add);
@@ -144,6 +147,10 @@ public final class McpConnectionPool implements AutoCloseable {
               });
     }
     evicted.forEach(McpConnection::markBroken);
+  }
+
+  private McpConnectionKey withCurrentSecrets(McpConnectionKey key) {
+    return transports.map(it -> it.current(key)).orElse(key);
   }
 
   boolean isEmpty() {
@@ -157,14 +164,14 @@ public final class McpConnectionPool implements AutoCloseable {
   }
 
   /** Returns the masker that removes secrets from a server's responses. */
-  SecretMasker masker() throws CallException {
-    return transports.orElseThrow(McpConnectionPool::unsupported).masker();
+  SecretMasker masker(String tenant) throws CallException {
+    return transports.orElseThrow(McpConnectionPool::unsupported).masker(tenant);
   }
 
   /** Describes a failure and masks any secrets that the server sent back. */
-  String describeMasked(CallException failure) {
+  String describeMasked(String tenant, CallException failure) {
     try {
-      return masker().mask(detail(failure));
+      return masker(tenant).mask(detail(failure));
     } catch (CallException unreadable) {
       return detail(unreadable);
     }

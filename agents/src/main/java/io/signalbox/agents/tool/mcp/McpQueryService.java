@@ -78,7 +78,7 @@ public final class McpQueryService {
       try {
         JsonNode result =
             connection.request(request.method(), request.params(), request.patience());
-        return new Answer.Result(servers.masker().mask(result));
+        return new Answer.Result(servers.masker(request.tenant()).mask(result));
       } catch (RuntimeException e) {
         if (!McpErrorMapper.isServerResponse(e)) {
           connection.markBroken();
@@ -86,10 +86,11 @@ public final class McpQueryService {
         return new Answer.Failure(
             McpErrorMapper.code(e),
             servers.describeMasked(
+                request.tenant(),
                 McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ)));
       }
     } catch (CallException e) {
-      return new Answer.Failure(UNAVAILABLE, servers.describeMasked(e));
+      return new Answer.Failure(UNAVAILABLE, servers.describeMasked(request.tenant(), e));
     }
   }
 }

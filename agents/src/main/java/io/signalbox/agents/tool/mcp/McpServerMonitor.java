@@ -217,11 +217,12 @@ public final class McpServerMonitor {
             Optional.empty(),
             Optional.of(
                 servers.describeMasked(
+                    it.tenant(),
                     McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ))));
       }
     } catch (CallException e) {
       return new Message.CheckCompleted(
-          it, Optional.empty(), Optional.of(servers.describeMasked(e)));
+          it, Optional.empty(), Optional.of(servers.describeMasked(it.tenant(), e)));
     }
   }
 

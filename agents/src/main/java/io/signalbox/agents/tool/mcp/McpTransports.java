@@ -87,29 +87,36 @@ final class McpTransports implements AutoCloseable {
   }
 
   /** Returns a masker for the secrets that servers receive and may send back. */
-  SecretMasker masker() throws CallException {
-    return SecretMasker.maskingOnly(secretStore);
+  SecretMasker masker(String tenant) throws CallException {
+    return SecretMasker.maskingOnly(secretStore.forTenant(tenant));
+  }
+
+  /** Returns the key with the current versions of its secrets. It never blocks. */
+  McpConnectionKey current(McpConnectionKey key) {
+    return key.withSecrets(secretStore.source().current(key.tenant()));
   }
 
   McpClientTransport create(McpConnectionKey connectionKey) throws CallException {
     return switch (connectionKey.reach()) {
       case McpTransportConfig.Http http -> http(connectionKey, http);
-      case McpTransportConfig.Stdio stdio -> stdio(stdio);
+      case McpTransportConfig.Stdio stdio -> stdio(connectionKey.tenant(), stdio);
     };
   }
 
   private McpClientTransport http(McpConnectionKey connectionKey, McpTransportConfig.Http http)
       throws CallException {
     URI uri = URI.create(http.url());
+    SecretStore secrets = secretStore.forTenant(connectionKey.tenant());
     Map<String, String> headers = new HashMap<>(http.headers());
     for (var secret : http.secrets().entrySet()) {
-      headers.put(secret.getKey(), resolveSecret(secret.getValue()));
+      headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
     }
     JsonNode policy = http.authentication().orElseGet(Json::object);
     RequestAuthorization authorization =
         policy.isEmpty()
             ? RequestAuthorization.NONE
-            : authorizations.resolve(policy, connectionKey.tenant(), masker());
+            : authorizations.resolve(
+                policy, connectionKey.tenant(), SecretMasker.maskingOnly(secrets));
     String base = uri.getScheme() + "://" + uri.getRawAuthority();
     String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
     return HttpClientStreamableHttpTransport.builder(base)
@@ -153,7 +160,8 @@ final class McpTransports implements AutoCloseable {
     }
   }
 
-  private McpClientTransport stdio(McpTransportConfig.Stdio stdio) throws CallException {
+  private McpClientTransport stdio(String tenant, McpTransportConfig.Stdio stdio)
+      throws CallException {
     McpSettings.Stdio limits = settings.stdio();
     if (!limits.enabled()) {
       throw CallException.failed(
@@ -174,7 +182,8 @@ final class McpTransports implements AutoCloseable {
         it -> Optional.ofNullable(System.getenv(it)).ifPresent(v -> environment.put(it, v)));
     environment.putAll(stdio.env());
     for (var secret : stdio.secrets().entrySet()) {
-      environment.put(secret.getKey(), resolveSecret(secret.getValue()));
+      environment.put(
+          secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
     }
     try {
       return McpStdioTransport.start(
@@ -205,10 +214,10 @@ final class McpTransports implements AutoCloseable {
   }
 
   /** Resolves a reference of the form {@code NAME} or {@code NAME.FIELD}. */
-  private String resolveSecret(String reference) throws CallException {
+  private static String resolveSecret(SecretStore secrets, String reference, boolean isHeader)
+      throws CallException {
     int dot = reference.indexOf('.');
-    Map<String, String> fields =
-        secretStore.fields(dot < 0 ? reference : reference.substring(0, dot));
+    Map<String, String> fields = secrets.fields(dot < 0 ? reference : reference.substring(0, dot));
     String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
     if (value == null) {
       throw CallException.failed(
@@ -218,7 +227,7 @@ final class McpTransports implements AutoCloseable {
                   .formatted(reference))
           .withCode(ErrorCode.SECRET_INVALID);
     }
-    return value;
+    return isHeader ? secrets.headerValue(reference) : value;
   }
 
   /**

@@ -52,7 +52,8 @@ public final class SecretMasker {
    * Returns a masker that masks every configured secret and resolves those that the call
    * references.
    */
-  public static SecretMasker forCall(SecretStore secretStore, Perform call) throws CallException {
+  public static SecretMasker forCall(SecretStore all, Perform call) throws CallException {
+    var secretStore = all.forCall(call);
     var referenced = call.arguments().path("secrets");
     var isDslCall = call.tool().isEmpty() && referenced.path("tag").isTextual();
     var masker = new SecretMasker(secretStore, isDslCall ? referenced.path("tag").asText() : "");
@@ -68,7 +69,7 @@ public final class SecretMasker {
   }
 
   private void addAllConfigured() throws CallException {
-    for (var secret : secretStore.all().entrySet()) {
+    for (var secret : secretStore.all()) {
       secret
           .getValue()
           .forEach(

@@ -1,80 +1,120 @@
 package io.signalbox.agents.tool.secrets;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.SecretMarker;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Provides the values of secrets. A secret is either one string or several named values. Values
- * from the directory are cached briefly, so a changed file takes effect without a restart.
+ * Provides the values of secrets. A secret is either one string or several named values. A new
+ * store has only the secrets of the node. A view for a tenant adds that tenant's stored secrets,
+ * and the node's take precedence.
  */
 public final class SecretStore {
-  /** The field name under which a secret with only one value is stored. */
-  static final String SINGLE_VALUE = "";
-
-  private static final int MAX_FILE_BYTES = 64 * 1024;
+  private static final String SINGLE_VALUE = NodeSecrets.SINGLE_VALUE;
   private static final int MIN_LENGTH = 4;
 
   private final SecretsSettings settings;
-  private final InstantSource clock;
-  private final AtomicBoolean refreshing = new AtomicBoolean();
-  private volatile Map<String, Map<String, String>> secrets = Map.of();
-  private volatile Instant readAt = Instant.MIN;
+  private final NodeSecrets node;
+  private final Map<String, StoredSecret> stored;
+  private final Predicate<String> isPermitted;
 
   public SecretStore(SecretsSettings settings, InstantSource clock) {
+    this(settings, new NodeSecrets(settings, clock), Map.of(), _ -> false);
+  }
+
+  private SecretStore(
+      SecretsSettings settings,
+      NodeSecrets node,
+      Map<String, StoredSecret> stored,
+      Predicate<String> isPermitted) {
     this.settings = settings;
-    this.clock = clock;
+    this.node = node;
+    this.stored = stored;
+    this.isPermitted = isPermitted;
+  }
+
+  public TenantConnectionSource source() {
+    return settings.stored();
   }
 
   /**
-   * Returns whether the secret existed at the last read, without blocking. Before the first read it
-   * returns true, and the call that needs a missing secret reports the error.
+   * Returns the view for a definition whose author was checked when it was saved. It blocks if this
+   * node has not loaded the tenant yet.
    */
-  public boolean has(String name) {
-    if (isStale() && refreshing.compareAndSet(false, true)) {
-      Thread.startVirtualThread(
-          () -> {
-            try {
-              all();
-            } catch (CallException _) {
-              // The call that needs a secret reports this error.
-            } finally {
-              refreshing.set(false);
-            }
-          });
+  public SecretStore forTenant(String tenant) throws CallException {
+    try {
+      return with(Blocking.await(source().load(tenant)));
+    } catch (RefusalException e) {
+      throw CallException.failed(
+              "communication", 503, "The stored secrets cannot be read: " + e.getMessage())
+          .withCode(ErrorCode.UNAVAILABLE);
     }
-    return readAt.equals(Instant.MIN)
-        || secrets.containsKey(name)
-        || secrets.containsKey(environmentName(name));
   }
 
-  private boolean isStale() {
-    return readAt.equals(Instant.MIN)
-        || (settings.folder().isPresent()
-            && !clock.instant().isBefore(readAt.plus(settings.refresh())));
+  /**
+   * Returns the view for a run's call, without blocking. It resolves only the stored secrets that
+   * the run permitted, or the one that the tool's definition names. A tool's arguments come from
+   * its caller, so they permit nothing.
+   */
+  public SecretStore forCall(Perform call) {
+    return new SecretStore(
+        settings,
+        node,
+        source().current(call.run().tenant()).secrets(),
+        name -> permitted(call).anyMatch(it -> name.equals(it.textValue())));
+  }
+
+  private static Stream<JsonNode> permitted(Perform call) {
+    return call.tool()
+        .map(it -> Stream.of(it.config().at("/credential/secret")))
+        .orElseGet(() -> call.arguments().at("/secrets/stored").valueStream());
+  }
+
+  /** Returns the view that resolves all of these stored secrets. */
+  public SecretStore with(TenantConnections connections) {
+    return new SecretStore(settings, node, connections.secrets(), _ -> true);
+  }
+
+  /**
+   * Returns whether the node has the secret, without blocking. Before the first read it returns
+   * true.
+   */
+  public boolean has(String name) {
+    return node.has(name);
+  }
+
+  /** Returns the names of the node's secrets. */
+  public Set<String> configuredNames() throws CallException {
+    return Set.copyOf(node.all().keySet());
+  }
+
+  /** Returns whether a name resolves to one of these names of the node's secrets. */
+  public static boolean isAmong(String name, Set<String> configured) {
+    return configured.contains(name) || configured.contains(NodeSecrets.environmentName(name));
   }
 
   /** Returns the value of a reference of the form {@code NAME} or {@code NAME.FIELD}. */
-  String value(String reference) throws CallException {
+  public String value(String reference) throws CallException {
     var marker = SecretMarker.of(reference, "");
     var fields = fields(marker.secret());
     var field = marker.field().orElse(SINGLE_VALUE);
     var value = fields.get(field);
     if (value == null) {
-      throw configurationError(
+      throw NodeSecrets.configurationError(
           field.equals(SINGLE_VALUE)
               ? "The call must name a value, because the secret '%s' has several values (%s). Select one, such as $secrets.%s.%s."
                   .formatted(
@@ -88,26 +128,28 @@ public final class SecretStore {
     return value;
   }
 
+  /** Returns a value for an HTTP header, without the white space around it. */
+  public String headerValue(String reference) throws CallException {
+    String value = value(reference).strip();
+    if (!value.chars().allMatch(it -> it >= ' ' && it <= '~')) {
+      throw NodeSecrets.configurationError(
+          "The secret '%s' cannot be sent in a header, because it has a line break, a control character or a character outside ASCII. Store it again without that character."
+              .formatted(reference));
+    }
+    return value;
+  }
+
   /** Returns all values of a secret by name. A secret that is one string has the empty name. */
   public Map<String, String> fields(String name) throws CallException {
-    var all = all();
-    var found = all.getOrDefault(name, all.get(environmentName(name)));
-    if (found == null) {
-      throw CallException.failed(
-              "authorization",
-              403,
-              "The call cannot be made because the secret '%s' is not configured: set the environment variable %s%s, put it under"
-                      .formatted(name, settings.prefix(), environmentName(name))
-                  + " signalbox.agents.tools.secrets.values"
-                  + settings
-                      .folder()
-                      .map(it -> ", or create the file " + it.resolve(name))
-                      .orElse(""))
-          .withCode(ErrorCode.SECRET_MISSING);
-    }
+    var all = node.all();
+    var configured =
+        all.containsKey(name) || all.isEmpty()
+            ? all.get(name)
+            : all.get(NodeSecrets.environmentName(name));
+    var found = configured == null ? storedFields(name) : configured;
     for (var value : found.entrySet()) {
       if (value.getValue().length() < MIN_LENGTH) {
-        throw configurationError(
+        throw NodeSecrets.configurationError(
             "The call cannot be made because the secret '%s' is too short to be masked in responses. It must have at least %d characters."
                 .formatted(name, MIN_LENGTH));
       }
@@ -115,95 +157,45 @@ public final class SecretStore {
     return found;
   }
 
-  /** Returns all configured secrets by name. */
-  synchronized Map<String, Map<String, String>> all() throws CallException {
-    if (isStale()) {
-      secrets = load();
-      readAt = clock.instant();
+  private Map<String, String> storedFields(String name) throws CallException {
+    StoredSecret secret = stored.get(name);
+    if (secret == null) {
+      throw CallException.failed(
+              "authorization",
+              403,
+              "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
+                      .formatted(name, name, settings.prefix(), NodeSecrets.environmentName(name))
+                  + " signalbox.agents.tools.secrets.values"
+                  + settings
+                      .folder()
+                      .map(it -> ", or create the file " + it.resolve(name))
+                      .orElse(""))
+          .withCode(ErrorCode.SECRET_MISSING);
     }
-    return secrets;
+    if (!isPermitted.test(name)) {
+      throw CallException.failed(
+              "authorization",
+              403,
+              "The call may not send the stored secret '%s'. The workflow must declare it in use.secrets, and its author needs the permission %s. Grant it, or have an administrator deploy a new version."
+                  .formatted(name, StoredSecret.permission(name)))
+          .withCode(ErrorCode.PERMISSION_DENIED);
+    }
+    return secret
+        .value()
+        .map(it -> NodeSecrets.parse(it.text()))
+        .orElseThrow(
+            () ->
+                NodeSecrets.configurationError(
+                    "The secret '%s' cannot be decrypted with this node's master keys. Add its master key, or store the secret again."
+                        .formatted(name)));
   }
 
-  private Map<String, Map<String, String>> load() throws CallException {
-    var all = new TreeMap<String, Map<String, String>>();
-    try {
-      if (settings.folder().isPresent()) {
-        for (var entry : entries(settings.folder().get())) {
-          all.put(String.valueOf(entry.getFileName()), fieldsOf(entry));
-        }
-      }
-    } catch (IOException e) {
-      throw configurationError(
-          "The folder of secrets cannot be read: " + e.getClass().getSimpleName());
-    }
-    settings.environment().forEach((name, value) -> all.put(name, parse(value)));
-    settings.values().forEach((name, value) -> all.put(name, parse(value)));
-    if (all.size() > settings.maxSecrets()) {
-      throw configurationError(
-          "There are %d secrets, more than signalbox.agents.tools.secrets.max-secrets = %d."
-              .formatted(all.size(), settings.maxSecrets()));
-    }
+  /** Returns the name and the values of every secret that must be masked. */
+  List<Map.Entry<String, Map<String, String>>> all() throws CallException {
+    var all = new ArrayList<>(node.all().entrySet());
+    stored.forEach(
+        (name, secret) ->
+            secret.value().ifPresent(it -> all.add(Map.entry(name, NodeSecrets.parse(it.text())))));
     return all;
-  }
-
-  private static Map<String, String> fieldsOf(Path entry) throws IOException {
-    if (!Files.isDirectory(entry)) {
-      return parse(readFile(entry));
-    }
-    var fields = new TreeMap<String, String>();
-    for (var file : entries(entry)) {
-      if (Files.isRegularFile(file)) {
-        fields.put(String.valueOf(file.getFileName()), readFile(file));
-      }
-    }
-    return fields;
-  }
-
-  /** Skips names that begin with a dot, which Kubernetes uses for its own files. */
-  private static List<Path> entries(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries
-          .filter(it -> SecretMarker.NAME.matcher(String.valueOf(it.getFileName())).matches())
-          .sorted()
-          .toList();
-    }
-  }
-
-  private static String readFile(Path file) throws IOException {
-    if (Files.size(file) > MAX_FILE_BYTES) {
-      throw new IOException(file + " is longer than " + MAX_FILE_BYTES + " bytes");
-    }
-    return Files.readString(file).replaceFirst("\\r?\\n\\z", "");
-  }
-
-  /** A JSON object has one value per field. Any other text is a single value. */
-  private static Map<String, String> parse(String value) {
-    if (value.stripLeading().startsWith("{")) {
-      try {
-        var tree = Json.MAPPER.readTree(value);
-        var fields = new TreeMap<String, String>();
-        tree.properties()
-            .forEach(
-                it ->
-                    fields.put(
-                        it.getKey(),
-                        it.getValue().isTextual()
-                            ? it.getValue().textValue()
-                            : it.getValue().toString()));
-        return fields.isEmpty() ? Map.of(SINGLE_VALUE, value) : fields;
-      } catch (JsonProcessingException _) {
-        // A secret that is not JSON may still begin with a brace.
-        return Map.of(SINGLE_VALUE, value);
-      }
-    }
-    return Map.of(SINGLE_VALUE, value);
-  }
-
-  private static String environmentName(String name) {
-    return name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
-  }
-
-  private static CallException configurationError(String reason) {
-    return CallException.failed("configuration", 400, reason).withCode(ErrorCode.SECRET_INVALID);
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.secrets;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import io.signalbox.protocol.connection.TenantConnectionSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  *     several values
  * @param refresh the maximum age of values read from the directory
  * @param maxSecrets the maximum number of secrets
+ * @param stored the secrets that tenants stored, which come last
  */
 public record SecretsSettings(
     Map<String, String> values,
@@ -26,7 +28,8 @@ public record SecretsSettings(
     Map<String, String> environment,
     Optional<Path> folder,
     Duration refresh,
-    int maxSecrets) {
+    int maxSecrets,
+    TenantConnectionSource stored) {
   public SecretsSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
@@ -59,7 +62,13 @@ public record SecretsSettings(
         found,
         folder(config.getString("folder")),
         config.getDuration("refresh"),
-        config.getInt("max-secrets"));
+        config.getInt("max-secrets"),
+        TenantConnectionSource.NONE);
+  }
+
+  /** Returns a copy with another source of stored secrets. */
+  public SecretsSettings withStored(TenantConnectionSource source) {
+    return new SecretsSettings(values, prefix, environment, folder, refresh, maxSecrets, source);
   }
 
   private static Optional<Path> folder(String text) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.identity.StandInCloud;
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -53,7 +54,8 @@ class CloudProvidersTest {
   }
 
   private ModelDispatcher models(String overrides, String... variables) {
-    return ModelDispatcher.of(settings(overrides, variables), ProviderCalls.NOWHERE);
+    return ModelDispatcher.of(
+        settings(overrides, variables), ProviderCalls.NOWHERE, TestSecrets.none());
   }
 
   private ModelDispatcher vertex() {

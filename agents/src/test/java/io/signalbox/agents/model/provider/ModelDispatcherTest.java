@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ class ModelDispatcherTest {
                     """
                         .formatted(key))
                 .withFallback(ConfigFactory.load().getConfig("signalbox.agents.models"))),
-        NOWHERE);
+        NOWHERE,
+        TestSecrets.none());
   }
 
   @Test
@@ -95,7 +97,11 @@ class ModelDispatcherTest {
           return new ModelAnswer.Failed(500, "over");
         };
     ModelDispatcher models =
-        new ModelDispatcher(Map.of("slow", slow), Map.of(), new ModelPriceTable(Map.of()), 2);
+        new ModelDispatcher(
+            Map.of("slow", slow),
+            ProviderCalls.dispatcher("").providers(),
+            new ModelPriceTable(Map.of()),
+            2);
     List<Thread> calls = new ArrayList<>();
     for (String tenant : List.of("many", "many", "many", "many", "many", "few")) {
       ModelRequest request =

@@ -399,7 +399,7 @@ class ModelForwardingTest {
   })
   void aBareNameBelongsToItsFamilyOrToTheEndpoint(ModelApi api, String name, String provider) {
     settings = "gemini.api-key = \"\"";
-    assertThat(models().qualify(api, name)).isEqualTo(provider + "/" + name);
-    assertThat(models().qualify(api, "azure/" + name)).isEqualTo("azure/" + name);
+    assertThat(models().qualify("t", api, name)).isEqualTo(provider + "/" + name);
+    assertThat(models().qualify("t", api, "azure/" + name)).isEqualTo("azure/" + name);
   }
 }

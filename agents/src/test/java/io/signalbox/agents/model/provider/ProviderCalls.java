@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -40,7 +41,8 @@ final class ProviderCalls {
   }
 
   static ModelDispatcher dispatcher(String overrides) {
-    return ModelDispatcher.of(ModelsSettings.from(settings(overrides)), NOWHERE);
+    return ModelDispatcher.of(
+        ModelsSettings.from(settings(overrides)), NOWHERE, TestSecrets.none());
   }
 
   /** Returns a client's request. The JSON may have single quotes. */

@@ -12,6 +12,7 @@ import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
 import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.net.URI;
@@ -93,7 +94,8 @@ class ProviderRegistryTest {
       ModelDispatcher models =
           ModelDispatcher.of(
               settings("acme { base-url = \"%s\", api-key = k }".formatted(server.at("/v2"))),
-              DENY_ALL);
+              DENY_ALL,
+              TestSecrets.none());
       var client = new ProviderCalls.RecordingClient();
       ProviderResult result =
           models.forward(

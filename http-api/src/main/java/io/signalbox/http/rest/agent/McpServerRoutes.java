@@ -7,6 +7,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
@@ -38,8 +39,10 @@ public final class McpServerRoutes {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   private final ModuleClients modules;
+  private final SecretUseCheck secrets;
 
-  public McpServerRoutes(ModuleClients modules) {
+  public McpServerRoutes(ModuleClients modules, SecretUseCheck secrets) {
+    this.secrets = secrets;
     this.modules = modules;
   }
 
@@ -84,7 +87,12 @@ public final class McpServerRoutes {
             () ->
                 loadStatuses(call, Optional.of(name))
                     .thenApply(it -> toUnmaskedJson(it.getFirst())))
-        .thenCompose(body -> store(call, parseServer(name, JsonFieldReader.of(body))));
+        .thenApply(body -> parseServer(name, JsonFieldReader.of(body)))
+        .thenCompose(
+            server ->
+                secrets
+                    .require(call, server.reach().secretReferences())
+                    .thenCompose(_ -> store(call, server)));
   }
 
   private CompletionStage<ApiResponse> store(ApiCall call, McpServerDefinition server) {

@@ -1,12 +1,16 @@
 package io.signalbox.http.rest.approval;
 
+import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Channels, which notify people of approval requests. */
-public record ChannelKind() implements ResourceKind<NotificationChannel> {
+public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<NotificationChannel> {
 
   @Override
   public String name() {
@@ -26,5 +30,19 @@ public record ChannelKind() implements ResourceKind<NotificationChannel> {
   @Override
   public NotificationChannel parse(String name, JsonFieldReader fields) {
     return ChannelParser.parse(name, fields);
+  }
+
+  @Override
+  public CompletionStage<?> beforeStore(
+      ResourceContext context, String name, NotificationChannel channel) {
+    String field =
+        switch (channel.kind()) {
+          case SLACK -> "token";
+          case TEAMS -> "url";
+          case EMAIL -> "password";
+          case WEBHOOK -> "secret";
+        };
+    return secrets.require(
+        context.call(), Stream.ofNullable(channel.config().path(field).textValue()).toList());
   }
 }

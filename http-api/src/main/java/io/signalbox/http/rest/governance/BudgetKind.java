@@ -6,12 +6,17 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
+import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Budgets and rate limits. Reading one budget includes its usage. */
@@ -34,7 +39,27 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
 
   @Override
   public Budget parse(String name, JsonFieldReader fields) {
-    return BudgetJson.parse(name, fields, scopes);
+    // The provider may be a stored one, so it is checked before the budget is stored.
+    return BudgetJson.parse(name, fields, new BudgetScopeValidator(Set.of()));
+  }
+
+  @Override
+  public CompletionStage<?> beforeStore(ResourceContext context, String name, Budget budget) {
+    if (scopes.findErrors(budget.scope()).isEmpty()) {
+      return CompletableFuture.completedStage(name);
+    }
+    return new CatalogLister(context.resources().modules(), context.call().tenant())
+        .listAll(ProviderDefinition.KIND)
+        .thenAccept(
+            stored -> {
+              Set<String> providers = new HashSet<>(scopes.providers());
+              stored.forEach(it -> providers.add(it.name()));
+              JsonFieldReader errors = JsonFieldReader.of(Json.object());
+              new BudgetScopeValidator(providers)
+                  .findErrors(budget.scope())
+                  .forEach(it -> errors.addError("scope", it));
+              errors.validate();
+            });
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.signalbox.http.rest.resource;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -53,6 +55,32 @@ public interface ResourceKind<T> {
    * of parsing, so an invalid field has its fallback value here.
    */
   default void validate(T resource, JsonFieldReader fields) {}
+
+  /**
+   * Makes the checks that need the caller, the network or other resources, after the resource has
+   * been parsed. A failure refuses the request. It stores nothing.
+   */
+  default CompletionStage<?> beforeStore(ResourceContext context, String name, T resource) {
+    return CompletableFuture.completedStage(name);
+  }
+
+  /**
+   * Returns the resources of this kind that the gateway's settings define, as responses show them.
+   * They can be read and listed, but not deleted.
+   */
+  default CompletionStage<List<ObjectNode>> configured() {
+    return CompletableFuture.completedStage(List.of());
+  }
+
+  /** Returns the kind's routes other than the four that every kind has. */
+  default List<HttpEndpoint> extraEndpoints() {
+    return List.of();
+  }
+
+  /** Returns whether the error for a malformed request body must not quote any part of it. */
+  default boolean hasConfidentialBody() {
+    return false;
+  }
 
   /** Returns the word for this kind in the error for a PUT with an invalid name. */
   default String displayName() {

@@ -5,6 +5,8 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
@@ -12,7 +14,9 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The list, GET, PUT and DELETE routes of one resource kind.
@@ -34,11 +38,14 @@ public final class ResourceRoutes<T> {
 
   public List<HttpEndpoint> endpoints() {
     String item = kind.path() + "/{name}";
-    return List.of(
-        withReadAccess(HttpEndpoint.get(kind.path(), this::list)),
-        withReadAccess(HttpEndpoint.get(item, this::get)),
-        HttpEndpoint.put(item, this::put).admin(),
-        HttpEndpoint.delete(item, this::delete).admin());
+    return Stream.concat(
+            Stream.of(
+                withReadAccess(HttpEndpoint.get(kind.path(), this::list)),
+                withReadAccess(HttpEndpoint.get(item, this::get)),
+                HttpEndpoint.put(item, this::put).admin(),
+                HttpEndpoint.delete(item, this::delete).admin()),
+            kind.extraEndpoints().stream())
+        .toList();
   }
 
   private HttpEndpoint withReadAccess(HttpEndpoint endpoint) {
@@ -54,22 +61,68 @@ public final class ResourceRoutes<T> {
         .thenCompose(
             page ->
                 kind.renderer(context(call))
-                    .thenApply(
-                        render ->
-                            ListResponses.resources(
-                                call, page.items(), render, page.nextCursor())));
+                    .thenCombine(
+                        configured(),
+                        (render, configured) ->
+                            configured.appendTo(
+                                ListResponses.resources(
+                                    call,
+                                    page.items(),
+                                    render.andThen(configured::markIfShadowed),
+                                    page.nextCursor()))));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
+    String name = ResourceNames.validOrNotFound(kind.name(), call.path("name"));
     return resources
-        .find(call, ResourceNames.validOrNotFound(kind.name(), call.path("name")))
+        .find(call, name)
         .thenCompose(stored -> kind.describe(context(call), stored))
+        .thenCombine(configured(), (stored, configured) -> configured.markIfShadowed(stored))
+        .exceptionallyCompose(failure -> findConfigured(name, failure))
         .thenApply(ApiResponse::ok);
+  }
+
+  private CompletionStage<SettingsResources> configured() {
+    return kind.configured().thenApply(SettingsResources::new);
+  }
+
+  /** Returns the resource in the settings if none was stored, or else fails in the same way. */
+  private CompletionStage<ObjectNode> findConfigured(String name, Throwable failure) {
+    return configured()
+        .thenCompose(
+            it ->
+                it.find(name)
+                    .filter(_ -> ProblemException.hasStatus(404, failure))
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> CompletableFuture.failedStage(failure)));
+  }
+
+  private CompletionStage<ApiResponse> refuseIfConfigured(String name, Throwable failure) {
+    return findConfigured(name, failure)
+        .thenApply(
+            _ -> {
+              throw ProblemException.conflict(
+                  "The %s '%s' is defined in the gateway's settings or environment. Remove it there."
+                      .formatted(kind.name(), name));
+            });
   }
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid(kind.displayName(), call.path("name"));
+    if (kind.hasConfidentialBody()) {
+      requireWellFormed(call);
+    }
     return resources.readDefinition(call, name).thenCompose(fields -> store(call, name, fields));
+  }
+
+  private static void requireWellFormed(ApiCall call) {
+    byte[] body = call.jsonBytes();
+    try {
+      RequestBodyReader.parse(body);
+    } catch (ProblemException _) {
+      throw ProblemException.malformed(
+          "The body is malformed JSON. Put each value in double quotes, and escape its quotes, backslashes and line breaks.");
+    }
   }
 
   private CompletionStage<ApiResponse> store(ApiCall call, String name, JsonFieldReader fields) {
@@ -77,6 +130,11 @@ public final class ResourceRoutes<T> {
     T resource = kind.parse(name, fields);
     kind.validate(resource, fields);
     fields.validate();
+    return kind.beforeStore(context(call), name, resource)
+        .thenCompose(_ -> save(call, name, resource));
+  }
+
+  private CompletionStage<ApiResponse> save(ApiCall call, String name, T resource) {
     return modules
         .catalog()
         .ask(
@@ -94,6 +152,7 @@ public final class ResourceRoutes<T> {
   private CompletionStage<ApiResponse> delete(ApiCall call) {
     return kind.beforeDelete(context(call), call.path("name"))
         .thenCompose(_ -> resources.delete(call))
+        .exceptionallyCompose(failure -> refuseIfConfigured(call.path("name"), failure))
         .thenCompose(
             response ->
                 kind.afterDelete(context(call), call.path("name")).thenApply(_ -> response));

@@ -286,7 +286,7 @@ public final class DecisionContext {
         return;
       }
       if (shapeOf(step.task()) == Shape.LEAF && !definition.secrets().isEmpty()) {
-        SecretBindings.require(step, secretExists);
+        SecretBindings.require(step, secretExists.or(rules.connections().secrets()::containsKey));
       }
       if (!step.isGiven()) {
         validateSchema(step.pointer(), "input", raw);

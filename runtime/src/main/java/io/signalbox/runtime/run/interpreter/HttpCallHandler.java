@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -11,6 +12,7 @@ import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,8 +43,14 @@ final class HttpCallHandler {
     expandEndpoint(http ? arguments : arguments.withObject("/document"), execution.input());
     expandAuthentication(http ? arguments.path("endpoint") : arguments, execution.input());
     expandAuthentication(arguments.at("/document/endpoint"), execution.input());
+    // Only the run says which secrets a call may send.
+    arguments.remove("secrets");
     SecretBindings.usedIn(arguments, context.state())
         .ifPresent(used -> arguments.set("secrets", used));
+    List<String> stored = SecretBindings.permittedStored(context.definition, context.rules);
+    if (!stored.isEmpty()) {
+      arguments.withObjectProperty("secrets").set("stored", Json.tree(stored));
+    }
     String method =
         task.kind() == CallKind.A2A
             ? arguments.path("method").asText()

@@ -5,13 +5,17 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.SecretMarker;
+import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,8 +40,8 @@ final class SecretBindings {
 
     MissingSecretException(String name) {
       super(
-          "the secret '%s' is not configured (signalbox.agents.tools.secrets.values.%s)"
-              .formatted(name, name));
+          "the secret '%s' is not configured (signalbox.agents.tools.secrets.values.%s) or stored (PUT /v1/secrets/%s)"
+              .formatted(name, name, name));
     }
   }
 
@@ -94,6 +98,28 @@ final class SecretBindings {
     ArrayNode list = used.putArray("names");
     names.forEach(list::add);
     return Optional.of(used);
+  }
+
+  /**
+   * Returns the stored secrets that a call may send: those that the definition declares and that
+   * its author may use now. The executor resolves no others, whatever an expression computes.
+   */
+  static List<String> permittedStored(WorkflowDefinition definition, TenantRules rules) {
+    if (definition.secrets().isEmpty()) {
+      return List.of();
+    }
+    Optional<Permissions> rights =
+        definition.author().flatMap(it -> it.rights(rules.accessRules().roles()));
+    String namespace = definition.ref().namespace();
+    return definition.secrets().keySet().stream()
+        .filter(rules.connections().secrets()::containsKey)
+        .filter(
+            name ->
+                rights
+                    .filter(it -> it.allowsIn(namespace, StoredSecret.permission(name)))
+                    .isPresent())
+        .sorted()
+        .toList();
   }
 
   static Optional<String> tag(RunState state) {

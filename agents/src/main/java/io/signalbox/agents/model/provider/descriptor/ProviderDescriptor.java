@@ -36,6 +36,14 @@ public interface ProviderDescriptor {
     return Optional.empty();
   }
 
+  /**
+   * Returns why providers of this kind cannot be stored through the API, which gives a provider
+   * only an address, a key and a list of APIs.
+   */
+  default Optional<String> settingsOnlyReason() {
+    return Optional.empty();
+  }
+
   /** Returns the secret settings, which additional providers of this kind never inherit. */
   default Set<String> credentialKeys() {
     return Set.of("api-key");

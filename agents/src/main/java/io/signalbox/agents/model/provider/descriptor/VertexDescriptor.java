@@ -75,6 +75,11 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
                 : Optional.empty()));
   }
 
+  @Override
+  public Optional<String> settingsOnlyReason() {
+    return Optional.of("Vertex AI also needs a project and a location");
+  }
+
   private static String host(String location) {
     return switch (location) {
       case "global" -> "aiplatform.googleapis.com";

@@ -1,0 +1,75 @@
+package io.signalbox.agents.model.provider;
+
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Describes the secrets and providers in this node's settings, and checks stored providers. */
+public record NodeConnectionDirectory(
+    ModelsSettings settings, ProviderResolver providers, SecretStore secrets, EgressGuard egress)
+    implements ConnectionDirectory {
+  private static final Duration TEST_TIMEOUT = Duration.ofSeconds(15);
+
+  @Override
+  public List<Kind> kinds() {
+    return StoredProviderSettings.kinds();
+  }
+
+  @Override
+  public List<ConfiguredProvider> configuredProviders() {
+    return settings.providers().entrySet().stream()
+        .filter(it -> settings.configured().containsKey(it.getKey()))
+        .map(
+            it ->
+                new ConfiguredProvider(
+                    it.getKey(),
+                    settings.configured().getOrDefault(it.getKey(), ""),
+                    it.getValue().settings().displayAddress()))
+        .toList();
+  }
+
+  @Override
+  public Set<String> configuredSecrets() {
+    try {
+      return secrets.configuredNames();
+    } catch (CallException e) {
+      throw RefusalException.busy(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public boolean isConfiguredSecret(String name) {
+    return SecretStore.isAmong(name, configuredSecrets());
+  }
+
+  @Override
+  public List<ValidationError> validate(ProviderDefinition provider) {
+    return StoredProviderSettings.validate(provider);
+  }
+
+  /** A name that does not resolve is accepted, because each call checks the address again. */
+  @Override
+  public Optional<String> findEgressRefusal(ProviderDefinition provider) {
+    return StoredProviderSettings.configure(provider, Optional.empty())
+        .flatMap(it -> egress.findRefusal(it.settings().baseUrl()));
+  }
+
+  @Override
+  public Optional<TestResult> test(String tenant, String provider, Optional<String> model) {
+    try {
+      return providers
+          .find(tenant, provider)
+          .map(it -> new ProviderProbe(tenant, it, egress, TEST_TIMEOUT).run(model));
+    } catch (ProviderCallException e) {
+      return Optional.of(new TestResult(false, e.failure().detail(), List.of(), 0));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.signalbox.agents.model.provider;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds the prices of each tenant's stored providers to the operator's prices. */
+public final class StoredProviderPrices implements TenantPrices {
+  private final ModelsSettings settings;
+  private final TenantConnectionSource source;
+
+  /** The keys are compared by identity, and an entry goes with its catalog revision. */
+  private final LoadingCache<TenantConnections, ModelPriceTable> tables =
+      CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(this::merge));
+
+  public StoredProviderPrices(ModelsSettings settings, TenantConnectionSource source) {
+    this.settings = settings;
+    this.source = source;
+  }
+
+  @Override
+  public ModelPriceTable forTenant(String tenant) {
+    return of(Blocking.await(source.load(tenant)));
+  }
+
+  ModelPriceTable of(TenantConnections connections) {
+    return connections.providers().isEmpty() ? settings.prices() : tables.getUnchecked(connections);
+  }
+
+  /** Returns the prices in the form that the call log uses. It never blocks. */
+  public CallLog.Pricing pricing() {
+    return new CallLog.Pricing() {
+      @Override
+      public Optional<Long> costMicros(String model, TokenUsage usage) {
+        return settings.prices().costMicros(model, usage);
+      }
+
+      @Override
+      public CallLog.Pricing forTenant(String tenant) {
+        return of(source.current(tenant))::costMicros;
+      }
+    };
+  }
+
+  private ModelPriceTable merge(TenantConnections connections) {
+    Map<String, ModelPrice> byModel = new HashMap<>(settings.prices().byModel());
+    Map<String, String> vendors = new HashMap<>();
+    for (ProviderDefinition provider : connections.providers().values()) {
+      if (settings.configured().containsKey(provider.name())) {
+        continue;
+      }
+      String prefix = provider.name() + "/";
+      provider.prices().forEach((model, it) -> byModel.put(prefix + model, toPrice(it)));
+      // A price may also be listed under the name that clients write.
+      provider.prices().entrySet().stream()
+          .filter(it -> it.getKey().startsWith(prefix))
+          .forEach(it -> byModel.put(it.getKey(), toPrice(it.getValue())));
+      if (StoredProviderSettings.callsVendor(provider)) {
+        vendors.put(provider.name(), provider.kind());
+      }
+    }
+    return new ModelPriceTable(byModel, vendors);
+  }
+
+  private static ModelPrice toPrice(ProviderDefinition.Price price) {
+    double cacheWrite = price.cacheWrite().orElse(price.input());
+    return new ModelPrice(
+        new TokenRates(
+            price.input(),
+            price.cachedInput().orElse(price.input()),
+            cacheWrite,
+            price.cacheWrite1h().orElse(cacheWrite),
+            price.output(),
+            price.reasoning().orElse(price.output())),
+        List.of(),
+        price.maxOutputTokens());
+  }
+}

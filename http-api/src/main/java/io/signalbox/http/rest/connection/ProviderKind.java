@@ -1,0 +1,124 @@
+package io.signalbox.http.rest.connection;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Model providers that a tenant stores, with the list of their kinds and the connection test. */
+public record ProviderKind(ConnectionDirectory directory)
+    implements ResourceKind<ProviderDefinition> {
+  private static final Pattern MODEL = Pattern.compile("\\S{1,200}");
+
+  /** A slower lookup is left to the calls, each of which checks the address. */
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+
+  @Override
+  public String name() {
+    return ProviderDefinition.KIND;
+  }
+
+  @Override
+  public String path() {
+    return "/v1/providers";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_WRITES;
+  }
+
+  @Override
+  public ProviderDefinition parse(String name, JsonFieldReader fields) {
+    return ProviderParser.parse(name, fields, directory);
+  }
+
+  @Override
+  public CompletionStage<?> beforeStore(
+      ResourceContext context, String name, ProviderDefinition provider) {
+    if (directory.configuredProviders().stream().anyMatch(it -> it.name().equals(name))) {
+      throw ProblemException.conflict(
+          "The provider '%s' has a key or an address in the gateway's settings or environment, which take precedence. Remove them there and restart, or choose another name."
+              .formatted(name));
+    }
+    return new SecretUseCheck(directory)
+        .require(context.call(), provider.apiKeySecret().stream().toList())
+        .thenCompose(
+            _ ->
+                Blocking.runOnVirtualThread(() -> directory.findEgressRefusal(provider))
+                    .completeOnTimeout(
+                        Optional.empty(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+        .thenAccept(refusal -> refusal.ifPresent(ProviderKind::refuseAddress));
+  }
+
+  private static void refuseAddress(String reason) {
+    throw ProblemException.invalid(reason, List.of(new ValidationError("/baseUrl", reason)))
+        .withCode(ErrorCode.EGRESS_DENIED);
+  }
+
+  @Override
+  public ObjectNode toJson(CatalogResource stored) {
+    ObjectNode json = NamedResourceHandler.toJson(stored).put("source", "api");
+    Stream.of("apis", "prices").filter(it -> json.path(it).isEmpty()).forEach(json::remove);
+    return json;
+  }
+
+  @Override
+  public CompletionStage<List<ObjectNode>> configured() {
+    return CompletableFuture.completedStage(
+        directory.configuredProviders().stream()
+            .map(it -> ((ObjectNode) Json.tree(it)).put("source", "file"))
+            .toList());
+  }
+
+  @Override
+  public List<HttpEndpoint> extraEndpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/provider-kinds", this::listKinds).requiresPermission("provider:read"),
+        HttpEndpoint.post(path() + "/{name}/test", HttpEndpoint.blocking(this::test)).admin());
+  }
+
+  private CompletionStage<ApiResponse> listKinds(ApiCall call) {
+    return CompletableFuture.completedStage(
+        QueryParameters.pageResponse(
+            directory.kinds().stream()
+                .filter(it -> it.settingsOnly().isEmpty())
+                .map(Json::tree)
+                .toList(),
+            Optional.empty()));
+  }
+
+  private ApiResponse test(ApiCall call) {
+    String name = ResourceNames.validOrNotFound(name(), call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> model = fields.matching("model", MODEL, "must be the name of a model");
+    fields.validate();
+    return directory
+        .test(call.tenant(), name, model)
+        .map(it -> ApiResponse.ok(Json.tree(it)))
+        .orElseThrow(() -> ProblemException.notFound("There is no provider '" + name + "'."));
+  }
+}

@@ -1,0 +1,176 @@
+package io.signalbox.http.rest.connection;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.credential.PlainCredentials;
+import io.signalbox.protocol.run.SecretMarker;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Parses a stored provider. No error repeats a value that may be a key. */
+final class ProviderParser {
+  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
+  private static final List<String> RESERVED_NAMES =
+      List.of("a2a", "agent", "judge", "route", "scripted");
+  private static final Pattern SECRET =
+      Pattern.compile(SecretMarker.NAME.pattern() + "(\\." + SecretMarker.NAME.pattern() + ")?");
+  private static final Pattern MODEL = Pattern.compile("\\*|[^\\s*]{1,200}");
+  private static final List<String> APIS =
+      List.of("chat", "responses", "anthropic", "gemini", "bedrock", "ollama");
+  private static final int MAX_PRICES = 1000;
+  private static final int MAX_RATE = 999_999;
+  private static final int MAX_URL_LENGTH = 2000;
+
+  private ProviderParser() {}
+
+  static ProviderDefinition parse(
+      String name, JsonFieldReader fields, ConnectionDirectory directory) {
+    fields.ignore("source", "shadowed");
+    if (!NAME.matcher(name).matches() || RESERVED_NAMES.contains(name)) {
+      fields.addError(
+          "name",
+          "must be 1 to 63 lowercase letters, digits and dashes, and none of " + RESERVED_NAMES);
+    }
+    String kind = fields.requiredText("kind");
+    Optional<String> baseUrl = optionalText(fields, "baseUrl");
+    Optional<String> secret = optionalText(fields, "apiKeySecret");
+    List<String> apis = fields.texts("apis");
+    List<ValidationError> errors =
+        Stream.of(
+                error("/kind", findKindError(name, kind, directory.kinds())),
+                error("/baseUrl", baseUrl.flatMap(ProviderParser::findUrlError)),
+                error("/apiKeySecret", secret.flatMap(ProviderParser::findSecretError)),
+                error(
+                    "/apis",
+                    Optional.of("may list only " + APIS).filter(_ -> !APIS.containsAll(apis))))
+            .flatMap(Optional::stream)
+            .toList();
+    ProviderDefinition provider =
+        new ProviderDefinition(name, kind, baseUrl, secret, apis, parsePrices(fields));
+    (errors.isEmpty() ? directory.validate(provider) : errors)
+        .forEach(it -> fields.addErrorAt(it.pointer(), it.message()));
+    return provider;
+  }
+
+  /** A form sends an empty string for a field that was left blank. */
+  private static Optional<String> optionalText(JsonFieldReader fields, String name) {
+    return fields.text(name).map(String::strip).filter(it -> !it.isEmpty());
+  }
+
+  private static Optional<ValidationError> error(String pointer, Optional<String> message) {
+    return message.map(it -> new ValidationError(pointer, it));
+  }
+
+  private static Optional<String> findKindError(
+      String name, String kind, List<ConnectionDirectory.Kind> kinds) {
+    Optional<ConnectionDirectory.Kind> known =
+        kinds.stream().filter(it -> it.kind().equals(kind)).findFirst();
+    if (known.isPresent()) {
+      return known
+          .get()
+          .settingsOnly()
+          .map(
+              it ->
+                  "cannot be %s here, because %s. Configure it under signalbox.agents.models.providers.%s."
+                      .formatted(kind, it, name));
+    }
+    List<String> storable =
+        kinds.stream()
+            .filter(it -> it.settingsOnly().isEmpty())
+            .map(ConnectionDirectory.Kind::kind)
+            .toList();
+    return Optional.of(
+        "must be one of " + storable + "; use openai for any server with OpenAI's API");
+  }
+
+  private static Optional<String> findUrlError(String text) {
+    Optional<String> malformed =
+        Optional.of("must be an http or https address, such as http://127.0.0.1:8000/v1");
+    try {
+      URI url = new URI(text);
+      if (url.getHost() == null
+          || !Set.of("http", "https").contains(String.valueOf(url.getScheme()))
+          || url.getPort() > 65_535
+          || text.length() > MAX_URL_LENGTH) {
+        return malformed;
+      }
+      boolean isPlain =
+          url.getRawUserInfo() == null
+              && url.getRawQuery() == null
+              && url.getRawFragment() == null
+              && PlainCredentials.maskText(text).equals(text);
+      return isPlain
+          ? Optional.empty()
+          : Optional.of(
+              "must have no login, key, query or fragment; put the key in a secret and name it in apiKeySecret");
+    } catch (URISyntaxException _) {
+      return malformed;
+    }
+  }
+
+  private static Optional<String> findSecretError(String reference) {
+    return SECRET.matcher(reference).matches()
+            && !reference.startsWith("sk-")
+            && PlainCredentials.maskText(reference).equals(reference)
+        ? Optional.empty()
+        : Optional.of(
+            "must be the name of a secret, not the key itself; store the key with PUT /v1/secrets/NAME");
+  }
+
+  private static Map<String, ProviderDefinition.Price> parsePrices(JsonFieldReader fields) {
+    JsonNode prices = fields.object("prices").orElseGet(Json::object);
+    if (prices.size() > MAX_PRICES) {
+      fields.addError("prices", "must have at most " + MAX_PRICES + " models");
+      return Map.of();
+    }
+    if (prices.isEmpty()) {
+      return Map.of();
+    }
+    JsonFieldReader byModel = fields.nestedObject("prices");
+    Map<String, ProviderDefinition.Price> parsed = new HashMap<>();
+    for (Map.Entry<String, JsonNode> entry : prices.properties()) {
+      if (!MODEL.matcher(entry.getKey()).matches()) {
+        byModel.addError(entry.getKey(), "must be a model's whole name, or * for all models");
+      }
+      parsed.put(entry.getKey(), parsePrice(byModel.nestedObject(entry.getKey())));
+    }
+    return parsed;
+  }
+
+  private static ProviderDefinition.Price parsePrice(JsonFieldReader price) {
+    return new ProviderDefinition.Price(
+        requiredRate(price, "input"),
+        requiredRate(price, "output"),
+        rate(price, "cachedInput"),
+        rate(price, "cacheWrite"),
+        rate(price, "cacheWrite1h"),
+        rate(price, "reasoning"),
+        price
+            .any("maxOutputTokens")
+            .filter(it -> !it.isNull())
+            .map(_ -> price.integer("maxOutputTokens", 1, 1, Integer.MAX_VALUE)));
+  }
+
+  private static double requiredRate(JsonFieldReader price, String name) {
+    if (price.any(name).filter(it -> !it.isNull()).isEmpty()) {
+      price.addError(name, "is required, in dollars per million tokens");
+    }
+    return rate(price, name).orElse(0.0);
+  }
+
+  private static Optional<Double> rate(JsonFieldReader price, String name) {
+    return price.number(name, 0, MAX_RATE).map(BigDecimal::doubleValue);
+  }
+}

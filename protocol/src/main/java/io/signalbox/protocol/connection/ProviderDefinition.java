@@ -1,0 +1,41 @@
+package io.signalbox.protocol.connection;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A model provider that a tenant stored.
+ *
+ * @param baseUrl absent for the default address of the kind
+ * @param apiKeySecret the secret that holds the key, as {@code NAME} or {@code NAME.FIELD}
+ * @param apis the APIs that the server speaks, or none for those of the kind
+ * @param prices the prices by the provider's name for a model, or by {@code *} for all its models
+ */
+public record ProviderDefinition(
+    String name,
+    String kind,
+    Optional<String> baseUrl,
+    Optional<String> apiKeySecret,
+    List<String> apis,
+    Map<String, Price> prices) {
+  /** The kind in the resource table. */
+  public static final String KIND = "provider";
+
+  public ProviderDefinition {
+    apis = List.copyOf(apis);
+    prices = Collections.unmodifiableMap(new TreeMap<>(prices));
+  }
+
+  /** Dollars per million tokens. A rate that is absent equals the next more general one. */
+  public record Price(
+      double input,
+      double output,
+      Optional<Double> cachedInput,
+      Optional<Double> cacheWrite,
+      Optional<Double> cacheWrite1h,
+      Optional<Double> reasoning,
+      Optional<Integer> maxOutputTokens) {}
+}

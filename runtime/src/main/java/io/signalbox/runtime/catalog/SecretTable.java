@@ -1,0 +1,123 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Stores the values of secrets. Each value has a key of its own in {@code content_key}, so the
+ * rotation of the master key covers it. Replacing or deleting a secret removes its ciphertext and
+ * its key.
+ */
+final class SecretTable {
+  private static final int MAX_SECRETS = 1000;
+
+  private SecretTable() {}
+
+  /** Stores the value as the secret's next version, unless it equals the current value. */
+  static CatalogReply put(Connection connection, ContentKeyStore keys, CatalogCommand.PutSecret it)
+      throws SQLException {
+    if (!keys.isEnabled()) {
+      return refuse(
+          "Secrets are stored only encrypted, and this gateway has no master key. Set "
+              + EntityKeyExchange.KEY_FILE
+              + " on every node (docs/administration/encryption-at-rest.md).");
+    }
+    String tenant = it.tenant();
+    ResourceRepository.lock(connection, tenant, StoredSecret.KIND, "", it.name());
+    Optional<CatalogResource> existing =
+        ResourceRepository.findLatest(connection, tenant, StoredSecret.KIND, "", it.name());
+    if (existing.isPresent()
+        && it.value().equals(read(connection, keys, tenant, List.of(it.name())).get(it.name()))) {
+      return new CatalogReply.Saved(existing.get(), false);
+    }
+    String count = "select count(*) from secret_value where tenant = ?";
+    if (existing.isEmpty() && ResourceRows.queryLong(connection, count, tenant) >= MAX_SECRETS) {
+      return refuse(
+          "The tenant has " + MAX_SECRETS + " secrets, which is the limit. Delete one first.");
+    }
+    destroy(connection, tenant, it.name());
+    ContentCipher cipher = ContentCipher.generate();
+    keys.store(connection, keyPrefix(tenant) + it.name(), cipher);
+    Sql.update(
+        connection,
+        "insert into secret_value (tenant, name, ciphertext) values (?, ?, ?)",
+        tenant,
+        it.name(),
+        cipher.encrypt(it.value().text().getBytes(StandardCharsets.UTF_8)));
+    // The random id makes this a new version without revealing anything about the value.
+    JsonNode body = Json.object().put("id", UUID.randomUUID().toString());
+    return ResourceRepository.put(connection, tenant, StoredSecret.KIND, it.name(), body);
+  }
+
+  static void destroy(Connection connection, String tenant, String name) throws SQLException {
+    Sql.update(connection, "delete from secret_value where tenant = ? and name = ?", tenant, name);
+    Sql.update(
+        connection, "delete from content_key where persistence_id = ?", keyPrefix(tenant) + name);
+  }
+
+  /** Returns the secrets that have these versions, by name. */
+  static Map<String, StoredSecret> load(
+      Connection connection, ContentKeyStore keys, String tenant, Map<String, String> versions)
+      throws SQLException {
+    if (versions.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, SecretValue> values = read(connection, keys, tenant, versions.keySet());
+    Map<String, StoredSecret> secrets = new HashMap<>();
+    versions.forEach(
+        (name, version) ->
+            secrets.put(name, new StoredSecret(version, Optional.ofNullable(values.get(name)))));
+    return secrets;
+  }
+
+  /** One statement reads a value with its key, so a concurrent change cannot separate them. */
+  private static Map<String, SecretValue> read(
+      Connection connection, ContentKeyStore keys, String tenant, Collection<String> names)
+      throws SQLException {
+    return Sql.queryReadable(
+            connection,
+            "secret_value",
+            "select s.tenant, s.name, s.ciphertext, k.master, k.wrapped from secret_value s"
+                + " join content_key k on k.persistence_id = ? || s.name"
+                + " where s.tenant = ? and s.name = any (?) and k.wrapped is not null",
+            row -> {
+              ContentCipher cipher =
+                  keys.unwrap(row.getString(4), Optional.of(row.getBytes(5))).orElseThrow();
+              String text = new String(cipher.decrypt(row.getBytes(3)), StandardCharsets.UTF_8);
+              return Map.entry(row.getString(2), new SecretValue(text));
+            },
+            keyPrefix(tenant),
+            tenant,
+            connection.createArrayOf("text", names.toArray()))
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  private static String keyPrefix(String tenant) {
+    return "secret|" + tenant + "|";
+  }
+
+  private static CatalogReply refuse(String detail) {
+    return new CatalogReply.Refused(new Refusal.Conflict(detail));
+  }
+}
