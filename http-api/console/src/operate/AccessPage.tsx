@@ -1,58 +1,91 @@
-import { useQuery } from '@tanstack/react-query'
+import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { wholeList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { ClientSnippets } from '../keys/ClientSnippets'
+import { DeleteRole } from '../keys/DeleteRole'
+import { KeyForm } from '../keys/KeyForm'
+import { NewKey, type IssuedKey } from '../keys/NewKey'
+import { RoleForm } from '../keys/RoleForm'
+import { TeamKeyForm } from '../keys/TeamKeyForm'
 import { name } from '../pages/decision'
-import { FormDialog, splitList } from '../ui/Form'
+import { Button } from '../ui/Button'
+import { DialogButton, MoreFields } from '../ui/DialogForm'
+import { FormDialog } from '../ui/Form'
+import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { describeKeyAccess, describeMemberDefaultLoss, formatPermission } from './keyAccess'
 import { usePages } from './usePages'
 
-type Permission = Schemas['Permission']
-const parsePermission = (line: string): Permission => { const [permission, namespace] = line.split(' in '); return namespace ? { permission: permission!, namespace } : line }
+type Key = Schemas['Key']
+
+const KEYS_PER_PAGE = 50
 
 export default function AccessPage() {
-  const roles = usePages(['/v1/roles'], (cursor, signal) => unwrap(gateway.GET('/v1/roles', { params: { query: { cursor } }, signal })))
-  const keys = usePages(['/v1/keys'], (_, signal) => unwrap(gateway.GET('/v1/keys', { signal })))
-  const [secret, show] = useState('')
-  const [notice, setNotice] = useState('')
-  const made = (answer: unknown) => { const key = answer as { secret?: string; notice?: string }; show(key.secret ?? ''); setNotice(key.notice ?? '') }
-  const keep = ({ name: role, permissions, members, description }: Record<string, string>) => unwrap(gateway.PUT('/v1/roles/{name}', { params: { path: { name: role! } }, body: { description, permissions: splitList(permissions!).map(parsePermission), members: splitList(members!) } }))
-  const fields = (role?: Schemas['Role']) => [
-    { name: 'description', value: role?.description ?? '' }, { name: 'permissions', needed: true, lines: 5, hint: 'One per line, for example run:start or tool:jira.*:call in billing', value: (role?.grants ?? role?.permissions ?? []).map(formatPermission).join('\n') },
-    { name: 'members', lines: 3, hint: 'For example, user:carol', value: (role?.members ?? []).join('\n') },
-  ]
+  const keys = useSuspenseQuery(wholeList('/v1/keys')).data
+  const may = usePermissions()
+  const [issued, setIssued] = useState<IssuedKey>()
   return (
-    <Page title="Roles and API keys">
-      {secret && <Card title="New API key" lead="Copy the key now. It is not stored and cannot be shown again."><p><code>{secret}</code></p>{notice && <p>{notice}</p>}</Card>}
-      <Card title="Roles" actions={<FormDialog button="New role …" title="New role" act="Save" look="plain" fields={[{ name: 'name', needed: true }, ...fields()]} send={keep} />}>
-        <Table label="Roles" rows={roles.rows} of={({ name: role }) => role!} more={roles.more} empty={roles.ready ? 'No roles yet. The admin key has all permissions. Select “New role” to create one.' : '…'} columns={[
-          { name: 'Role', show: ({ name: role, description }) => <><span className="nowrap">{role}</span>{description && <p className="quiet">{description}</p>}</> },
-          { name: 'Permissions', show: ({ grants, permissions, notice: explanation }) => <>{(grants ?? permissions ?? []).map(formatPermission).join(', ')}{explanation && <p className="quiet">{explanation}</p>}</> },
-          { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">Assigned by API key or SSO</span>) },
-          { name: 'Actions', acts: true, show: (role) => <>
-            <FormDialog button="Edit …" title={`Edit ${role.name}`} act="Save" fields={fields(role)} send={(filled) => keep({ ...filled, name: role.name! })} />
-            <FormDialog button="Delete …" title={`Delete ${role.name}?`} act="Delete" stop fields={[{ name: 'confirm', label: 'If the deletion gives somebody more rights', value: 'Refuse and explain', options: ['Refuse and explain', 'Delete anyway'] }]}
-              send={({ confirm }) => unwrap(gateway.DELETE('/v1/roles/{name}', { params: { path: { name: role.name! }, query: confirm === 'Delete anyway' ? { confirm: true } : {} } }))} />
-          </> },
-        ]} />
-      </Card>
-      <MemberDefault keys={keys.rows} />
-      <Card title="API keys" actions={<FormDialog button="New key …" title="New API key" act="Create key" look="plain" done={made} fields={[{ name: 'principal', label: 'Principal', needed: true, hint: 'For example, user:carol or service:billing' }, { name: 'roles', hint: 'Separate the names with commas' }, { name: 'days', label: 'Expires after (days)' }]}
-        send={({ principal, roles: given, days }) => unwrap(gateway.POST('/v1/keys', { body: { principal: principal!, roles: splitList(given!), ...(Number(days) > 0 && { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() }) } }))} />}>
-        <Table label="API keys" rows={keys.rows} of={({ id }) => id} empty={keys.ready ? 'No API keys yet. Select “New key” to create one.' : '…'} columns={[
-          { name: 'Principal', show: ({ principal }) => <span className="nowrap">{principal}</span> },
-          { name: 'Roles', show: (key) => <>{key.roles.join(', ')}{describeKeyAccess(key).map((line) => <p key={line} className="quiet">{line}</p>)}</> },
-          { name: 'Created', show: ({ createdAt }) => moment(createdAt) },
-          { name: 'Expires', show: ({ expires }) => (expires ? moment(expires) : 'Never') },
-          { name: 'Actions', acts: true, show: ({ id, principal }) => <>
-            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={made} fields={[]} send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
-            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
-          </> },
-        ]} />
-      </Card>
+    <Page title="Keys and roles" actions={may('admin:key:write') && <>
+      <DialogButton button="New key for a team …" look="main"><TeamKeyForm done={setIssued} /></DialogButton>
+      <DialogButton button="New key …" look="plain"><KeyForm done={setIssued} /></DialogButton>
+    </>}>
+      {issued && (
+        <Card key={issued.id} title="New API key" actions={<Button look="quiet" onPress={() => setIssued(undefined)}>Hide</Button>}>
+          <NewKey issued={issued} />
+          <MoreFields title="Use it in a client" open={!!issued.models}><ClientSnippets secret={issued.secret} models={issued.models} /></MoreFields>
+        </Card>
+      )}
+      <Keys keys={keys} onRotated={setIssued} />
+      {may('admin:role:read') && <><Roles keys={keys} /><MemberDefault keys={keys} /></>}
     </Page>
+  )
+}
+
+function Keys({ keys, onRotated }: { keys: Key[]; onRotated: (key: IssuedKey) => void }) {
+  const [shown, show] = useState(KEYS_PER_PAGE)
+  const rows = keys.toSorted((a, b) => a.principal.localeCompare(b.principal)).slice(0, shown)
+  return (
+    <Card title="API keys">
+      <Table label="API keys" rows={rows} of={({ id }) => id} more={keys.length > shown ? () => show(shown + KEYS_PER_PAGE) : undefined}
+        empty="No API keys yet. Select “New key for a team” to give an application access to models." columns={[
+          { name: 'Principal', show: ({ principal }) => principal },
+          { name: 'Roles', show: (key) => <div>{key.roles.join(', ')}{describeKeyAccess(key).map((line) => <p key={line} className="quiet">{line}</p>)}</div> },
+          { name: 'Created', show: ({ createdAt }) => <span className="nowrap">{moment(createdAt)}</span> },
+          { name: 'Expires', show: ({ expires }) => <span className="nowrap">{expires ? moment(expires) : 'Never'}</span> },
+          { name: 'Actions', acts: true, show: ({ id, principal }) => <>
+            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)} fields={[]}
+              send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
+            <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]}
+              send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
+          </> },
+        ]} />
+    </Card>
+  )
+}
+
+function Roles({ keys }: { keys: Key[] }) {
+  const roles = usePages(['/v1/roles'], (cursor, signal) => unwrap(gateway.GET('/v1/roles', { params: { query: { cursor } }, signal })))
+  const [saved, setSaved] = useState<unknown>()
+  return (
+    <Card title="Roles" actions={<DialogButton button="New role …" look="plain"><RoleForm done={setSaved} /></DialogButton>}>
+      <SaveWarnings saved={saved} />
+      <Table label="Roles" rows={roles.rows} of={(role) => role.name!} more={roles.more}
+        empty={roles.ready ? 'No roles yet. The admin key has all permissions. Select “New role” to create one.' : '…'} columns={[
+          { name: 'Role', show: (role) => <>{role.name}{role.description && <p className="quiet">{role.description}</p>}</> },
+          { name: 'Permissions', show: ({ grants, permissions, notice }) => (
+            <div>{(grants ?? permissions ?? []).map(formatPermission).join(', ')}{notice && <p className="quiet">{notice}</p>}</div>
+          ) },
+          { name: 'Members', show: ({ members }) => (members?.length ? members.map(name).join(', ') : <span className="quiet">By key or SSO</span>) },
+          { name: 'Actions', acts: true, show: (role) => <>
+            <DialogButton button="Edit …"><RoleForm role={role} done={setSaved} /></DialogButton>
+            <DeleteRole role={role} keys={keys} />
+          </> },
+        ]} />
+    </Card>
   )
 }
 

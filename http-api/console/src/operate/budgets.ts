@@ -1,5 +1,9 @@
 import type { Schemas } from '../api/gateway'
+import type { Choice } from '../ui/choices'
+import { countOf, plainDuration, plainInterval, secondsOf } from '../ui/quantities'
+import { dollars } from '../ui/runs'
 
+type Budget = Schemas['Budget']
 type Usage = Schemas['BudgetUsage']
 
 /** Describes the calls that count towards a budget. The gateway returns an empty object for a tenant-wide budget. */
@@ -14,3 +18,52 @@ export function sortUsage(usage: Usage[], limits: Schemas['Budget']['limits'] = 
   const order = [...amounts.filter((amount) => limits[amount] !== undefined), ...amounts]
   return [...usage].sort((a, b) => order.map((amount) => b.used[amount] - a.used[amount]).find((difference) => difference !== 0) ?? 0)
 }
+
+/** The value of the period picker for a budget that never resets. */
+export const NEVER_RESETS = 'never'
+
+const PERIODS: Record<string, string> = {
+  PT1H: 'Hour', P1D: 'Day', P1W: 'Calendar week', P1M: 'Calendar month', P3M: 'Calendar quarter', P1Y: 'Calendar year', [NEVER_RESETS]: 'In total, without a reset',
+}
+
+/** Lists the common periods, and the given one if it is not among them. */
+export function periodChoices(current?: string): Choice[] {
+  const common = Object.entries(PERIODS).map(([value, label]) => ({ value, label }))
+  return current && !(current in PERIODS) ? [...common, { value: current, label: plainDuration(current) }] : common
+}
+
+/** Describes all limits of a budget, for example "$50.00 per month; 2 calls per minute". */
+export function describeLimits({ limits = {}, period, timeZone = 'UTC', warn, rate, concurrency }: Budget): string {
+  const totals = [
+    limits.money !== undefined && dollars(limits.money),
+    limits.calls !== undefined && countOf(limits.calls, 'call'),
+    limits.tokens !== undefined && countOf(limits.tokens, 'token'),
+    limits.time && plainDuration(limits.time),
+  ].filter(Boolean).join(', ')
+  const interval = period ? `per ${plainInterval(period)}${timeZone === 'UTC' ? '' : ` (${timeZone})`}` : 'in total'
+  return [
+    totals && `${totals} ${interval}`,
+    rate && `${countOf(rate.calls, 'call')} per ${plainInterval(rate.per ?? 'PT1S')}`,
+    concurrency && `${countOf(concurrency, 'call')} at once`,
+    warn && `warns at ${warn.percent}%`,
+  ].filter(Boolean).join('; ')
+}
+
+/** What is left of one total of a budget. `share` is the used part, from 0 to 1. */
+export interface Remainder { total: string; left: string; limit: string; share: number }
+
+/** Returns what is left of each total. Reservations of calls in flight count as used, as they do for the next call. */
+export function remainders({ money, calls, tokens, time }: NonNullable<Budget['limits']>, usage?: Usage): Remainder[] {
+  const sum = (amount: (of: Usage['used']) => number) => (usage ? amount(usage.used) + amount(usage.reserved) : 0)
+  const remainder = (total: string, limit: number | undefined, used: number, format: (amount: number) => string): Remainder[] =>
+    (limit === undefined ? [] : [{ total, left: format(Math.max(0, limit - used)), limit: format(limit), share: used >= limit ? 1 : used / limit }])
+  return [
+    ...remainder('cost', money, sum((of) => of.money), dollars),
+    ...remainder('calls', calls, sum((of) => of.calls), (amount) => countOf(amount, 'call')),
+    ...remainder('tokens', tokens, sum((of) => of.tokens), (amount) => countOf(amount, 'token')),
+    ...remainder('time', time ? secondsOf(time) : undefined, sum((of) => secondsOf(of.time)), (amount) => plainDuration(`PT${Math.round(amount)}S`)),
+  ]
+}
+
+/** Leaves out the usage of periods that have ended, which the gateway keeps until the next call. */
+export const currentUsage = (usage: Usage[], now: number): Usage[] => usage.filter(({ until }) => !until || Date.parse(until) > now)

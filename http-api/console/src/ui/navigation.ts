@@ -15,6 +15,7 @@ const DAILY: NavigationEntry[] = [
   { to: '/', label: 'Home', icon: icons.Home },
   { to: '/approvals', label: 'Approvals', icon: icons.Approvals, needs: 'approval:read' },
   { to: '/runs', label: 'Runs', icon: icons.Runs, needs: 'run:read' },
+  { to: '/usage', label: 'Usage', icon: icons.Usage, needs: 'usage:read' },
 ]
 
 /** The other pages. A phone lists them on the page More. */
@@ -26,6 +27,9 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/memory', label: 'Memory', icon: icons.Memory },
   ],
   Connect: [
+    { to: '/providers', label: 'Providers', icon: icons.Provider, needs: 'provider:read' },
+    { to: '/routes', label: 'Routes', icon: icons.Route, needs: 'model-route:read' },
+    { to: '/secrets', label: 'Secrets', icon: icons.Secret, needs: 'admin:secret:read' },
     { to: '/tools', label: 'Tools', icon: icons.Tool, needs: 'tool:read' },
   ],
   Govern: [
@@ -35,6 +39,7 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/audit', label: 'Audit log', icon: icons.Seal, needs: 'admin:audit:read' },
   ],
   Operate: [
+    { to: '/setup', label: 'Set-up', icon: icons.Setup, needs: 'admin:key:write' },
     { to: '/cluster', label: 'Cluster', icon: icons.Cluster, needs: 'cluster:read' },
     { to: '/dead-letters', label: 'Dead letters', icon: icons.Letter, needs: 'dead-letter:read' },
   ],

@@ -691,7 +691,7 @@ paths:
         refused unless `limit` is set.
       tags: [usage]
       parameters:
-        - {name: by, in: query, description: "A comma-separated list of `key`, `model`, `day`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
+        - {name: by, in: query, description: "A comma-separated list of `team`, `key`, `model`, `day`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
         - {name: from, in: query, description: "The first day, as a date or a time within it. The default period has 30 days.", schema: {type: string, examples: ["2026-01-01"]}}
         - {name: to, in: query, description: "The last day as a date, or the time at which the period ends. The default is today.", schema: {type: string, examples: ["2026-01-31"]}}
         - {name: format, in: query, description: "`Accept: text/csv` also selects CSV.", schema: {enum: [json, csv]}}
@@ -2766,6 +2766,7 @@ components:
       required: [calls, inputTokens, cachedInputTokens, outputTokens, costMicros, cacheWriteTokens, reasoningTokens, unpricedCalls, failedCalls]
       additionalProperties: true
       properties:
+        team: {type: [string, "null"], description: "`TEAM` for the principals `service:TEAM` and `service:TEAM/NAME`."}
         key: {type: string, description: The principal that made the calls.}
         model: {type: string}
         day: {type: string, format: date}
@@ -3992,7 +3993,7 @@ components:
             The calls that count towards the budget. Omit it or use `tenant` for all calls. Otherwise, use a string such as
             `agent:NAME`, or an object whose entries must all match. `*` counts each value separately. A scope that no call can
             match is refused.
-          oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}}}]
+          oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, team: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}}}]
         limits:
           type: object
           additionalProperties: false
@@ -4026,6 +4027,7 @@ components:
       properties:
         value: {type: string, description: "The scope value that this usage belongs to, if values are counted separately."}
         since: {type: string, format: date-time, description: The start of the current period.}
+        until: {type: string, format: date-time, description: "The end of that period. If it has passed, no call has been counted since."}
         used: {$ref: "#/components/schemas/Amounts"}
         reserved: {$ref: "#/components/schemas/Amounts"}
         open: {type: integer, description: The number of calls that are in flight or whose outcome has not been reported.}

@@ -40,6 +40,7 @@ public record Budget(
     Optional<Unpriced> unpriced) {
   public static final String EACH = "*";
   public static final String NAMESPACE = "namespace";
+  public static final String TEAM = "team";
   public static final String KEY = "key";
   public static final String AGENT = "agent";
   public static final String TOOL = "tool";
@@ -47,7 +48,7 @@ public record Budget(
   public static final String RUN = "run";
 
   /** The levels of the budget tree below the tenant, from the top. */
-  public static final List<String> DIMENSIONS = List.of(NAMESPACE, KEY, AGENT, TOOL, MODEL, RUN);
+  public static final List<String> DIMENSIONS = List.of(NAMESPACE, TEAM, KEY, AGENT, TOOL, MODEL, RUN);
 
   public Budget {
     scope = Map.copyOf(scope);
@@ -90,10 +91,17 @@ public record Budget(
   public boolean covers(Map<String, String> path) {
     return scope.entrySet().stream()
         .allMatch(
-            it -> {
-              String value = path.get(it.getKey());
-              return value != null && (it.getValue().equals(EACH) || it.getValue().equals(value));
-            });
+            it ->
+                valueIn(path, it.getKey())
+                    .filter(value -> it.getValue().equals(EACH) || it.getValue().equals(value))
+                    .isPresent());
+  }
+
+  /** Returns a call's value in one dimension. Its team follows from its key. */
+  public static Optional<String> valueIn(Map<String, String> path, String dimension) {
+    return dimension.equals(TEAM)
+        ? Optional.ofNullable(path.get(KEY)).flatMap(TeamNames::of)
+        : Optional.ofNullable(path.get(dimension));
   }
 
   /** Returns whether the budget has a limit on money and the call counts against it. */

@@ -14,7 +14,7 @@ import java.util.List;
 public record UsageQuery(List<String> by, LocalDate firstDay, LocalDate lastDay) {
   /** The properties of a call by which totals can be grouped, besides its tags. */
   public static final List<String> DIMENSIONS =
-      List.of("key", "model", "day", "provider", "thread", "agent", "namespace");
+      List.of("team", "key", "model", "day", "provider", "thread", "agent", "namespace");
 
   /** The prefix of a dimension that names one of the caller's tags. */
   public static final String TAG = "tag:";

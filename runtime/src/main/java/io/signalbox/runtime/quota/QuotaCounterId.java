@@ -20,7 +20,7 @@ record QuotaCounterId(String budget, String value, String since) {
     String value =
         Budget.DIMENSIONS.stream()
             .filter(it -> Budget.EACH.equals(budget.scope().get(it)))
-            .map(it -> path.getOrDefault(it, ""))
+            .map(it -> Budget.valueIn(path, it).orElse(""))
             .collect(Collectors.joining(","));
     return new QuotaCounterId(budget.name(), value, periodOf(budget, now));
   }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.quota.TeamNames;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.UsageQuery;
@@ -160,6 +161,7 @@ final class UsageTotals {
 
   private static String expression(String dimension) {
     return switch (dimension) {
+      case "team" -> "substring(caller from '" + TeamNames.IN_PRINCIPAL + "')";
       case "key" -> "caller";
       case "model", "agent", "namespace", "day" -> dimension;
       case "provider" -> "substring(model from '^([^/]+)/')";

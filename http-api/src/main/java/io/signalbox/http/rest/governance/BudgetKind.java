@@ -70,7 +70,7 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
             context.call().tenant(),
             QuotaReply.Gauges.class,
             replyTo -> new QuotaCommand.Show(stored.name(), replyTo))
-        .thenApply(gauges -> BudgetJson.withUsage(toJson(stored), gauges));
+        .thenApply(gauges -> BudgetJson.withUsage(toJson(stored), toBudget(stored), gauges));
   }
 
   /** Drops the recorded usage, so that a later budget with the same name starts at zero. */

@@ -12,6 +12,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -203,15 +204,20 @@ public final class BudgetJson {
     return limits;
   }
 
-  /** Adds the budget's usage. */
-  public static ObjectNode withUsage(ObjectNode budget, QuotaReply.Gauges gauges) {
+  /** Adds the budget's usage, without that of periods which an edit of the budget has replaced. */
+  public static ObjectNode withUsage(
+      ObjectNode budget, Budget definition, QuotaReply.Gauges gauges) {
     var usage = budget.putArray("usage");
     for (QuotaReply.Gauge gauge : gauges.gauges()) {
+      if (!gauge.since().equals(definition.periodStart(gauge.since().orElse(Instant.EPOCH)))) {
+        continue;
+      }
       ObjectNode item = usage.addObject();
       if (!gauge.value().isEmpty()) {
         item.put("value", gauge.value());
       }
       gauge.since().ifPresent(it -> item.put("since", it.toString()));
+      gauge.since().flatMap(definition::periodEnd).ifPresent(it -> item.put("until", it.toString()));
       item.set("used", amountsToJson(gauge.used()));
       item.set("reserved", amountsToJson(gauge.reserved()));
       item.put("open", gauge.open());

@@ -2,6 +2,7 @@ package io.signalbox.http.rest.support;
 
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.TeamNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +52,17 @@ public record BudgetScopeValidator(Set<String> providers) {
       return Optional.of("remove the spaces around the name");
     }
     return switch (dimension) {
+      case Budget.TEAM -> findTeamError(value);
       case Budget.KEY -> findKeyError(value);
       case Budget.MODEL -> findModelError(value);
       default -> Optional.empty();
     };
+  }
+
+  private static Optional<String> findTeamError(String team) {
+    return TeamNames.isValid(team)
+        ? Optional.empty()
+        : Optional.of("write only the team's name, such as team:support for service:support/bot");
   }
 
   private static Optional<String> findKeyError(String principal) {

@@ -27,6 +27,28 @@ class BudgetJsonTest {
     return BudgetJson.toJson(Json.MAPPER.treeToValue(Json.tree(budget), Budget.class));
   }
 
+  private static Budget monthly(String scope) throws Exception {
+    String fields = "`limits`:{`money`:5},`period`:`P1M`,`scope`:`" + scope + "`";
+    return BudgetJson.parse("b", JsonFieldReader.of(object(fields)), new BudgetScopeValidator(Set.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"service:support,true", "service:support/bot,true", "service:support-eu,false",
+      "service:support:bot,false", "user:support,false"})
+  void aTeamBudgetCoversEveryPrincipalOfTheTeam(String principal, boolean covered) throws Exception {
+    assertThat(monthly("team:support").covers(Map.of(Budget.KEY, principal))).isEqualTo(covered);
+  }
+
+  @Test
+  void usageHasTheEndOfItsPeriodAndOmitsReplacedPeriods() throws Exception {
+    List<QuotaReply.Gauge> gauges =
+        Stream.of("2026-02-01T00:00:00Z", "2026-02-05T00:00:00Z")
+            .map(it -> new QuotaReply.Gauge("", Optional.of(Instant.parse(it)), QuotaAmounts.NONE, QuotaAmounts.NONE, 0))
+            .toList();
+    ObjectNode json = BudgetJson.withUsage(Json.object(), monthly("tenant"), new QuotaReply.Gauges(gauges, Optional.empty()));
+    assertThat(json.get("usage").valueStream().map(it -> it.path("until").asText())).containsExactly("2026-03-01T00:00:00Z");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -65,6 +87,7 @@ class BudgetJsonTest {
           `warn`:{`channels`:[`ops`]},`limits`:{},`concurrency`:1 | needs a total
           `unpriced`:`refuse`,`limits`:{`calls`:1} | limits.money
           `unpriced`:`free` | must be one of
+          `scope`:`team:service:support` | only the team's name
           `scope`:`key:support` | KIND:NAME
           `scope`:`key:team:support` | KIND:NAME
           `scope`:`key:service:*` | patterns are not supported

@@ -1,0 +1,29 @@
+import { useState } from 'react'
+import { ApiError, gateway, unwrap, type Schemas } from '../api/gateway'
+import { DeleteDialog } from '../ui/DeleteDialog'
+import { Notice } from '../ui/Notice'
+import { CheckInput } from '../ui/TextInput'
+import { joinWords } from '../workflow/names'
+
+/** Deletes a role after naming its holders. If the gateway objects that somebody would gain rights, the user can confirm that separately. */
+export function DeleteRole({ role: { name = '', members = [] }, keys }: { role: Schemas['Role']; keys: Schemas['Key'][] }) {
+  const [objected, setObjected] = useState(false)
+  const [confirm, setConfirm] = useState(false)
+  const holders = [...new Set([...keys.filter(({ roles }) => roles.includes(name)).map(({ principal }) => principal), ...members])]
+
+  async function remove() {
+    try {
+      await unwrap(gateway.DELETE('/v1/roles/{name}', { params: { path: { name }, query: confirm ? { confirm } : {} } }))
+    } catch (error) {
+      setObjected(error instanceof ApiError && error.problem.status === 409)
+      throw error
+    }
+  }
+
+  return (
+    <DeleteDialog kind="role" name={name} remove={remove}>
+      {holders.length > 0 && <Notice>{joinWords(holders)} will lose the permissions of this role.</Notice>}
+      {objected && <CheckInput checked={confirm} onChange={setConfirm}>Delete it although that gives somebody more rights</CheckInput>}
+    </DeleteDialog>
+  )
+}

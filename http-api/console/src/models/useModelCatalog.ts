@@ -1,0 +1,34 @@
+import { useQueries, useQuery } from '@tanstack/react-query'
+import { gateway, unwrap } from '../api/gateway'
+import { useList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import type { ModelCatalog } from './modelCatalog'
+
+/** Tests the connection to a provider. Without a model, the test only asks for the provider's list of models. */
+export const testProvider = (name: string, model?: string) =>
+  unwrap(gateway.POST('/v1/providers/{name}/test', { params: { path: { name } }, body: { model } }))
+
+/** Loads the models for a picker. An administrator also gets those that the providers list, which may have no price. */
+export function useModelCatalog(): ModelCatalog {
+  const may = usePermissions()
+  const routes = useList('/v1/model-routes', 'model-route:read')
+  const providers = useList('/v1/providers', 'provider:read')
+  const listed = useQuery({ queryKey: ['/v1/models'], queryFn: () => unwrap<{ data: { id: string }[] }>(gateway.GET('/v1/models') as never) })
+  const tests = useQueries({
+    queries: providers.map(({ name, version }) => ({
+      queryKey: ['provider-models', name, version],
+      queryFn: async () => (await testProvider(name)).models.map((model) => `${name}/${model}`),
+      enabled: may('admin:provider:test'),
+      staleTime: 'static' as const,
+      retry: false,
+    })),
+  })
+  return {
+    priced: [
+      ...(listed.data?.data ?? []).map(({ id }) => id).filter((id) => id.includes('/')),
+      ...providers.flatMap(({ name, prices }) => Object.keys(prices ?? {}).map((model) => `${name}/${model}`)),
+    ],
+    offered: tests.flatMap(({ data }) => data ?? []),
+    routes,
+  }
+}

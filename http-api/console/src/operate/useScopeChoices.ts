@@ -1,0 +1,15 @@
+import { useList } from '../api/lists'
+import type { Choice } from '../ui/choices'
+
+/** Lists the names of one kind as scopes, such as `tool:echo`. */
+export const scopesOf = (kind: string, names: (string | undefined)[]): Choice[] =>
+  [...new Set(names)].flatMap((name) => (name ? [{ value: `${kind}:${name}`, label: `${kind} ${name}` }] : []))
+
+/** Lists the agents, namespaces and tools to which a budget or a freeze can apply. */
+export function useScopeChoices(): Choice[] {
+  return [
+    ...scopesOf('agent', useList('/v1/agents', 'agent:read').map(({ name }) => name)),
+    ...scopesOf('namespace', useList('/v1/workflows', 'workflow:read').map(({ namespace }) => namespace)),
+    ...scopesOf('tool', useList('/v1/tools', 'tool:read').map(({ name }) => name)),
+  ]
+}

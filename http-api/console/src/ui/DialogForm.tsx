@@ -1,0 +1,70 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useContext, type ReactNode } from 'react'
+import { Dialog, DialogTrigger, Heading, Modal, ModalOverlay, OverlayTriggerStateContext } from 'react-aria-components'
+import { ApiError } from '../api/gateway'
+import { Button } from './Button'
+import css from './Dialog.module.css'
+
+/** A button that opens a dialog. Its content is mounted on opening, so a form starts from current data and loads its choices only then. */
+export function DialogButton({ button, look = 'quiet', children }: { button: string; look?: 'quiet' | 'plain' | 'main'; children: ReactNode }) {
+  return (
+    <DialogTrigger>
+      <Button look={look}>{button}</Button>
+      <ModalOverlay className={css.overlay!}>
+        <Modal><Dialog className={`${css.dialog} ${css.roomy}`}>{children}</Dialog></Modal>
+      </ModalOverlay>
+    </DialogTrigger>
+  )
+}
+
+interface DialogFormProps<T> {
+  title: string
+  act?: string
+  /** Saves the form. It throws an error whose message tells the user what to correct. */
+  send: () => Promise<T>
+  done?: ((saved: T) => void) | undefined
+  children: ReactNode
+}
+
+/** The form inside a `DialogButton`. It closes the dialog after a successful save. */
+export function DialogForm<T>({ title, act = 'Save', send, done, children }: DialogFormProps<T>) {
+  const cache = useQueryClient()
+  const dialog = useContext(OverlayTriggerStateContext)
+  const run = useMutation({
+    mutationFn: async () => send(),
+    gcTime: 0,
+    onSuccess: (saved) => {
+      done?.(saved)
+      dialog?.close()
+    },
+    // A form that sends several requests may have saved some of them before it failed.
+    onSettled: () => void cache.invalidateQueries(),
+  })
+  return (
+    <form noValidate onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); if (!run.isPending) run.mutate() }}>
+      <Heading slot="title">{title}</Heading>
+      {children}
+      {run.error && <div role="alert" className={css.fault}>{describeFailure(run.error).map((line) => <p key={line}>{line}</p>)}</div>}
+      <div className={css.acts}>
+        <Button look="quiet" onPress={() => dialog?.close()}>Cancel</Button>
+        <Button type="submit" look="main" isPending={run.isPending}>{act}</Button>
+      </div>
+    </form>
+  )
+}
+
+function describeFailure(error: Error): string[] {
+  const fields = error instanceof ApiError ? error.problem.errors ?? [] : []
+  if (fields.length === 0) return [error.message]
+  return fields.map(({ pointer, message }) => (pointer ? `${pointer.slice(1).replaceAll('/', ' › ')}: ${message}` : message))
+}
+
+/** Places fields side by side where there is room. */
+export function FieldRow({ children }: { children: ReactNode }) {
+  return <div className={css.fieldRow}>{children}</div>
+}
+
+/** Hides the fields that most users do not need. */
+export function MoreFields({ title, open, children }: { title: string; open?: boolean; children: ReactNode }) {
+  return <details className={css.moreFields} open={open}><summary>{title}</summary><div>{children}</div></details>
+}

@@ -1,0 +1,23 @@
+/** Parses a number that is not negative. Empty text has no value, and any other text is an error, so a limit is never dropped unnoticed. */
+export function parseAmount(label: string, text: string, form: 'decimal' | 'whole' = 'decimal'): number | undefined {
+  const digits = text.trim().replace(/^\$\s*/, '')
+  if (text.trim() === '') return undefined
+  if ((form === 'whole' ? /^\d+$/ : /^(\d+(\.\d*)?|\.\d+)$/).test(digits)) return Number(digits)
+  throw new Error(`“${label}” must be a ${form === 'whole' ? 'whole number such as 1000' : 'number such as 50 or 0.25'}, not “${text}”.`)
+}
+
+/** Formats a number for a field, without an exponent. */
+export const amountText = (amount: number | undefined): string => amount?.toLocaleString('en', { useGrouping: false, maximumFractionDigits: 12 }) ?? ''
+
+/** Returns the text as the name of a resource, or throws an error that states the rule. */
+export function parseName(label: string, text: string): string {
+  const name = text.trim()
+  if (/^[A-Za-z0-9._-]{1,128}$/.test(name) && !/^\.+$/.test(name)) return name
+  throw new Error(name === '' ? `Fill in “${label}”.` : `“${label}” may have up to 128 letters, digits, dots, hyphens and underscores. “${name}” does not fit.`)
+}
+
+const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'usage', 'unpricedModels']
+
+/** Returns a stored resource without the fields that the gateway adds. A form saves on top of it, which keeps the fields that it does not show. */
+export const definitionOf = <T extends object>(stored: T | undefined): Partial<T> =>
+  Object.fromEntries(Object.entries(stored ?? {}).filter(([key]) => !READ_ONLY.includes(key))) as Partial<T>

@@ -1,0 +1,85 @@
+import type { Schemas } from '../api/gateway'
+import { dollars } from '../ui/runs'
+
+export type UsageRow = Schemas['UsageTotals']
+
+/** A period of whole days in UTC, as in `2026-01-31`. Both days belong to it. */
+export interface Period { from: string; to: string }
+
+const DAY_MS = 86_400_000
+const MAX_DAYS = 731
+const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
+
+/** The periods that the page offers, for the given time. */
+export function presetPeriods(now: number): Record<string, Period> {
+  const to = dayOf(now)
+  const lastDays = (count: number): Period => ({ from: dayOf(now - (count - 1) * DAY_MS), to })
+  const firstOfMonth = (day: string) => `${day.slice(0, 8)}01`
+  const endOfLastMonth = dayOf(Date.parse(firstOfMonth(to)) - DAY_MS)
+  return {
+    Today: lastDays(1),
+    'Last 7 days': lastDays(7),
+    'Last 30 days': lastDays(30),
+    'This month': { from: firstOfMonth(to), to },
+    'Last month': { from: firstOfMonth(endOfLastMonth), to: endOfLastMonth },
+    'Last 90 days': lastDays(90),
+  }
+}
+
+/** Lists the days of a period. The list is empty if the period is incomplete, reversed or longer than two years. */
+export function daysOf({ from, to }: Period): string[] {
+  const count = (Date.parse(to) - Date.parse(from)) / DAY_MS + 1
+  return count >= 1 && count <= MAX_DAYS ? Array.from({ length: count }, (_, i) => dayOf(Date.parse(from) + i * DAY_MS)) : []
+}
+
+export const formatDay = (day: string): string => new Date(day).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' })
+
+export interface Totals { cost: number; tokens: number; calls: number; unpriced: number; failed: number }
+
+export const METRICS = {
+  cost: { label: 'Cost', format: dollars },
+  tokens: { label: 'Tokens', format: (count: number) => count.toLocaleString('en') },
+  calls: { label: 'Calls', format: (count: number) => count.toLocaleString('en') },
+}
+export type Metric = keyof typeof METRICS
+
+export const DIMENSIONS = { team: 'Team', key: 'Key', model: 'Model' }
+export type Dimension = keyof typeof DIMENSIONS
+
+/** Adds up rows. The cost is in dollars. */
+export function sumRows(rows: UsageRow[]): Totals {
+  const sum = (amount: (row: UsageRow) => number) => rows.reduce((total, row) => total + amount(row), 0)
+  return {
+    cost: sum((row) => row.costMicros) / 1e6,
+    tokens: sum((row) => row.inputTokens + row.outputTokens),
+    calls: sum((row) => row.calls),
+    unpriced: sum((row) => row.unpricedCalls),
+    failed: sum((row) => row.failedCalls),
+  }
+}
+
+export interface Group extends Totals { name: string; rows: UsageRow[] }
+
+/** Groups rows by a dimension, with the largest group first. */
+export function groupRows(rows: UsageRow[], dimension: Dimension | 'day', metric: Metric): Group[] {
+  const groups = new Map<string, UsageRow[]>()
+  for (const row of rows) {
+    const name = row[dimension] || `No ${dimension}`
+    if (!groups.has(name)) groups.set(name, [])
+    groups.get(name)!.push(row)
+  }
+  return [...groups].map(([name, members]) => ({ name, rows: members, ...sumRows(members) })).sort((a, b) => b[metric] - a[metric] || b.calls - a.calls)
+}
+
+/** The number of groups that have a colour of their own. */
+export const MAX_SERIES = 5
+
+/** Returns the daily values of the largest groups. The other groups form one last series, so that each bar shows the day's total. */
+export function dailySeries(groups: Group[], days: string[], metric: Metric): { name: string; values: number[] }[] {
+  const rest = groups.slice(MAX_SERIES)
+  const others = rest.length > 1 ? [{ name: `${rest.length} others`, rows: rest.flatMap(({ rows }) => rows) }] : rest
+  return [...groups.slice(0, MAX_SERIES), ...others].map(({ name, rows }) => {
+    const byDay = new Map(groupRows(rows, 'day', metric).map((day) => [day.name, day[metric]]))
+    return { name, values: days.map((day) => byDay.get(day) ?? 0) }
+  })
+}
