@@ -1,0 +1,80 @@
+import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { Label, Text, TextArea, TextField } from 'react-aria-components'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { requireNew, wholeList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { DeleteDialog, describeUsers, references } from '../ui/DeleteDialog'
+import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { parseName } from '../ui/formValues'
+import { Notice, SaveWarnings } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { Page } from '../ui/Shell'
+import { Card, Table } from '../ui/Table'
+import { CheckInput, TextInput } from '../ui/TextInput'
+import { moment } from '../ui/time'
+import { joinWords } from '../workflow/names'
+
+type Secret = Schemas['Secret']
+
+/** Each row asks the gateway for the users of its secret. */
+const ROWS_PER_PAGE = 20
+
+export default function SecretsPage() {
+  const secrets = useSuspenseQuery(wholeList('/v1/secrets')).data
+  const mayWrite = usePermissions()('admin:secret:write')
+  const [saved, setSaved] = useState<Secret>()
+  const [shown, show] = useState(ROWS_PER_PAGE)
+  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } } }))
+  return (
+    <Page title="Secrets" lead="Providers, tools and MCP servers refer to credentials by name. A value is encrypted and is never shown again."
+      actions={mayWrite && <DialogButton button="New secret …" look="main"><SecretForm done={setSaved} /></DialogButton>}>
+      {saved && <Notice tone="success">The value of <b>{saved.name}</b> is saved.</Notice>}
+      <SaveWarnings saved={saved} />
+      <Card title={countOf(secrets.length, 'secret')}>
+        <Table label="Secrets" rows={secrets.slice(0, shown)} of={({ name, source }) => `${source} ${name}`} empty="No secrets yet. Select “New secret” to store one."
+          more={secrets.length > shown ? () => show(shown + ROWS_PER_PAGE) : undefined} columns={[
+            { name: 'Name', show: ({ name, shadowed }) => <>{name}{shadowed && <p className="quiet">Unused, because the settings define this name</p>}</> },
+            { name: 'Last set', show: ({ createdAt }) => (createdAt ? moment(createdAt) : <span className="quiet">In the gateway's settings</span>) },
+            { name: 'Used by', show: ({ name }) => <UsedBy name={name} /> },
+            { name: 'Actions', acts: true, show: ({ name, source }) => mayWrite && source === 'api' && <>
+              <DialogButton button="Replace …"><SecretForm existing={name} done={setSaved} /></DialogButton>
+              <DeleteDialog kind="secret" name={name} remove={remove(name)} done={() => setSaved(undefined)}><p>The value cannot be restored.</p></DeleteDialog>
+            </> },
+          ]} />
+      </Card>
+    </Page>
+  )
+}
+
+function UsedBy({ name }: { name: string }) {
+  const { data, error } = useQuery(references('secret', name))
+  const users = data ? describeUsers(data) : []
+  return users.length > 0 ? joinWords(users) : <span className="quiet">{error?.message ?? (data ? 'Nothing' : 'Loading …')}</span>
+}
+
+function SecretForm({ existing, done }: { existing?: string; done: (saved: Secret) => void }) {
+  const [typedName, setName] = useState('')
+  const [value, setValue] = useState('')
+  const [multiline, setMultiline] = useState(false)
+
+  async function save() {
+    const name = existing ?? parseName('Name', typedName)
+    if (!existing) await requireNew('/v1/secrets', 'secret', name)
+    return unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }))
+  }
+
+  return (
+    <DialogForm title={existing ? `Replace ${existing}` : 'New secret'} send={save} done={done}>
+      {existing ? <p>The previous value is destroyed.</p> : <TextInput label="Name" value={typedName} onChange={setName} hint="Letters, digits, hyphens and underscores" />}
+      {multiline ? (
+        <TextField value={value} onChange={setValue} autoComplete="off">
+          <Label>Value</Label>
+          <TextArea rows={6} spellCheck={false} />
+          <Text slot="description" className="quiet">It is visible while you type.</Text>
+        </TextField>
+      ) : <TextInput label="Value" kind="secret" value={value} onChange={setValue} />}
+      <CheckInput checked={multiline} onChange={setMultiline}>It has several lines, such as a private key</CheckInput>
+    </DialogForm>
+  )
+}

@@ -1,0 +1,42 @@
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { fetchAll, requireNew } from '../api/lists'
+
+type Provider = Schemas['Provider']
+
+const MAX_SECRET_PREFIX = 50
+
+/** Saves a provider. A pasted API key is stored as a secret first, and a new secret is removed again if the provider is refused. */
+export async function saveProvider(name: string, body: Provider, apiKey: string, stored?: Provider): Promise<Provider> {
+  if (!stored) await requireNew('/v1/providers', 'provider', name)
+  const put = (provider: Provider) => unwrap(gateway.PUT('/v1/providers/{name}', { params: { path: { name } }, body: provider }))
+  if (apiKey === '') return put(body)
+  // A key for another address gets its own secret, so that neither address ever receives the other's key.
+  const reused = stored && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
+  const params = { path: { name: reused ?? await freeSecretName(name) } }
+  await unwrap(gateway.PUT('/v1/secrets/{name}', { params, body: { value: apiKey } }))
+  try {
+    return await put({ ...body, apiKeySecret: params.path.name })
+  } catch (error) {
+    if (!reused) await gateway.DELETE('/v1/secrets/{name}', { params }).catch(() => undefined)
+    throw error
+  }
+}
+
+const findUsers = (secret: string) => unwrap(gateway.GET('/v1/references', { params: { query: { kind: 'secret', name: secret } } }))
+
+/** Returns the provider's secret if nothing else uses it, so that it can be replaced. */
+async function findOwnSecret(name: string, { apiKeySecret }: Provider): Promise<string | undefined> {
+  if (!apiKeySecret || apiKeySecret.includes('.')) return undefined
+  const { items, hidden } = await findUsers(apiKeySecret)
+  const secrets = await fetchAll<Schemas['Secret']>('/v1/secrets')
+  const isInSettings = secrets.some((secret) => secret.name === apiKeySecret && (secret.source === 'file' || secret.shadowed))
+  return !hidden && !isInSettings && items.every((user) => user.kind === 'provider' && user.name === name) ? apiKeySecret : undefined
+}
+
+async function freeSecretName(provider: string): Promise<string> {
+  const taken = new Set((await fetchAll<Schemas['Secret']>('/v1/secrets')).map(({ name }) => name))
+  const base = `${provider.slice(0, MAX_SECRET_PREFIX)}-api-key`
+  let name = base
+  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`
+  return name
+}

@@ -1,0 +1,109 @@
+import { useQuery, useQueryClient } from '@tanstack/react-query'
+import { Link, useNavigate } from '@tanstack/react-router'
+import { useEffect, useState, type ReactNode } from 'react'
+import { read, type Schemas } from '../api/gateway'
+import { ClientSnippets } from '../keys/ClientSnippets'
+import { NewKey, type IssuedKey } from '../keys/NewKey'
+import { TeamKeyForm } from '../keys/TeamKeyForm'
+import { ConnectionResult, useConnectionTest } from '../models/ConnectionTest'
+import { ProviderForm } from '../models/ProviderForm'
+import { Button, ButtonLink } from '../ui/Button'
+import { DialogButton, MoreFields } from '../ui/DialogForm'
+import { SaveWarnings } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { CallLine } from '../usage/CallLine'
+import { joinWords } from '../workflow/names'
+import { ApprovalRuleForm } from './ApprovalRuleForm'
+import { addedTools, findProgress, STEPS, type Step } from './progress'
+import css from './Setup.module.css'
+import { skip, useInventory } from './useInventory'
+
+const INVENTORY_POLL_MS = 10_000
+const CALL_POLL_MS = 1_500
+
+export default function SetupPage() {
+  const inventory = useInventory(INVENTORY_POLL_MS)
+  const progress = findProgress(inventory)
+  const next = STEPS.find((step) => !progress[step])
+  const navigate = useNavigate()
+  const test = useConnectionTest()
+  const [provider, setProvider] = useState<Schemas['Provider']>()
+  const [issued, setIssued] = useState<IssuedKey>()
+  const [policy, setPolicy] = useState<unknown>()
+  const connected = (saved: Schemas['Provider']) => {
+    setProvider(saved)
+    test.mutate({ name: saved.name! })
+  }
+  const look = (step: Step) => (step === next ? 'main' : 'plain')
+  const state = (step: Step) => ({ number: STEPS.indexOf(step) + 1, done: progress[step] })
+  const leave = () => {
+    skip()
+    void navigate({ to: '/' })
+  }
+  return (
+    <Page title={next ? 'Set up Signalbox' : 'Signalbox is set up'} actions={<Button look={next ? 'quiet' : 'main'} onPress={leave}>{next ? 'Skip the set-up' : 'Go to Home'}</Button>}
+      lead={`Steps done: ${STEPS.filter((step) => progress[step]).length} of ${STEPS.length}. You can return to this page with “Set-up” in the navigation.`}>
+      <ol className={css.steps}>
+        <SetupStep {...state('model')} title="Connect a model"
+          actions={<DialogButton button="Connect a provider …" look={look('model')}><ProviderForm done={connected} /></DialogButton>}
+          text={progress.model
+            ? <>The gateway has {joinWords(inventory.providers.map(({ name }) => name!))}. You can edit and test them under <Link to="/providers">Providers</Link>.</>
+            : "Paste a provider's API key, or enter the address of your own model server."}>
+          <SaveWarnings saved={provider} />
+          <ConnectionResult key={test.variables?.name} test={test} />
+        </SetupStep>
+        <SetupStep {...state('key')} title="Create a key"
+          actions={<DialogButton button="New key for a team …" look={look('key')}><TeamKeyForm done={setIssued} /></DialogButton>}
+          text={progress.key
+            ? <>The gateway has {countOf(inventory.keys.length, 'key')}. You can rotate and revoke keys under <Link to="/access">Keys and roles</Link>.</>
+            : "Clients get a Signalbox key with chosen models and a budget. The provider's key stays in the gateway."}>
+          {issued && <NewKey issued={issued} />}
+        </SetupStep>
+        <SetupStep {...state('call')} title="Make a first call" actions={progress.call && <ButtonLink href="/calls">Open the call log</ButtonLink>}
+          text={`Run one of these snippets${issued ? ', which contain your new key' : ' with a key in place of YOUR_KEY'}. The call appears here.`}>
+          <MoreFields title="Snippets for each client" open={next === 'call' || !!issued}>
+            <ClientSnippets key={issued?.id} secret={issued?.secret} models={issued?.models} />
+          </MoreFields>
+          {(progress.key || progress.call) && <LatestCall awaited={!progress.call} />}
+        </SetupStep>
+        <SetupStep {...state('tools')} title="Add tools"
+          actions={<><ButtonLink look={look('tools')} href="/tools/-import">Import an OpenAPI document</ButtonLink><ButtonLink href="/tools/-mcp">Add an MCP server</ButtonLink></>}
+          text={progress.tools
+            ? <>You have added <Link to="/tools">{countOf(addedTools(inventory.tools).length, 'tool')}</Link>.</>
+            : 'Agents reach your services through the gateway, which records every call.'} />
+        <SetupStep {...state('approval')} title="Require an approval"
+          actions={<DialogButton button="Require an approval …" look={look('approval')}><ApprovalRuleForm done={setPolicy} /></DialogButton>}
+          text={progress.approval
+            ? <>Calls that need a decision wait under <Link to="/approvals">Approvals</Link>. You can add conditions under <Link to="/policies">Policies</Link>.</>
+            : 'Choose the tools whose calls wait until a person approves them.'}>
+          <SaveWarnings saved={policy} />
+        </SetupStep>
+      </ol>
+    </Page>
+  )
+}
+
+interface SetupStepProps { number: number; done: boolean; title: string; text: ReactNode; actions: ReactNode; children?: ReactNode }
+
+function SetupStep({ number, done, title, text, actions, children }: SetupStepProps) {
+  return (
+    <li className={css.step} aria-label={title} data-done={done || undefined}>
+      {done ? <StatusBadge state="done" word={false} /> : <span className={css.number}>{number}</span>}
+      <div className={css.body}>
+        <header><div><h2>{title}</h2><p>{text}</p></div><div className={css.actions}>{actions}</div></header>
+        {children}
+      </div>
+    </li>
+  )
+}
+
+/** Shows the newest call, also if it failed. While no model has answered, an answer completes the step at once. */
+function LatestCall({ awaited }: { awaited: boolean }) {
+  const cache = useQueryClient()
+  const call = useQuery({ ...read('/v1/model-calls', { query: { limit: 1 } }), refetchInterval: CALL_POLL_MS }).data?.items[0]
+  const completes = awaited && call?.status === 200
+  useEffect(() => { if (completes) void cache.invalidateQueries({ queryKey: ['/v1/model-calls'] }) }, [completes, cache])
+  return <div role="status">{call ? <CallLine call={call} /> : <StatusBadge small state="waits" word="Waiting for the first call" />}</div>
+}

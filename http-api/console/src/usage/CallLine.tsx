@@ -1,0 +1,23 @@
+import { Link } from '@tanstack/react-router'
+import type { Schemas } from '../api/gateway'
+import { countOf } from '../ui/quantities'
+import { dollars } from '../ui/runs'
+import { StatusBadge } from '../ui/StatusBadge'
+import { moment } from '../ui/time'
+import css from './Usage.module.css'
+
+/** One model call in a short list, with its outcome and cost. It links to the call's conversation. */
+export function CallLine({ call }: { call: Schemas['ModelCall'] }) {
+  const { status, errorCode, model, caller, startedAt, inputTokens, outputTokens, priced, costMicros = 0, thread } = call
+  const answered = status === 200
+  return (
+    <div className={css.call}>
+      <StatusBadge small state={answered ? 'done' : 'failed'} word={false} />
+      <div>
+        <Link to={(thread ? `/threads/${thread}` : '/calls') as never}>{model}</Link>
+        <p className="quiet">{caller}, {moment(startedAt)}, {answered ? countOf(inputTokens + outputTokens, 'token') : `failed with ${status} ${errorCode ?? ''}`}</p>
+      </div>
+      {priced ? <span className="figures">{dollars(costMicros / 1e6)}</span> : answered && <span className={css.unpriced}>No price</span>}
+    </div>
+  )
+}
