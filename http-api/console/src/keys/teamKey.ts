@@ -1,6 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { NEVER_RESETS } from '../operate/budgets'
-import { parseAmount, parseName } from '../ui/formValues'
+import { freeName, parseAmount, parseName } from '../ui/formValues'
 
 type Budget = Schemas['Budget']
 
@@ -32,17 +32,11 @@ export function planTeamKey(input: TeamKeyInput, existing: Existing): TeamKeyPla
   // A role that names no particular model would leave the key with the default role member.
   if (input.models.some((model) => model.startsWith('*'))) throw new Error('To allow many models, choose all models of a provider, such as openai/*.')
   const permissions = input.models.map((model) => `model:${model}:call`)
-  const role = { name: freeRoleName(`key-${team}${keyName && `.${keyName}`}`, existing), body: { description: `The models of ${principal}`, permissions } }
+  const roleNames = [...existing.roles.map(({ name }) => name), ...existing.keys.flatMap(({ roles }) => roles)]
+  const role = { name: freeName(`key-${team}${keyName && `.${keyName}`}`, roleNames), body: { description: `The models of ${principal}`, permissions } }
   // A role named member applies to every key, and a role's members get it whatever their key says. Scopes exclude both.
   const inherits = existing.roles.some(({ name, members }) => name === 'member' || members?.includes(principal))
   return { budget: planBudget(team, input, existing.budgets), role, key: { principal, roles: [role.name], ...(inherits && { scopes: [...permissions, 'mcp:*'] }) } }
-}
-
-function freeRoleName(base: string, { roles, keys }: Existing): string {
-  const taken = new Set([...roles.map(({ name }) => name), ...keys.flatMap((key) => key.roles)])
-  let name = base
-  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`
-  return name
 }
 
 function planBudget(team: string, { money, period, refuseUnpriced }: TeamKeyInput, budgets: Budget[]): TeamKeyPlan['budget'] {

@@ -1,5 +1,6 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll, requireNew } from '../api/lists'
+import { freeName } from '../ui/formValues'
 
 type Provider = Schemas['Provider']
 
@@ -34,9 +35,6 @@ async function findOwnSecret(name: string, { apiKeySecret }: Provider): Promise<
 }
 
 async function freeSecretName(provider: string): Promise<string> {
-  const taken = new Set((await fetchAll<Schemas['Secret']>('/v1/secrets')).map(({ name }) => name))
-  const base = `${provider.slice(0, MAX_SECRET_PREFIX)}-api-key`
-  let name = base
-  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`
-  return name
+  const secrets = await fetchAll<Schemas['Secret']>('/v1/secrets')
+  return freeName(`${provider.slice(0, MAX_SECRET_PREFIX)}-api-key`, secrets.map(({ name }) => name))
 }

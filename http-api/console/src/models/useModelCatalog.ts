@@ -17,7 +17,7 @@ export function useModelCatalog(): ModelCatalog {
   const tests = useQueries({
     queries: providers.map(({ name, version }) => ({
       queryKey: ['provider-models', name, version],
-      queryFn: async () => (await testProvider(name)).models.map((model) => `${name}/${model}`),
+      queryFn: async () => (await testProvider(name!)).models.map((model) => `${name}/${model}`),
       enabled: may('admin:provider:test'),
       staleTime: 'static' as const,
       retry: false,

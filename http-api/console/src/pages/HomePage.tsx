@@ -1,18 +1,22 @@
-import { useQuery, useSuspenseQueries } from '@tanstack/react-query'
+import { useQuery, useSuspenseQueries, useSuspenseQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
-import { myApprovals, summary, type Summary } from '../api/reads'
+import { allows } from '../api/grants'
+import { me, myApprovals, summary, type Summary } from '../api/reads'
+import { SetupPrompt } from '../setup/SetupPrompt'
+import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
 import { RunLine } from '../ui/RunLine'
-import { dollars, stateOf } from '../ui/runs'
+import { stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment, span } from '../ui/time'
 import { heading } from '../workflow/names'
 import { AffectedRuns, useAffectedRuns } from './AffectedRuns'
 import { name, summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
+import { RecentCalls, Spending } from './Spending'
 
 const SOON = 3_600_000
 const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten']
@@ -20,8 +24,15 @@ const number = (count: number) => NUMBERS[count] ?? count.toLocaleString('en')
 
 export default function HomePage() {
   const counts = useQuery(summary).data
+  const { permissions } = useSuspenseQuery(me).data
+  const may = (permission: string) => allows(permissions, permission)
+  // Everybody may open this page, so a list that the user may not read is empty.
+  const ifAllowed = <T extends object>(permission: string, query: T): T =>
+    (may(permission) ? query : { ...query, queryKey: ['forbidden', query], queryFn: () => ({ items: [] }) })
   const [approvals, running, waiting] = useSuspenseQueries({ queries: [
-    myApprovals, read('/v1/runs', { query: { status: 'running', limit: 6 } }), read('/v1/runs', { query: { status: 'waiting', limit: 50 } }),
+    ifAllowed('approval:read', myApprovals),
+    ifAllowed('run:read', read('/v1/runs', { query: { status: 'running', limit: 6 } })),
+    ifAllowed('run:read', read('/v1/runs', { query: { status: 'waiting', limit: 50 } })),
   ] })
   const now = useNow()
   const questions = approvals.data.items
@@ -33,6 +44,7 @@ export default function HomePage() {
   const way = counts ? counts.running + counts.waiting : 0
   return (
     <Page title={questions.length === 0 ? 'No approvals are waiting for you' : questions.length === 1 ? 'One approval is waiting for you' : `${number(questions.length)} approvals are waiting for you`} lead={counts && <Lead counts={counts} />}>
+      {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
       <AffectedRuns />
       {questions.length > 0 && (
         <section className={css.mine} aria-label="Pending approvals">
@@ -59,10 +71,11 @@ export default function HomePage() {
       <div className={css.pair}>
         <section className={css.board} data-theme="dark">
           <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
-          {lines.length === 0 ? <p className={css.calm}>No active runs. <Link to="/workflows">Start a workflow</Link></p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
+          {lines.length === 0 ? <p className={css.calm}>No active runs. {may('run:start') && <Link to="/workflows">Start a workflow</Link>}</p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
         </section>
-        {counts && <Spending spent={counts.spentToday} models={counts.modelsToday} />}
+        {may('usage:read') && <Spending agents={counts?.spentToday ?? []} />}
       </div>
+      {may('model-call:read') && <RecentCalls />}
     </Page>
   )
 }
@@ -73,24 +86,4 @@ function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Sum
   const failed = faulted > 0 && <><Link to="/runs" search={{ status: 'faulted' } as never}>{number(faulted)} {faulted === 1 ? 'run has' : 'runs have'} failed</Link> since yesterday. </>
   const affected = useAffectedRuns() && 'A database failover has affected runs. '
   return <>{affected}{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!affected && !lost && !failed && 'No runs need attention.'}</>
-}
-
-function Spending({ spent, models }: { spent: Summary['spentToday']; models: Summary['modelsToday'] }) {
-  const total = (items: { money: number; calls: number }[], field: 'money' | 'calls') => items.reduce((sum, item) => sum + item[field], 0)
-  const agents = total(spent, 'money')
-  const sum = Math.max(agents, total(models, 'money'))
-  const lines = [...spent.slice(0, 6), ...(total(models, 'calls') > total(spent, 'calls') ? [{ agent: 'Other model calls', money: sum - agents }] : [])]
-  const budget = spent.flatMap(({ budget }) => (budget?.limits.money ? [budget] : []))[0]
-  const part = budget ? Math.min(1, budget.used.money / budget.limits.money!) : 0
-  return (
-    <section className={css.spent}>
-      <h2>Model spend today</h2>
-      <p className={css.sum}>{dollars(sum)}</p>
-      {budget && <>
-        <p className="quiet">{dollars(budget.used.money)} of {dollars(budget.limits.money!)} in budget “{budget.name}”</p>
-        <div className={css.bar} role="img" aria-label={`${Math.round(part * 100)}% of the budget ${budget.name}`}><i style={{ width: `${part * 100}%` }} /></div>
-      </>}
-      {lines.length === 0 ? <p className="quiet">No model has been called today.</p> : <dl>{lines.map(({ agent, money }) => <div key={agent}><dt>{agent}</dt><dd className="figures">{dollars(money)}</dd></div>)}</dl>}
-    </section>
-  )
 }

@@ -31,6 +31,11 @@ export default function SignInPage() {
       <TextField type="password" value={key} onChange={(next) => { setKey(next); setFault('') }} isInvalid={fault !== ''} validationBehavior="aria"><Label>API key</Label><Input autoComplete="current-password" /></TextField>
       {fault && <p role="alert" className={css.fault}>{fault}</p>}
       <Button type="submit" look={others.length === 0 ? 'main' : 'plain'}>Sign in</Button>
+      <p className="quiet">
+        Is this your first visit? The administrator's key is in the file <code>admin.key</code> in the gateway's data directory,
+        which is <code>.signalbox</code> in a checkout and <code>~/.signalbox</code> for an installed archive.
+        On a server, it is the value of <code>SIGNALBOX_ADMIN_KEY</code>.
+      </p>
     </form>
   )
   return (

@@ -1,17 +1,17 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { gateway, unwrap } from '../api/gateway'
+import { read, type Schemas } from '../api/gateway'
 import { ActionDialog } from './ActionDialog'
 import { Notice } from './Notice'
 
-interface Reference { kind: string; name: string; field: string }
-
 /** The query for the resources that refer to a resource. */
-export const references = (kind: string, name: string) => ({
-  queryKey: ['/v1/references', kind, name],
-  queryFn: () => unwrap<{ items: Reference[] }>(gateway.GET('/v1/references' as never, { params: { query: { kind, name } } } as never) as never),
-  staleTime: 0,
-})
+export const references = (kind: string, name: string) => ({ ...read('/v1/references', { query: { kind: kind as 'secret', name } }), staleTime: 0 })
+
+/** Names each user once, and counts those that the gateway did not list. */
+export function describeUsers({ items, hidden = 0, omitted = 0 }: Schemas['ResourceUsers']): string[] {
+  const named = new Set(items.map(({ kind, name }) => `${kind.replaceAll('-', ' ')} ${name}`))
+  return [...named, ...(hidden + omitted > 0 ? [`${hidden + omitted} that cannot be listed here`] : [])]
+}
 
 interface DeleteDialogProps {
   /** The kind as `GET /v1/references` names it, such as `secret`. */
@@ -30,7 +30,7 @@ export function DeleteDialog({ kind, name, remove, done, look, children }: Delet
   const cache = useQueryClient()
   // The dialog's content starts this query, so that a table does not send one request for each row.
   const users = useQuery({ ...references(kind, name), enabled: false })
-  const inUse = (users.data?.items.length ?? 0) > 0
+  const inUse = !!users.data && describeUsers(users.data).length > 0
   const run = useMutation({
     mutationFn: () => remove(inUse),
     onSuccess: async () => {
@@ -51,11 +51,12 @@ function Users({ kind, name }: { kind: string; name: string }) {
   const { data, error } = useQuery(references(kind, name))
   if (error) return <Notice>The gateway could not check whether {name} is in use. {error.message}</Notice>
   if (!data) return <p className="quiet" role="status">Checking whether it is in use …</p>
-  if (data.items.length === 0) return <p>No other resource refers to it.</p>
+  const users = describeUsers(data)
+  if (users.length === 0) return <p>No other resource refers to it.</p>
   return (
     <Notice>
       <p>It is in use. These may stop working:</p>
-      <ul>{data.items.map((user) => <li key={`${user.kind} ${user.name} ${user.field}`}>{user.kind.replaceAll('-', ' ')} <b>{user.name}</b></li>)}</ul>
+      <ul>{users.map((user) => <li key={user}>{user}</li>)}</ul>
     </Notice>
   )
 }

@@ -16,7 +16,14 @@ export function parseName(label: string, text: string): string {
   throw new Error(name === '' ? `Fill in “${label}”.` : `“${label}” may have up to 128 letters, digits, dots, hyphens and underscores. “${name}” does not fit.`)
 }
 
-const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'usage', 'unpricedModels']
+/** Returns the name, with a number after it if it is taken. */
+export function freeName(base: string, taken: readonly (string | undefined)[]): string {
+  let name = base
+  for (let number = 2; taken.includes(name); number++) name = `${base}-${number}`
+  return name
+}
+
+const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'shadowed', 'usage', 'unpricedModels']
 
 /** Returns a stored resource without the fields that the gateway adds. A form saves on top of it, which keeps the fields that it does not show. */
 export const definitionOf = <T extends object>(stored: T | undefined): Partial<T> =>

@@ -48,7 +48,8 @@ public record Budget(
   public static final String RUN = "run";
 
   /** The levels of the budget tree below the tenant, from the top. */
-  public static final List<String> DIMENSIONS = List.of(NAMESPACE, TEAM, KEY, AGENT, TOOL, MODEL, RUN);
+  public static final List<String> DIMENSIONS =
+      List.of(NAMESPACE, TEAM, KEY, AGENT, TOOL, MODEL, RUN);
 
   public Budget {
     scope = Map.copyOf(scope);

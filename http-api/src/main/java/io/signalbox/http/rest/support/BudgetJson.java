@@ -217,7 +217,10 @@ public final class BudgetJson {
         item.put("value", gauge.value());
       }
       gauge.since().ifPresent(it -> item.put("since", it.toString()));
-      gauge.since().flatMap(definition::periodEnd).ifPresent(it -> item.put("until", it.toString()));
+      gauge
+          .since()
+          .flatMap(definition::periodEnd)
+          .ifPresent(it -> item.put("until", it.toString()));
       item.set("used", amountsToJson(gauge.used()));
       item.set("reserved", amountsToJson(gauge.reserved()));
       item.put("open", gauge.open());

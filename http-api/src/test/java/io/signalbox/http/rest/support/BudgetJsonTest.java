@@ -6,8 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,13 +37,20 @@ class BudgetJsonTest {
 
   private static Budget monthly(String scope) throws Exception {
     String fields = "`limits`:{`money`:5},`period`:`P1M`,`scope`:`" + scope + "`";
-    return BudgetJson.parse("b", JsonFieldReader.of(object(fields)), new BudgetScopeValidator(Set.of()));
+    return BudgetJson.parse(
+        "b", JsonFieldReader.of(object(fields)), new BudgetScopeValidator(Set.of()));
   }
 
   @ParameterizedTest
-  @CsvSource({"service:support,true", "service:support/bot,true", "service:support-eu,false",
-      "service:support:bot,false", "user:support,false"})
-  void aTeamBudgetCoversEveryPrincipalOfTheTeam(String principal, boolean covered) throws Exception {
+  @CsvSource({
+    "service:support,true",
+    "service:support/bot,true",
+    "service:support-eu,false",
+    "service:support:bot,false",
+    "user:support,false"
+  })
+  void aTeamBudgetCoversEveryPrincipalOfTheTeam(String principal, boolean covered)
+      throws Exception {
     assertThat(monthly("team:support").covers(Map.of(Budget.KEY, principal))).isEqualTo(covered);
   }
 
@@ -43,10 +58,20 @@ class BudgetJsonTest {
   void usageHasTheEndOfItsPeriodAndOmitsReplacedPeriods() throws Exception {
     List<QuotaReply.Gauge> gauges =
         Stream.of("2026-02-01T00:00:00Z", "2026-02-05T00:00:00Z")
-            .map(it -> new QuotaReply.Gauge("", Optional.of(Instant.parse(it)), QuotaAmounts.NONE, QuotaAmounts.NONE, 0))
+            .map(
+                it ->
+                    new QuotaReply.Gauge(
+                        "",
+                        Optional.of(Instant.parse(it)),
+                        QuotaAmounts.NONE,
+                        QuotaAmounts.NONE,
+                        0))
             .toList();
-    ObjectNode json = BudgetJson.withUsage(Json.object(), monthly("tenant"), new QuotaReply.Gauges(gauges, Optional.empty()));
-    assertThat(json.get("usage").valueStream().map(it -> it.path("until").asText())).containsExactly("2026-03-01T00:00:00Z");
+    ObjectNode json =
+        BudgetJson.withUsage(
+            Json.object(), monthly("tenant"), new QuotaReply.Gauges(gauges, Optional.empty()));
+    assertThat(json.get("usage").valueStream().map(it -> it.path("until").asText()))
+        .containsExactly("2026-03-01T00:00:00Z");
   }
 
   @ParameterizedTest
