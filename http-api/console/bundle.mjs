@@ -87,7 +87,9 @@ const kib = (bytes) => `${Math.ceil(bytes / 1024)} KiB`
 if (most.bytes > SCRIPTS_AT_MOST) fail(`${most.page} loads ${kib(most.bytes)} of gzipped script, but the limit is ${kib(SCRIPTS_AT_MOST)}.`)
 const notices = readFileSync(join(dist, '.vite/license.md'), 'utf8')
 for (const [, name, licence] of notices.matchAll(/^## (.+) - \S+ \((.+)\)$/gm)) {
-  if (!licence.split(/ OR | or |[()]/).some((it) => LICENCES.has(it.trim()))) fail(`${name} uses the licence ${licence}, which is not on the list of allowed licences.`)
+  // Every part of a conjunction must be allowed, and one alternative of each part suffices.
+  const allowed = licence.split(/ AND | and /).every((part) => part.split(/ OR | or |[()]/).some((it) => LICENCES.has(it.trim())))
+  if (!allowed) fail(`${name} uses the licence ${licence}, which is not on the list of allowed licences.`)
 }
 
 rmSync(out, { recursive: true, force: true })

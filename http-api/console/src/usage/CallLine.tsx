@@ -8,13 +8,13 @@ import css from './Usage.module.css'
 
 /** One model call in a short list, with its outcome and cost. It links to the call's conversation. */
 export function CallLine({ call }: { call: Schemas['ModelCall'] }) {
-  const { status, errorCode, model, caller, startedAt, inputTokens, outputTokens, priced, costMicros = 0, thread } = call
+  const { id, status, errorCode, model, caller, startedAt, inputTokens, outputTokens, priced, costMicros = 0 } = call
   const answered = status === 200
   return (
     <div className={css.call}>
       <StatusBadge small state={answered ? 'done' : 'failed'} word={false} />
       <div>
-        <Link to={(thread ? `/threads/${thread}` : '/calls') as never}>{model}</Link>
+        <Link to="/calls/$id" params={{ id }}>{model}</Link>
         <p className="quiet">{caller}, {moment(startedAt)}, {answered ? countOf(inputTokens + outputTokens, 'token') : `failed with ${status} ${errorCode ?? ''}`}</p>
       </div>
       {priced ? <span className="figures">{dollars(costMicros / 1e6)}</span> : answered && <span className={css.unpriced}>No price</span>}
