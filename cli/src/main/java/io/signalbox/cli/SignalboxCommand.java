@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
     description = "An agent gateway for durable workflows and governed agents.",
     subcommands = {
       DeployCommand.class,
+      ImportOpenApiCommand.class,
       StartRunCliCommand.class,
       RunsCommand.class,
       WatchCommand.class,

@@ -6,6 +6,7 @@ import io.signalbox.agents.AgentsModule;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.provider.StoredProviderPrices;
+import io.signalbox.agents.tool.ToolSourceAssembly;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -209,6 +210,7 @@ final class NodeAssembly implements AutoCloseable {
         blobs,
         sharedServices,
         agents.tools(),
+        ToolSourceAssembly.create(settings.agents().tools()),
         resourceKinds,
         agents.models(),
         new ConfiguredResources(

@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
  */
 final class TenantSeedData {
   static final String MARKER = "zqx7marker";
+  private static final String OPENAPI_SERVICE =
+      "{baseUrl: 'https://api.example', operations: [ping], document: {openapi: '3.1.0', paths: {/ping: {get: {operationId: ping}}}}}";
   private static final Pattern PARAMETER = Pattern.compile("\\{([^}]+)}");
 
   /** By the path's first word and the parameter's name, such as {@code runs/id}. */
@@ -101,6 +103,7 @@ final class TenantSeedData {
             + "-nothing]\nchecks: [{detector: words, any: ["
             + MARKER
             + "], 'on': [result], action: flag}]");
+    put(admin, "openapi-services", "api", OPENAPI_SERVICE);
     put(admin, "mcp-servers", "server", "transport: http\nurl: '" + outside.url() + "/mcp'");
     JsonNode run =
         admin
@@ -226,6 +229,7 @@ final class TenantSeedData {
             "taint-rules",
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
+    it.values.put("openapi-services/name", MARKER + "-api");
     return it;
   }
 
@@ -326,6 +330,8 @@ final class TenantSeedData {
           case "PUT /v1/secrets/{name}" -> "{value: own-value}";
           case "PUT /v1/providers/{name}" -> "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}";
           case "POST /v1/providers/{name}/test" -> "{}";
+          case "PUT /v1/openapi-services/{name}", "POST /v1/openapi-services/preview" ->
+              OPENAPI_SERVICE;
           case "PUT /v1/model-routes/{name}" -> "{models: [{model: nowhere/m}]}";
           case "POST /a2a", "POST /a2a/{skill}" ->
               "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";

@@ -60,6 +60,9 @@ unrelated:
     /v1/schedules: GET
     /v1/tools: GET
     /v1/tools/{name}: GET PUT DELETE
+    /v1/openapi-services: GET
+    /v1/openapi-services/preview: POST
+    /v1/openapi-services/{name}: GET PUT DELETE
     /v1/mcp-servers: GET
     /v1/mcp-servers/{name}: GET PUT DELETE
     /v1/mcp-servers/{name}/accept: POST

@@ -62,6 +62,7 @@ final class ApiEndpoints {
             dependencies.audit(),
             dependencies.toolHealth(),
             dependencies.externalResources(),
+            dependencies.toolSources(),
             dependencies.resourceKinds());
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(

@@ -19,6 +19,7 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolHealth;
+import io.signalbox.protocol.tool.ToolSources;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param links the actor that manages approval links
  * @param blobs the store for large values
  * @param toolHealth the health of tools on this node
+ * @param toolSources imports OpenAPI documents, and knows which built-in tools lack credentials
  * @param resourceKinds the kinds of tenant resources to serve
  * @param models the models of the configured providers
  * @param externalResources the providers, secrets and roles that exist outside the catalog
@@ -54,6 +56,7 @@ public record HttpDependencies(
     BlobStore blobs,
     SharedAgentServices sharedServices,
     ToolHealth.Source toolHealth,
+    ToolSources toolSources,
     ResourceKindRegistry resourceKinds,
     ModelDirectory models,
     ExternalResources externalResources,

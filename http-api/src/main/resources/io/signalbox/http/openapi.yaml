@@ -1202,6 +1202,52 @@ paths:
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/openapi-services:
+    get:
+      operationId: listOpenApiServices
+      summary: List OpenAPI services
+      description: Lists the imported services without their documents.
+      tags: [tools]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: The services., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiServicePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/openapi-services/preview:
+    post:
+      operationId: previewOpenApiService
+      summary: Preview an OpenAPI document
+      description: >-
+        Requires the `admin` role. Lists the document's operations and stores nothing. A `url` is always downloaded again. If `name`
+        is that of a stored service, the response also lists the differences from its pinned document.
+      tags: [tools]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiServiceSettings"}}}}
+      responses:
+        "200": {description: The operations., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiPreview"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/openapi-services/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getOpenApiService
+      summary: Get an OpenAPI service
+      description: Returns the service with its uploaded `document`, or with its `url` and `documentDigest`. PUT accepts the response.
+      tags: [tools]
+      responses:
+        "200": {description: The service., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putOpenApiService
+      summary: Import or update an OpenAPI service
+      description: >-
+        Requires the `admin` role. Pins the document and replaces the service's tools with those of the listed operations. A stored
+        service keeps its document unless the request has a `document`, another `url` or another `documentDigest`.
+      tags: [tools]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiServiceDefinition"}}}}
+      responses:
+        "200": {description: Unchanged., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete: {operationId: deleteOpenApiService, summary: Delete an OpenAPI service, description: Deletes the service and its tools., tags: [tools], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers:
     get:
       operationId: listMcpServers
@@ -3536,6 +3582,79 @@ components:
         config: {type: object, description: "The settings for the tool's kind. `http` takes `url`, and optionally `method`, `headers`, `query`, `body`, `output` and `idempotencyHeader`. With `onUnknownOutcome: probe`, it also takes a `probe` whose `url` contains `{idempotencyKey}`. That URL must return 2xx if the call took effect and 404 if it did not. `sql` takes `datasource`, `query`, and optionally `rowLimit`."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
+    OpenApiServiceSettings:
+      type: object
+      properties:
+        name: {type: string}
+        description: {type: string}
+        document: {type: [string, object], description: "An OpenAPI 2.0, 3.0 or 3.1 document, as JSON or YAML text or as an object."}
+        url: {type: string, description: The address from which the document is downloaded under the egress rules. It excludes `document`.}
+        documentDigest: {type: string, description: The digest that the document at `url` must have. A preview returns it.}
+        baseUrl: {type: string, description: "The address to which paths are appended. The default is the stored one, or else the document's first server."}
+        operations: {type: array, maxItems: 500, items: {type: string}, description: The ids of the operations that become tools.}
+        secret: {type: string, description: The name of the secret that authenticates the calls.}
+        scheme: {enum: [bearer, basic, header, query], description: How the secret is sent. The default is each operation's security scheme.}
+        keyName: {type: string, description: The header or query parameter for the schemes `header` and `query`.}
+        prefix: {type: string, description: The prefix of the tools' names. The default is the service's name followed by a dot.}
+        timeout: {type: string, format: duration, description: The timeout of one call. The default is PT30S.}
+        tools:
+          type: object
+          description: Overrides by operation id.
+          additionalProperties:
+            type: object
+            additionalProperties: false
+            properties:
+              name: {type: string, description: The tool's name after the prefix.}
+              description: {type: string}
+              risk: {enum: [read, write, destructive]}
+              onUnknownOutcome: {enum: [ask, idempotent, fail]}
+              timeout: {type: string, format: duration}
+              approvers: {type: array, items: {type: string}}
+              approval: {$ref: "#/components/schemas/ApprovalPolicy"}
+    OpenApiServiceDefinition:
+      allOf: [{$ref: "#/components/schemas/OpenApiServiceSettings"}]
+      required: [operations]
+    OpenApiService:
+      allOf: [{$ref: "#/components/schemas/Stamp"}, {$ref: "#/components/schemas/OpenApiServiceSettings"}]
+    OpenApiServicePage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/OpenApiService"}}
+        nextCursor: {type: string}
+    OpenApiPreview:
+      type: object
+      required: [title, version, documentDigest, operations]
+      properties:
+        title: {type: string}
+        version: {type: string}
+        documentDigest: {type: string}
+        baseUrl: {type: string, description: The base URL that saving would use. It is absent if the request must supply one.}
+        serverUrl: {type: string, description: The document's first server.}
+        operations:
+          type: array
+          items:
+            type: object
+            required: [id, tool, method, path, summary, risk, deprecated, chosen]
+            properties:
+              id: {type: string, description: "The `operationId`, or the method and path if there is no unique one."}
+              tool: {type: string, description: The name of its tool.}
+              method: {type: string}
+              path: {type: string}
+              summary: {type: string}
+              risk: {enum: [read, write, destructive]}
+              deprecated: {type: boolean}
+              chosen: {type: boolean, description: Whether the request or else the stored service lists it.}
+              security: {type: object, description: The credential that it requires., properties: {scheme: {enum: [bearer, basic, header, query]}, keyName: {type: string}}}
+              unsupported: {type: string, description: Why it cannot become a tool.}
+        changes:
+          type: object
+          description: The differences from the stored service's pinned document.
+          required: [added, removed, changed]
+          properties:
+            added: {type: array, items: {type: string}}
+            removed: {type: array, items: {type: string}}
+            changed: {type: array, items: {type: object, required: [id, details], properties: {id: {type: string}, details: {type: array, items: {type: string}}}}}
     McpServerDefinition:
       type: object
       additionalProperties: false
@@ -3602,7 +3721,8 @@ components:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [kind, description, parameters, risk, onUnknownOutcome, timeout, approvers, config]
       properties:
-        kind: {enum: [http, sql, a2a, builtin]}
+        kind: {enum: [http, sql, a2a, builtin, mcp, openapi]}
+        missingCredentials: {type: string, readOnly: true, description: "For a built-in tool without credentials, how to configure them."}
         description: {type: string}
         parameters: {type: object}
         result: {type: object}

@@ -50,6 +50,7 @@ class AnonymousAdmissionTest {
             dependencies.blobs(),
             dependencies.sharedServices(),
             dependencies.toolHealth(),
+            dependencies.toolSources(),
             dependencies.resourceKinds(),
             dependencies.models(),
             dependencies.externalResources(),

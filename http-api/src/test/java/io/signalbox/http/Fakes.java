@@ -154,7 +154,10 @@ final class Fakes {
       case CatalogCommand.ListAgentVersions _ -> new CatalogReply.AgentVersions(List.of());
       case CatalogCommand.GetReferences _ -> new CatalogReply.References(ReferenceGraph.EMPTY);
       case CatalogCommand.GetRoles _ -> new CatalogReply.Roles(TenantRoles.BUILT_IN);
-      case CatalogCommand.McpCommand _ -> new CatalogReply.McpStatuses(List.of());
+      case CatalogCommand.PutOpenApiService _,
+          CatalogCommand.GetOpenApiService _,
+          CatalogCommand.McpCommand _ ->
+          new CatalogReply.McpStatuses(List.of());
       case CatalogCommand.Delete it -> gone(world, key(it.tenant(), it.kind(), it.name()));
     };
   }

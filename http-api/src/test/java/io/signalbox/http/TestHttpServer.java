@@ -12,6 +12,7 @@ import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.tool.ToolSources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -99,6 +100,7 @@ final class TestHttpServer {
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
         (_, _) -> Optional.empty(),
+        new ToolSources(new UnavailableOpenApiImporter(), Map.of()),
         ResourceKindRegistry.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         ModelDirectory.EMPTY,

@@ -62,7 +62,7 @@ final class BuiltinToolRegistry {
     return Optional.ofNullable(executors.get(name));
   }
 
-  private static List<ToolDefinition> readDefinitions(String file) {
+  static List<ToolDefinition> readDefinitions(String file) {
     try (var in = BuiltinToolRegistry.class.getResourceAsStream("tools/" + file + ".json")) {
       if (in == null) {
         throw new IllegalStateException("The resource tools/" + file + ".json is missing.");

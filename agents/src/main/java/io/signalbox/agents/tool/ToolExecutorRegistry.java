@@ -10,6 +10,7 @@ import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpToolExecutor;
 import io.signalbox.agents.tool.openapi.OpenApiDocumentLoader;
+import io.signalbox.agents.tool.openapi.OpenApiToolExecutor;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.process.ProcessExecutor;
@@ -22,6 +23,7 @@ import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.agents.tool.support.ToolSchemaValidator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.InternalTools;
@@ -51,6 +53,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
   private final ToolExecutor openapi;
   private final ToolExecutor a2a;
   private final ToolExecutor httpTool;
+  private final ToolExecutor openApiTool;
   private final ToolExecutor sqlTool;
   private final ToolExecutor process;
   private final ToolExecutor mcp;
@@ -72,7 +75,9 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.openapi =
         new OpenApiCallExecutor(
             transport, secretStore, authorizations, new OpenApiDocumentLoader(settings.openapi()));
-    this.httpTool = new HttpToolExecutor(transport, settings.credentials(), this::maskCredentials);
+    this.httpTool =
+        new HttpToolExecutor(transport, settings.credentials(), secretStore, this::maskCredentials);
+    this.openApiTool = new OpenApiToolExecutor(transport, secretStore);
     this.process = new ProcessExecutor(settings.processes(), clock);
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;
@@ -213,6 +218,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     return switch (tool.kind()) {
       case "http" -> httpTool;
       case "sql" -> sqlTool;
+      case OpenApiService.TOOL_KIND -> openApiTool;
       case "mcp" -> mcp;
       case "a2a" -> a2a;
       case "builtin" ->

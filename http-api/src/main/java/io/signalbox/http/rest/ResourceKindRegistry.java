@@ -17,6 +17,7 @@ import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
+import io.signalbox.protocol.openapi.OpenApiService;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -29,7 +30,8 @@ public final class ResourceKindRegistry {
 
   /** The kinds that share the resource table but have their own routes and checks. */
   private static final Set<String> RESERVED_NAMES =
-      Set.of("workflow", "agent", "tool", "freeze", "grant", AccessSettings.KIND);
+      Set.of(
+          "workflow", "agent", "tool", "freeze", "grant", OpenApiService.KIND, AccessSettings.KIND);
 
   private final List<ResourceKind<?>> kinds;
 

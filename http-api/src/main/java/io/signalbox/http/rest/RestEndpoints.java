@@ -15,6 +15,7 @@ import io.signalbox.http.rest.agent.AgentSessionRoutes;
 import io.signalbox.http.rest.agent.KnowledgeRoutes;
 import io.signalbox.http.rest.agent.McpServerRoutes;
 import io.signalbox.http.rest.agent.MemoryRoutes;
+import io.signalbox.http.rest.agent.OpenApiServiceRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
@@ -66,6 +67,7 @@ import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.tool.ToolHealth;
+import io.signalbox.protocol.tool.ToolSources;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,7 @@ public record RestEndpoints(
     AuditArchive audit,
     ToolHealth.Source toolHealth,
     ExternalResources externalResources,
+    ToolSources toolSources,
     ResourceKindRegistry resourceKinds) {
 
   public RestEndpoints {
@@ -137,7 +140,13 @@ public record RestEndpoints(
             new StandingGrantRoutes(modules, clock).endpoints(),
             new ApprovalLinkRoutes(modules, decisions, modelContent).endpoints(),
             new ScheduleRoutes(modules).endpoints(),
-            new ToolRoutes(modules, taskRunner, toolHealth).endpoints(),
+            new ToolRoutes(
+                    modules,
+                    taskRunner,
+                    toolHealth,
+                    toolSources.missingCredentials(),
+                    resourceKinds.secretUse())
+                .endpoints(),
             new AgentRoutes(modules, sessions, taskRunner).endpoints(),
             new AgentSessionRoutes(
                     modules,
@@ -155,6 +164,8 @@ public record RestEndpoints(
             new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),
+            new OpenApiServiceRoutes(modules, toolSources.openApi(), resourceKinds.secretUse())
+                .endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
             resourceEndpoints(modules, quotas),
             new AuditRoutes(modules, audit, clock).endpoints(),

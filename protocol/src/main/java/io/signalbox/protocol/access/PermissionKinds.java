@@ -17,7 +17,8 @@ public record PermissionKinds(Set<String> names) {
           Set.of(
               ("act-for affected-run agent approval audit blob budget change channel cluster"
                       + " connector dead-letter event freeze grant guardrail key mailboxe mcp mcp-server"
-                      + " memory metric model model-call model-route policy provider provider-tool"
+                      + " memory metric model model-call model-route"
+                      + " openapi-service policy provider provider-tool"
                       + " revocation role run schedule searche secret summary taint-rule thread tool"
                       + " usage workflow")
                   .split(" ")));

@@ -198,6 +198,24 @@ public sealed interface CatalogCommand {
       String tenant, Guardrail guardrail, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
+  /** Stores an imported service with its document, and replaces its tools. */
+  record PutOpenApiService(
+      String tenant,
+      String name,
+      JsonNode body,
+      JsonNode document,
+      java.util.List<ToolDefinition> tools,
+      ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    public PutOpenApiService {
+      tools = java.util.List.copyOf(tools);
+    }
+  }
+
+  /** Gets an imported service. The reply is {@link CatalogReply.PinnedService}. */
+  record GetOpenApiService(String tenant, String name, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
+
   /** The commands for Model Context Protocol servers. */
   sealed interface McpCommand extends CatalogCommand {}
 

@@ -99,6 +99,9 @@ public sealed interface CatalogReply {
   /** The references between the stored and built-in resources of a tenant. */
   record References(ReferenceGraph graph) implements CatalogReply {}
 
+  /** An imported service and its pinned OpenAPI document, as text or as an object. */
+  record PinnedService(CatalogResource resource, JsonNode document) implements CatalogReply {}
+
   /** The resource exists. */
   record Exists() implements CatalogReply {}
 

@@ -3,6 +3,7 @@ package io.signalbox.protocol.reference;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.reference.ReferenceCollector.Place;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
@@ -32,8 +33,8 @@ public final class ReferenceExtractor {
     if (crew.isObject()) {
       extractor.read(ResourceId.CREW, new Place(crew, ""));
     } else {
-      extractor.read(
-          definition.has("document") ? ResourceId.WORKFLOW : kind, new Place(definition, ""));
+      boolean isWorkflow = definition.has("document") && !kind.equals(ResourceId.OPENAPI_SERVICE);
+      extractor.read(isWorkflow ? ResourceId.WORKFLOW : kind, new Place(definition, ""));
     }
     return extractor.found.found();
   }
@@ -81,6 +82,11 @@ public final class ReferenceExtractor {
       found.add(ResourceId.MCP_SERVER, config.at("server"), Relation.BELONGS_TO);
       return;
     }
+    if (tool.at("kind").text().equals(OpenApiService.TOOL_KIND)) {
+      found.add(ResourceId.OPENAPI_SERVICE, config.at("service"), Relation.BELONGS_TO);
+      return;
+    }
+    found.needs(ResourceId.SECRET, config.at("credential").at("secret"));
     found.approvers(tool.at("approvers"));
     found.approval(tool.at("approval"));
   }
@@ -91,6 +97,8 @@ public final class ReferenceExtractor {
       found.secrets(connection.at("secrets"));
       found.authentication(connection.at("authentication"));
     }
+    found.needs(ResourceId.SECRET, source.at("secret"));
+    source.at("tools").each().forEach(it -> found.approval(it.at("approval")));
     source.at("tools").each().forEach(it -> found.approvers(it.at("approvers")));
   }
 

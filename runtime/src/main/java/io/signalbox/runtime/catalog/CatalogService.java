@@ -93,7 +93,19 @@ record CatalogService(
               "tool",
               AgentAndToolValidator.validate(it.tool(), builtinTools),
               it.tenant(),
-              connection -> SafeguardCheck.putTool(connection, it));
+              connection ->
+                  OpenApiServiceRepository.unlessImported(
+                      connection,
+                      it.tenant(),
+                      it.tool().name(),
+                      _ -> SafeguardCheck.putTool(connection, it)));
+      case CatalogCommand.PutOpenApiService it ->
+          change(
+              it.tenant(),
+              connection -> OpenApiServiceRepository.put(connection, it, builtinTools));
+      case CatalogCommand.GetOpenApiService it ->
+          database.call(
+              connection -> OpenApiServiceRepository.find(connection, it.tenant(), it.name()));
       case CatalogCommand.PutCrew it ->
           new CrewDeployer(database, builtinTools, this::deploy).put(it);
       case CatalogCommand.PutMcpServer it ->
@@ -166,8 +178,7 @@ record CatalogService(
                           .withCode(ErrorCode.RESOURCE_IN_USE)))
               : change(
                   it.tenant(),
-                  connection ->
-                      ResourceRepository.delete(connection, it.tenant(), it.kind(), it.name()));
+                  connection -> OpenApiServiceRepository.deleteResource(connection, it));
     };
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Refuses a change that weakens the safeguards of a tool, unless an administrator makes it. It
@@ -29,10 +31,12 @@ final class SafeguardCheck {
       throws SQLException {
     String name = it.tool().name();
     if (!it.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
-      List<String> weakened =
-          lockAndFindLast(connection, it.tenant(), "tool", name)
-              .map(last -> findWeakened(last, it.tool()))
-              .orElse(List.of());
+      Optional<CatalogResource> stored = lockAndFindLast(connection, it.tenant(), "tool", name);
+      if (it.tool().config().path("credential").isObject()
+          && stored.filter(last -> sendsAlike(last.body(), it.body())).isEmpty()) {
+        return refuse("sets where the tool '" + name + "' sends a secret");
+      }
+      List<String> weakened = stored.map(last -> findWeakened(last, it.tool())).orElse(List.of());
       if (!weakened.isEmpty()) {
         return refuse(
             "weakens "
@@ -73,6 +77,11 @@ final class SafeguardCheck {
       AgentVersionTable.recordAuthor(connection, it.tenant(), saved.resource(), it.author().get());
     }
     return reply;
+  }
+
+  private static boolean sendsAlike(JsonNode last, JsonNode next) {
+    return Stream.of("kind", "connector", "config")
+        .allMatch(it -> last.path(it).equals(next.path(it)));
   }
 
   private static List<String> findWeakened(CatalogResource last, ToolDefinition next) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
@@ -13,6 +15,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,7 @@ import org.apache.pekko.util.ByteString;
 public final class HttpToolExecutor implements ToolExecutor {
   private final OutboundHttpTransport transport;
   private final Map<String, ToolCredential> credentials;
+  private final SecretStore secretStore;
   private final BiFunction<Perform, ByteString, ByteString> maskBody;
 
   /**
@@ -40,7 +44,9 @@ public final class HttpToolExecutor implements ToolExecutor {
   public HttpToolExecutor(
       OutboundHttpTransport transport,
       Map<String, ToolCredential> credentials,
+      SecretStore secretStore,
       BiFunction<Perform, ByteString, ByteString> maskBody) {
+    this.secretStore = secretStore;
     this.maskBody = maskBody;
     this.transport = transport;
     this.credentials = Map.copyOf(credentials);
@@ -49,11 +55,35 @@ public final class HttpToolExecutor implements ToolExecutor {
   @Override
   public Outcome send(Perform call) throws CallException {
     var tool = call.tool().orElseThrow();
-    return HttpCallRunner.execute(
-        transport.scope(call),
-        buildCall(tool, call),
-        RequestAuthorization.NONE,
-        body -> maskBody.apply(call, body));
+    var masker = maskerFor(call);
+    try {
+      return masker.mask(
+          HttpCallRunner.execute(
+              transport.scope(call),
+              buildCall(tool, call, masker),
+              RequestAuthorization.NONE,
+              body -> masker.mask(maskBody.apply(call, body))));
+    } catch (CallException e) {
+      throw new CallException(masker.mask(e.outcome()));
+    }
+  }
+
+  private SecretMasker maskerFor(Perform call) throws CallException {
+    return call.tool().orElseThrow().config().path("credential").isObject()
+        ? SecretMasker.forCall(secretStore, call)
+        : SecretMasker.empty(secretStore);
+  }
+
+  /** Adds the tool's credential to the headers or to the address, and returns the address. */
+  private URI addCredential(
+      ToolDefinition tool, URI uri, Map<String, List<String>> headers, SecretMasker masker)
+      throws CallException {
+    var declared = tool.config().path("credential");
+    if (declared.isObject()) {
+      return SecretCredential.addTo(declared, uri, headers, masker);
+    }
+    var configured = findCredential(tool);
+    return configured.isPresent() ? configured.get().addTo(uri, headers) : uri;
   }
 
   @Override
@@ -65,14 +95,18 @@ public final class HttpToolExecutor implements ToolExecutor {
     var uri = HttpToolProbe.address(call);
     var template = new ArgumentTemplate(call.arguments());
     var headers = HttpRequestEncoder.headers(template.fill(tool.config().path("headers")));
-    var credential = findCredential(tool);
-    if (credential.isPresent()) {
-      uri = credential.get().addTo(uri, headers);
+    var masker = maskerFor(call);
+    uri = addCredential(tool, uri, headers, masker);
+    try {
+      return masker.mask(
+          HttpToolProbe.execute(transport.scope(call), OutboundRequest.get(uri, headers)));
+    } catch (CallException e) {
+      throw new CallException(masker.mask(e.outcome()));
     }
-    return HttpToolProbe.execute(transport.scope(call), OutboundRequest.get(uri, headers));
   }
 
-  private PreparedHttpCall buildCall(ToolDefinition tool, Perform call) throws CallException {
+  private PreparedHttpCall buildCall(ToolDefinition tool, Perform call, SecretMasker masker)
+      throws CallException {
     var config = tool.config();
     var method = HttpRequestEncoder.method(config.path("method"));
     var template = new ArgumentTemplate(call.arguments());
@@ -100,11 +134,11 @@ public final class HttpToolExecutor implements ToolExecutor {
       bytes = Optional.of(HttpRequestEncoder.body(body.get(), headers));
     }
     var uri = HttpRequestEncoder.uri(address, query.isObject() ? query : Json.object());
-    var credential = findCredential(tool);
-    if (credential.isPresent()) {
-      uri = credential.get().addTo(uri, headers);
-    }
-    var secretHeaders = credential.map(it -> Set.of(it.header())).orElse(Set.of());
+    uri = addCredential(tool, uri, headers, masker);
+    var secretHeaders =
+        findCredential(tool)
+            .map(it -> Set.of(it.header()))
+            .orElse(SecretCredential.headerNames(config.path("credential")));
     return new PreparedHttpCall(
         method,
         uri,

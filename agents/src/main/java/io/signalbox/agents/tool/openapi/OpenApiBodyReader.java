@@ -35,12 +35,14 @@ record OpenApiBodyReader(
 
   BodyDefinition readVersion2(LocatedNode parameter) {
     var schema = parameter.node().has("schema") ? schemas.add(parameter.at("schema")) : "";
+    var declared = document.inheritedList(operation.node(), "consumes");
+    // A model needs the body's schema even if the document names no media type.
+    var types =
+        declared.isEmpty() && schemas.keepsDescriptions() ? List.of("application/json") : declared;
     return body(
         parameter.text("name"),
         parameter.node(),
-        document.inheritedList(operation.node(), "consumes").stream()
-            .map(type -> new BodyFormat(type, schema, Map.of()))
-            .toList());
+        types.stream().map(type -> new BodyFormat(type, schema, Map.of())).toList());
   }
 
   private static BodyDefinition body(String name, JsonNode node, List<BodyFormat> mediaTypes) {

@@ -12,6 +12,8 @@ import java.util.List;
  * @param version 2.0, 3.0 or 3.1, with an optional patch version
  */
 record OpenApiDocument(URI address, JsonNode root, String version) {
+  static final String UNUSABLE = "The OpenAPI document cannot be used: ";
+
   static OpenApiDocument of(URI address, JsonNode root) throws CallException {
     var swagger = root.path("swagger").asText("");
     var openapi = root.path("openapi").asText("");
@@ -50,7 +52,6 @@ record OpenApiDocument(URI address, JsonNode root, String version) {
   }
 
   static CallException unusable(String reason) {
-    return CallException.failed(
-        "configuration", 400, "The OpenAPI document cannot be used: " + reason);
+    return CallException.failed("configuration", 400, UNUSABLE + reason);
   }
 }

@@ -31,7 +31,7 @@ record OpenApiKeyReader(OpenApiDocument document) {
     return keys;
   }
 
-  private JsonNode schemes() {
+  JsonNode schemes() {
     return document.isVersion2()
         ? document.root().path("securityDefinitions")
         : document.root().path("components").path("securitySchemes");

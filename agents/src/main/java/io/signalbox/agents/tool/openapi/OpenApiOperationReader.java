@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.openapi;
 import io.signalbox.agents.tool.openapi.OpenApiRefResolver.LocatedNode;
 import io.signalbox.agents.tool.support.CallException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,27 @@ final class OpenApiOperationReader {
     var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     names.addAll(Set.of("Accept", "Content-Type", "Authorization"));
     return names;
+  }
+
+  /** Reads the operation with the descriptions of its schemas, whose references must resolve. */
+  OpenApiOperation readForTool(String id) throws CallException {
+    schemas.keepDescriptions();
+    var read = read(id);
+    for (var reference : schemas.unresolvedReferences()) {
+      document.refs().target(reference);
+    }
+    return read;
+  }
+
+  /** Returns the descriptions of the parameters, by location and name. */
+  Map<String, String> descriptions() throws CallException {
+    var descriptions = new HashMap<String, String>();
+    for (var it : declaredParameters()) {
+      descriptions.put(
+          it.text("in") + " " + it.text("name"),
+          OpenApiSchemaReader.description(it.node().path("description")));
+    }
+    return descriptions;
   }
 
   OpenApiOperation read(String id) throws CallException {

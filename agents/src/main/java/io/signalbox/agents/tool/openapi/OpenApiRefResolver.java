@@ -74,7 +74,8 @@ record OpenApiRefResolver(JsonNode root) {
     return new LocatedNode(pointer, root.at(pointer));
   }
 
-  private LocatedNode target(String ref) throws CallException {
+  /** Returns the target of a reference, and throws if it is external or missing. */
+  LocatedNode target(String ref) throws CallException {
     if (!ref.startsWith("#/")) {
       throw OpenApiDocument.unusable(
           "the reference '" + ref + "' leads out of the document; inline its target");

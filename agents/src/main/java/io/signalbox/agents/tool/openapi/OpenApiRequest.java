@@ -32,6 +32,7 @@ public final class OpenApiRequest {
 
   private final OpenApiOperation operation;
   private final JsonNode arguments;
+  private final boolean isTool;
   private final ArgumentCoercer values;
   private final List<String> errors = new ArrayList<>();
   private final Set<String> parameterNames = new LinkedHashSet<>();
@@ -43,7 +44,9 @@ public final class OpenApiRequest {
   private String path;
   private Optional<ByteString> body = Optional.empty();
 
-  private OpenApiRequest(OpenApiOperation operation, JsonNode arguments) throws CallException {
+  private OpenApiRequest(OpenApiOperation operation, JsonNode arguments, boolean isTool)
+      throws CallException {
+    this.isTool = isTool;
     this.operation = operation;
     this.arguments = arguments;
     this.values = new ArgumentCoercer(operation.schemas());
@@ -60,13 +63,24 @@ public final class OpenApiRequest {
   public static OpenApiRequest of(
       OpenApiOperation operation, JsonNode arguments, UnaryOperator<String> mask)
       throws CallException {
-    var request = new OpenApiRequest(operation, arguments);
+    return build(new OpenApiRequest(operation, arguments, false), mask);
+  }
+
+  /** Builds the request of an imported tool, which takes only the arguments of its schema. */
+  static OpenApiRequest ofTool(OpenApiOperation operation, JsonNode arguments)
+      throws CallException {
+    return build(new OpenApiRequest(operation, arguments, true), UnaryOperator.identity());
+  }
+
+  private static OpenApiRequest build(OpenApiRequest request, UnaryOperator<String> mask)
+      throws CallException {
+    var operation = request.operation;
     for (var parameter : operation.parameters()) {
       request.parameterNames.add(parameter.name());
       request.addParameter(parameter);
     }
     for (var parameter : IMPLICIT_HEADERS) {
-      if (!request.headers.containsKey(parameter.name())) {
+      if (!request.isTool && !request.headers.containsKey(parameter.name())) {
         request.addParameter(parameter);
       }
     }
@@ -108,8 +122,8 @@ public final class OpenApiRequest {
 
   /** Returns the argument for the parameter. Header names are matched case-insensitively. */
   private JsonNode argumentFor(OpenApiParameter parameter) {
-    var name = parameter.name();
-    if (!arguments.has(name) && parameter.location().equals("header")) {
+    var name = isTool ? parameter.schema() : parameter.name();
+    if (!isTool && !arguments.has(name) && parameter.location().equals("header")) {
       name =
           arguments
               .propertyStream()
@@ -162,7 +176,8 @@ public final class OpenApiRequest {
       return;
     }
     var definition = operation.body().get();
-    var argument = body(definition);
+    var argument =
+        isTool ? Optional.ofNullable(arguments.get(definition.name())) : body(definition);
     if (argument.isEmpty()) {
       if (definition.required()) {
         errors.add("/parameters/" + definition.name() + ": is required (the body)");

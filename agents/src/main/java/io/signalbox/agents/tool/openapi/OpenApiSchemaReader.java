@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,7 @@ final class OpenApiSchemaReader {
   private static final Set<String> TYPES =
       Set.of("string", "number", "integer", "boolean", "array", "object", "null");
   private static final int MAX_DEPTH = 8;
+  private static final int MAX_DESCRIPTION_LENGTH = 300;
 
   /** The approximate memory of a converted schema. */
   private static final int SCHEMA_BYTES = 256;
@@ -40,6 +42,8 @@ final class OpenApiSchemaReader {
   private final boolean version31;
   private final ObjectNode converted = Json.object();
   private final Map<String, String> namesByPointer = new HashMap<>();
+  private final List<String> unresolved = new ArrayList<>();
+  private boolean keepsDescriptions;
   private final Queue<OpenApiRefResolver.LocatedNode> pending = new ArrayDeque<>();
 
   /**
@@ -50,6 +54,24 @@ final class OpenApiSchemaReader {
   OpenApiSchemaReader(OpenApiRefResolver refs, boolean version31) {
     this.refs = refs;
     this.version31 = version31;
+  }
+
+  /** Keeps descriptions and leaves out read-only properties, for schemas that a model reads. */
+  void keepDescriptions() {
+    keepsDescriptions = true;
+  }
+
+  boolean keepsDescriptions() {
+    return keepsDescriptions;
+  }
+
+  static String description(JsonNode value) {
+    return DocumentOperationsReader.shorten(value.asText(""), MAX_DESCRIPTION_LENGTH);
+  }
+
+  /** Returns the references that lead out of the document or have no target. */
+  List<String> unresolvedReferences() {
+    return List.copyOf(unresolved);
   }
 
   /** Registers a schema for conversion and returns its name. */
@@ -102,7 +124,9 @@ final class OpenApiSchemaReader {
     var result = Json.object();
     if (source.path("$ref").isTextual()) {
       refs.find(source.path("$ref").asText())
-          .ifPresent(it -> result.put("$ref", OperationSchemas.REFERENCE_PREFIX + add(it)));
+          .ifPresentOrElse(
+              it -> result.put("$ref", OperationSchemas.REFERENCE_PREFIX + add(it)),
+              () -> unresolved.add(source.path("$ref").asText()));
       if (!version31) {
         return isNullable(source) ? orNull(result) : result;
       }
@@ -139,7 +163,10 @@ final class OpenApiSchemaReader {
           result.set(name, convert(value, Set.of()));
       case "properties", "patternProperties", "dependentSchemas" -> {
         var all = result.putObject(name);
-        value.properties().forEach(it -> all.set(it.getKey(), convert(it.getValue(), Set.of())));
+        value
+            .propertyStream()
+            .filter(it -> !keepsDescriptions || !isReadOnly(it.getValue()))
+            .forEach(it -> all.set(it.getKey(), convert(it.getValue(), Set.of())));
       }
       case "required" -> {
         if (value.isArray()) {
@@ -173,6 +200,11 @@ final class OpenApiSchemaReader {
           "maxContains" -> {
         if (value.isNumber()) {
           result.set(name, value);
+        }
+      }
+      case "description" -> {
+        if (keepsDescriptions && value.isTextual()) {
+          result.put(name, description(value));
         }
       }
       case "uniqueItems" -> result.put(name, YamlScalars.toBoolean(value, false));

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -106,6 +107,19 @@ final class OpenApiSource {
         visitor.visitValue(pointer, parser);
         parser.skipChildren();
       }
+    }
+  }
+
+  /** Parses the whole document. */
+  JsonNode tree() throws CallException {
+    if (UntrustedJson.estimateNodes(json) > UntrustedJson.MAX_TOKENS) {
+      throw OpenApiDocument.unusable(
+          "it has more than " + UntrustedJson.MAX_TOKENS + " names and values");
+    }
+    try {
+      return tree(0, json.length);
+    } catch (IOException e) {
+      throw OpenApiDocument.unusable("it cannot be read: " + e.getClass().getSimpleName());
     }
   }
 

@@ -1,13 +1,16 @@
 package io.signalbox.http.rest.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
+import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.SingleTaskRunner;
@@ -16,8 +19,10 @@ import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolCircuitBreakerConfig;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -26,9 +31,12 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The routes for declaring, reading and calling tools. */
 public final class ToolRoutes {
@@ -36,22 +44,39 @@ public final class ToolRoutes {
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "probe", "fail");
 
+  /** The kinds of tool that are not stored through this route, and how to change them. */
+  private static final Map<String, String> KIND_OWNERS =
+      Map.of(
+          "mcp", "is mcp; change the tool under 'tools' with PUT /v1/mcp-servers/NAME",
+          "openapi",
+              "is openapi; change the tool under 'tools' with PUT /v1/openapi-services/NAME");
+
   /** The fields in which workflows and MCP servers take credentials, and tools do not. */
   private static final List<String> IGNORED_CONFIG = List.of("authentication", "secrets");
 
   private static final String CREDENTIAL_REMEDY =
-      "configure the credential under signalbox.agents.tools.credentials and name it in"
+      "set config.credential to {secret: NAME}, or"
+          + " configure the credential under signalbox.agents.tools.credentials and name it in"
           + " config.credential";
+  private static final Pattern FIXED_ORIGIN = Pattern.compile("https?://[^/?#{}]+([/?#].*)?");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private final ModuleClients modules;
   private final NamedResourceHandler tools;
   private final SingleTaskRunner taskRunner;
+  private final SecretUseCheck secrets;
   private final ToolHealth.Source toolHealth;
+  private final Map<String, String> missingCredentials;
 
   public ToolRoutes(
-      ModuleClients modules, SingleTaskRunner taskRunner, ToolHealth.Source toolHealth) {
+      ModuleClients modules,
+      SingleTaskRunner taskRunner,
+      ToolHealth.Source toolHealth,
+      Map<String, String> missingCredentials,
+      SecretUseCheck secrets) {
+    this.secrets = secrets;
+    this.missingCredentials = Map.copyOf(missingCredentials);
     this.modules = modules;
     this.toolHealth = toolHealth;
     this.tools = new NamedResourceHandler(modules, "tool");
@@ -60,12 +85,26 @@ public final class ToolRoutes {
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.get("/v1/tools", tools::list),
+        HttpEndpoint.get("/v1/tools", this::list),
         HttpEndpoint.get("/v1/tools/{name}", this::get),
         HttpEndpoint.put("/v1/tools/{name}", this::put),
         HttpEndpoint.delete("/v1/tools/{name}", tools::delete),
         HttpEndpoint.post("/v1/tools/{name}/call", this::call)
             .requiresPermission("tool:{name}:call"));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiCall call) {
+    return tools
+        .findPage(call)
+        .thenApply(
+            page -> ListResponses.resources(call, page.items(), this::toJson, page.nextCursor()));
+  }
+
+  private ObjectNode toJson(CatalogResource tool) {
+    ObjectNode json = NamedResourceHandler.toJson(tool);
+    Optional.ofNullable(missingCredentials.get(tool.name()))
+        .ifPresent(it -> json.put("missingCredentials", it));
+    return json;
   }
 
   /** Returns the tool together with its health on the responding node. */
@@ -75,7 +114,7 @@ public final class ToolRoutes {
         .find(call, name)
         .thenApply(
             resource -> {
-              ObjectNode json = NamedResourceHandler.toJson(resource);
+              ObjectNode json = toJson(resource);
               if (json.path("config").has("authentication")) {
                 json.put(
                     "notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
@@ -89,7 +128,13 @@ public final class ToolRoutes {
     String name = ResourceNames.requireValid("tool", call.path("name"));
     return tools
         .readDefinition(call, name)
-        .thenCompose(fields -> store(call, parseTool(name, fields)));
+        .thenApply(fields -> parseTool(name, fields))
+        .thenCompose(
+            tool -> secrets.require(call, secretsOf(tool)).thenCompose(_ -> store(call, tool)));
+  }
+
+  private static List<String> secretsOf(ToolDefinition tool) {
+    return Stream.ofNullable(tool.config().at("/credential/secret").textValue()).toList();
   }
 
   private CompletionStage<ApiResponse> store(ApiCall call, ToolDefinition tool) {
@@ -107,6 +152,7 @@ public final class ToolRoutes {
     NamedResourceHandler.validateCommonFields(fields, name);
     fields.ignore("health", "notice");
     fields.requiredText("kind");
+    fields.text("kind").map(KIND_OWNERS::get).ifPresent(it -> fields.addError("kind", it));
     String kind = fields.choice("kind", KINDS);
     String description = fields.requiredText("description");
     JsonNode parameters = fields.object("parameters").orElseGet(() -> defaultParameters(kind));
@@ -127,6 +173,7 @@ public final class ToolRoutes {
         configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
       }
     }
+    validateCredential(configFields, kind);
     if (kind.equals("sql")) {
       configFields.requiredText("datasource");
       configFields.requiredText("query");
@@ -156,6 +203,35 @@ public final class ToolRoutes {
         taint,
         circuitBreaker,
         connector);
+  }
+
+  /** A credential is the name of one in the settings, or an object that names a secret. */
+  private static void validateCredential(JsonFieldReader config, String kind) {
+    JsonNode credential = config.any("credential").orElseGet(NullNode::getInstance);
+    if (credential.isNull() || credential.isTextual()) {
+      return;
+    }
+    if (!credential.isObject() || !kind.equals("http")) {
+      config.addError(
+          "credential",
+          "must be the name of a configured credential; an http tool also takes {secret: NAME}");
+      return;
+    }
+    JsonFieldReader fields = config.openObject("credential");
+    fields.requiredText("secret");
+    var _ = CredentialPlacement.parse(fields);
+    credential
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(it -> !List.of("secret", "scheme", "keyName").contains(it))
+        .forEach(it -> fields.addError(it, "is not a known field; use secret, scheme and keyName"));
+    JsonNode probe = config.any("probe").orElseGet(Json::object);
+    for (String url :
+        List.of(config.any("url").map(JsonNode::asText).orElse(""), probe.path("url").asText())) {
+      if (!url.isEmpty() && !FIXED_ORIGIN.matcher(url).matches()) {
+        config.addError("credential", "cannot be sent to an address whose host is a placeholder");
+      }
+    }
   }
 
   private static JsonNode defaultParameters(String kind) {

@@ -40,11 +40,18 @@ public final class DefinitionCredentials {
   /** The fields of each kind that may hold a credential within their text. */
   private static final Map<String, List<String>> TEXTS =
       Map.of(
-          "tool", List.of("description"),
-          "mcp-server", List.of("url", "command", "description", "trouble"),
-          "agent", List.of("role", "goal", "instructions"),
-          "channel", List.of("config"),
-          "knowledge", List.of("urls", "sources", "documents"));
+          "tool",
+          List.of("description"),
+          "mcp-server",
+          List.of("url", "command", "description", "trouble"),
+          "agent",
+          List.of("role", "goal", "instructions"),
+          "channel",
+          List.of("config"),
+          "openapi-service",
+          List.of("url", "baseUrl", "description"),
+          "knowledge",
+          List.of("urls", "sources", "documents"));
 
   private static final List<String> DESTINATIONS =
       List.of("/kind", "/connector", "/command", "/url", "/config/url", "/config/probe/url");
@@ -161,10 +168,12 @@ public final class DefinitionCredentials {
   private static String remedy(String kind) {
     return switch (kind) {
       case "tool" ->
-          "configure it as signalbox.agents.tools.credentials.NAME { origin = ..., value = ... },"
+          "store it with PUT /v1/secrets/NAME and set config.credential to {secret: NAME}, or"
+              + " configure it as signalbox.agents.tools.credentials.NAME { origin = ..., value = ... },"
               + " with header = Authorization for a header or query = api_key for a query parameter,"
               + " and set config.credential to NAME";
       case "mcp-server" -> "name the credential's secret under 'secrets' instead";
+      case "openapi-service" -> "name it under 'secret', or upload the document";
       default -> "remove the credential";
     };
   }

@@ -1,0 +1,203 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code import-openapi} command, which turns the operations of an OpenAPI document into tools.
+ * For a stored service it keeps every setting that no option replaces.
+ */
+@CommandLine.Command(
+    name = "import-openapi",
+    description = "Import the operations of an OpenAPI document as tools.")
+final class ImportOpenApiCommand extends ServerCommand {
+  private static final String PATH = "/v1/openapi-services/";
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service.")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE|URL",
+      description = "The document in JSON or YAML. Use - for standard input.")
+  private String source = "";
+
+  @Option(
+      names = "--operations",
+      split = ",",
+      paramLabel = "OPERATION",
+      description = "Ids, patterns such as 'list*', or the risks read, write and destructive.")
+  private List<String> operations = new ArrayList<>();
+
+  @Option(names = "--base-url", paramLabel = "URL", description = "The address of the service.")
+  private Optional<String> baseUrl = Optional.empty();
+
+  @Option(names = "--secret", paramLabel = "NAME", description = "The secret for the calls.")
+  private Optional<String> secret = Optional.empty();
+
+  @Option(
+      names = "--scheme",
+      paramLabel = "SCHEME",
+      description = "How to send the secret: bearer, basic, header:NAME or query:NAME.")
+  private Optional<String> scheme = Optional.empty();
+
+  @Option(
+      names = "--require-approval",
+      split = ",",
+      paramLabel = "OPERATION",
+      description = "The operations whose calls need approval, written as for --operations.")
+  private List<String> guarded = new ArrayList<>();
+
+  @Option(
+      names = "--approvers",
+      split = ",",
+      paramLabel = "APPROVER",
+      description = "The approvers as role:NAME or user:ID. The default is role:admin.")
+  private List<String> approvers = new ArrayList<>();
+
+  @Option(names = "--dry-run", description = "Show the operations and changes, and store nothing.")
+  private boolean dryRun;
+
+  @Override
+  int execute(GatewayClient client) throws CliException {
+    if (guarded.isEmpty() && !approvers.isEmpty()) {
+      throw CliException.local(
+          "--approvers has no effect without --require-approval.",
+          "Name the operations, for example --require-approval write,destructive.");
+    }
+    Optional<ObjectNode> stored = findStored(client);
+    ObjectNode service = settings(stored.orElseGet(CliJson::object));
+    ObjectNode preview = (ObjectNode) client.post(PATH + "preview", service);
+    choose(service, new OpenApiSelection(preview), stored.isPresent());
+    service.set("documentDigest", preview.get("documentDigest"));
+    JsonNode saved =
+        dryRun ? CliJson.object() : client.put(PATH + CliPathEncoder.encode(name), service);
+    if (isJsonOutput()) {
+      preview.put("saved", !dryRun);
+      printJson(dryRun ? preview : preview.set("service", saved));
+    } else {
+      printOperations(preview);
+      printChanges(preview.path("changes"));
+      printResult(service, preview, saved);
+    }
+    return 0;
+  }
+
+  private Optional<ObjectNode> findStored(GatewayClient client) throws CliException {
+    try {
+      return Optional.of((ObjectNode) client.get(PATH + CliPathEncoder.encode(name)));
+    } catch (CliException e) {
+      if (e.status() == 404) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private ObjectNode settings(ObjectNode service) throws CliException {
+    service.put("name", name).remove(List.of("document", "url", "documentDigest"));
+    if (source.matches("https?://.*")) {
+      service.put("url", source);
+    } else {
+      service.put("document", InputReader.readFile(source));
+    }
+    baseUrl.ifPresent(it -> service.put("baseUrl", it));
+    secret.ifPresent(it -> service.put("secret", it));
+    if (scheme.isPresent()) {
+      String[] parts = scheme.get().split(":", 2);
+      service.put("scheme", parts[0]).remove("keyName");
+      if (parts.length > 1) {
+        service.put("keyName", parts[1]);
+      }
+    }
+    return service;
+  }
+
+  /** Writes the chosen operations and their approvers to the service and to the preview. */
+  private void choose(ObjectNode service, OpenApiSelection selection, boolean isStored)
+      throws CliException {
+    List<String> chosen = selection.operations(operations, isStored);
+    chosen.forEach(service.putArray("operations")::add);
+    ObjectNode rules = service.withObjectProperty("tools").retain(chosen);
+    for (String id :
+        selection.select(
+            guarded, "--require-approval", it -> chosen.contains(OpenApiSelection.id(it)))) {
+      ObjectNode rule = rules.withObjectProperty(id);
+      if (!approvers.isEmpty() || rule.path("approvers").isEmpty()) {
+        (approvers.isEmpty() ? List.of("role:admin") : approvers)
+            .forEach(rule.putArray("approvers")::add);
+      }
+    }
+    for (JsonNode operation : selection.preview().path("operations")) {
+      String id = OpenApiSelection.id(operation);
+      ((ObjectNode) operation).put("chosen", chosen.contains(id));
+      if (!rules.path(id).path("approvers").isEmpty()) {
+        ((ObjectNode) operation).set("approvers", rules.path(id).get("approvers"));
+      }
+    }
+  }
+
+  private void printOperations(JsonNode preview) {
+    TextTable table = new TextTable("OPERATION", "REQUEST", "RISK", "TOOL", "APPROVERS");
+    for (JsonNode it : preview.path("operations")) {
+      boolean isChosen = it.path("chosen").asBoolean();
+      if (isChosen || (dryRun && !it.has("unsupported"))) {
+        table.row(
+            it.path("id").asText(),
+            it.path("method").asText() + " " + it.path("path").asText(),
+            it.path("risk").asText(),
+            isChosen ? it.path("tool").asText() : "(not chosen)",
+            it.path("approvers")
+                .valueStream()
+                .map(JsonNode::asText)
+                .collect(Collectors.joining(", ")));
+      }
+    }
+    table.print(out);
+    for (JsonNode it : preview.path("operations")) {
+      if (it.has("unsupported")) {
+        printNote("unsupported", it.path("id").asText() + ": " + it.path("unsupported").asText());
+      }
+    }
+  }
+
+  private void printChanges(JsonNode changes) {
+    changes.path("added").forEach(it -> printNote("new in the document", it.asText()));
+    changes.path("removed").forEach(it -> printNote("removed from the document", it.asText()));
+    for (JsonNode it : changes.path("changed")) {
+      it.path("details")
+          .forEach(detail -> printNote("changed", it.path("id").asText() + ": " + detail.asText()));
+    }
+  }
+
+  private void printResult(JsonNode service, JsonNode preview, JsonNode saved) {
+    saved.path("warnings").forEach(it -> printNote("warning", it.path("message").asText()));
+    if (!service.has("secret")
+        && preview
+            .path("operations")
+            .valueStream()
+            .anyMatch(it -> it.path("chosen").asBoolean() && it.has("security"))) {
+      printNote("warning", "The document requires a credential. Name one with --secret.");
+    }
+    int count = service.path("operations").size();
+    String summary =
+        "%s with %d %s for %s"
+            .formatted(
+                name,
+                count,
+                count == 1 ? "tool" : "tools",
+                preview.path("baseUrl").asText("an unknown address; set --base-url"));
+    out.println(dryRun ? "would import" : AnsiStyle.GREEN.apply("imported"), " ", summary);
+  }
+
+  private void printNote(String label, String text) {
+    out.println(AnsiStyle.YELLOW.apply(label), " ", text);
+  }
+}

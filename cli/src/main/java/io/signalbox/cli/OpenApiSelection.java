@@ -1,0 +1,66 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses operations from a preview. A selector is an operation's id, a pattern with {@code *}, or
+ * one of the risks {@code read}, {@code write} and {@code destructive}.
+ */
+record OpenApiSelection(JsonNode preview) {
+
+  /**
+   * Returns the ids to import. Without selectors, a new service gets all supported operations, and
+   * a stored service keeps its own.
+   */
+  List<String> operations(List<String> selectors, boolean isStored) throws CliException {
+    if (selectors.isEmpty()) {
+      return ids(it -> isSupported(it) && (!isStored || it.path("chosen").asBoolean()));
+    }
+    // An unsupported operation that is named exactly is kept, so that the server explains it.
+    return select(selectors, "--operations", it -> isSupported(it) || selectors.contains(id(it)));
+  }
+
+  /** Returns the candidates that the selectors match. Each selector must match at least one. */
+  List<String> select(List<String> selectors, String option, Predicate<JsonNode> isCandidate)
+      throws CliException {
+    for (String selector : selectors) {
+      if (ids(isCandidate.and(it -> matches(selector, it))).isEmpty()) {
+        throw CliException.local(
+            "'" + selector + "' in " + option + " matches no operation that is imported.",
+            "Run the command with --dry-run and without " + option + " to list the operations.");
+      }
+    }
+    return ids(isCandidate.and(it -> selectors.stream().anyMatch(one -> matches(one, it))));
+  }
+
+  private boolean matches(String selector, JsonNode operation) {
+    if (!ids(it -> id(it).equals(selector)).isEmpty()) {
+      return id(operation).equals(selector);
+    }
+    String pattern =
+        Stream.of(selector.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+    return selector.equals(operation.path("risk").asText()) || id(operation).matches(pattern);
+  }
+
+  private List<String> ids(Predicate<JsonNode> filter) {
+    return preview
+        .path("operations")
+        .valueStream()
+        .filter(filter)
+        .map(OpenApiSelection::id)
+        .toList();
+  }
+
+  static String id(JsonNode operation) {
+    return operation.path("id").asText();
+  }
+
+  private static boolean isSupported(JsonNode operation) {
+    return !operation.has("unsupported");
+  }
+}

@@ -1,0 +1,37 @@
+package io.signalbox.protocol.openapi;
+
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An administrator's overrides for one operation of a service.
+ *
+ * @param name the tool's name after the service's prefix
+ */
+public record OpenApiToolRule(
+    Optional<String> name,
+    Optional<String> description,
+    Optional<ToolRisk> risk,
+    Optional<OnUnknownOutcome> onUnknownOutcome,
+    Optional<Duration> timeout,
+    List<String> approvers,
+    Optional<ApprovalPolicy> approval) {
+  /** No overrides. */
+  public static final OpenApiToolRule NONE =
+      new OpenApiToolRule(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          Optional.empty());
+
+  public OpenApiToolRule {
+    approvers = List.copyOf(approvers);
+  }
+}

@@ -1,0 +1,154 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.openapi.OpenApiService;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stores an imported service, its document and its tools in one transaction. The document has a
+ * table of its own, because every node loads all of a tenant's resources after each change.
+ */
+final class OpenApiServiceRepository {
+  private OpenApiServiceRepository() {}
+
+  static CatalogReply put(
+      Connection connection, CatalogCommand.PutOpenApiService it, Set<String> builtins)
+      throws SQLException {
+    ResourceRepository.lock(connection, it.tenant(), OpenApiService.KIND, "", it.name());
+    Set<String> stale = toolNames(connection, it.tenant(), it.name());
+    List<String> names = it.tools().stream().map(ToolDefinition::name).sorted().toList();
+    // All tools are locked before the first write locks the tenant's revision.
+    for (String name : new TreeSet<>(Stream.concat(names.stream(), stale.stream()).toList())) {
+      ResourceRepository.lock(connection, it.tenant(), "tool", "", name);
+    }
+    for (String name : names) {
+      if (!stale.contains(name)
+          && (builtins.contains(name)
+              || InternalTools.find(name).isPresent()
+              || findTool(connection, it.tenant(), name).isPresent())) {
+        return new CatalogReply.Refused(
+            new Refusal.Conflict(
+                "Another tool is already called %s. Give the service another name or prefix."
+                    .formatted(name)));
+      }
+    }
+    for (ToolDefinition tool : it.tools()) {
+      ResourceRepository.put(connection, it.tenant(), "tool", tool.name(), Json.tree(tool));
+      stale.remove(tool.name());
+    }
+    for (String name : stale) {
+      ResourceRepository.delete(connection, it.tenant(), "tool", name);
+    }
+    ResourceRows.update(
+        connection,
+        "insert into openapi_document (tenant, service, document) values (?, ?, ?)"
+            + " on conflict (tenant, service) do update set document = excluded.document"
+            + " where openapi_document.document <> excluded.document",
+        it.tenant(),
+        it.name(),
+        it.document().toString());
+    return ResourceRepository.put(
+        connection, it.tenant(), OpenApiService.KIND, it.name(), it.body());
+  }
+
+  static CatalogReply find(Connection connection, String tenant, String name) throws SQLException {
+    ResourceRepository.lock(connection, tenant, OpenApiService.KIND, "", name);
+    Optional<CatalogResource> service =
+        ResourceRepository.findLatest(connection, tenant, OpenApiService.KIND, "", name);
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select document from openapi_document where tenant = ? and service = ?")) {
+      ResourceRows.bind(statement, tenant, name);
+      try (ResultSet row = statement.executeQuery()) {
+        return service.isPresent() && row.next()
+            ? new CatalogReply.PinnedService(
+                service.get(), Sql.parseJson(row.getString(1), JsonNode.class))
+            : ResourceRepository.notFound("There is no OpenAPI service '" + name + "'.");
+      }
+    }
+  }
+
+  /** Deletes a resource. A service is deleted with its tools, and its tools only with it. */
+  static CatalogReply deleteResource(Connection connection, CatalogCommand.Delete it)
+      throws SQLException {
+    Database.Work<CatalogReply> plain =
+        _ -> ResourceRepository.delete(connection, it.tenant(), it.kind(), it.name());
+    return switch (it.kind()) {
+      case OpenApiService.KIND -> delete(connection, it.tenant(), it.name());
+      case "tool" -> unlessImported(connection, it.tenant(), it.name(), plain);
+      default -> plain.execute(connection);
+    };
+  }
+
+  private static CatalogReply delete(Connection connection, String tenant, String name)
+      throws SQLException {
+    ResourceRepository.lock(connection, tenant, OpenApiService.KIND, "", name);
+    Set<String> tools = toolNames(connection, tenant, name);
+    for (String tool : tools) {
+      ResourceRepository.lock(connection, tenant, "tool", "", tool);
+    }
+    for (String tool : tools) {
+      ResourceRepository.delete(connection, tenant, "tool", tool);
+    }
+    ResourceRows.update(
+        connection, "delete from openapi_document where tenant = ? and service = ?", tenant, name);
+    return ResourceRepository.delete(connection, tenant, OpenApiService.KIND, name);
+  }
+
+  /** Makes a change to one tool, unless the tool belongs to a service. */
+  static CatalogReply unlessImported(
+      Connection connection, String tenant, String tool, Database.Work<CatalogReply> change)
+      throws SQLException {
+    ResourceRepository.lock(connection, tenant, "tool", "", tool);
+    Optional<String> service =
+        findTool(connection, tenant, tool)
+            .filter(it -> it.body().path("kind").asText().equals(OpenApiService.TOOL_KIND))
+            .map(it -> it.body().at("/config/service").asText());
+    return service.isEmpty()
+        ? change.execute(connection)
+        : new CatalogReply.Refused(
+            new Refusal.Conflict(
+                "The tool %s belongs to an OpenAPI service. Change it with PUT /v1/openapi-services/%s."
+                    .formatted(tool, service.get())));
+  }
+
+  private static Optional<CatalogResource> findTool(
+      Connection connection, String tenant, String name) throws SQLException {
+    return ResourceRepository.findLatest(connection, tenant, "tool", "", name);
+  }
+
+  private static Set<String> toolNames(Connection connection, String tenant, String service)
+      throws SQLException {
+    return ResourceRows.query(
+            connection,
+            "select"
+                + ResourceRows.COLUMNS
+                + "from resource r where tenant = ? and kind = 'tool' and deleted_at is null"
+                + CatalogPager.ONLY_LATEST,
+            tenant)
+        .stream()
+        .map(ResourceRows.Row::resource)
+        .filter(it -> it.body().path("kind").asText().equals(OpenApiService.TOOL_KIND))
+        .filter(it -> it.body().at("/config/service").asText().equals(service))
+        .map(CatalogResource::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}
