@@ -30,6 +30,8 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path == "/stats":
             self.respond(json.dumps(stats))
+        elif self.path == "/v1/models":
+            self.respond(json.dumps({"data": [{"id": "demo"}]}))
         elif order := re.fullmatch(r"/orders/(\d+)", self.path):
             self.respond(json.dumps({"order": order[1], "amount": 250}))
         else:

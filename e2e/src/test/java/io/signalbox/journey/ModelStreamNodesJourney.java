@@ -65,6 +65,24 @@ class ModelStreamNodesJourney {
         .expect(201);
   }
 
+  @Test
+  @Order(0)
+  void aStoredProviderAndItsChangesApplyAtOnceOnTheExecutingNode() throws Exception {
+    for (String path : List.of("/first", "/second", "/third")) {
+      provider.on(path, _ -> StubOpenAiModel.says("stored"));
+      api()
+          .put("/v1/providers/own", "{kind: openai, baseUrl: '" + provider.url() + path + "'}")
+          .expect(201);
+      api().put("/v1/model-routes" + path, "models: [{model: own/m}]").expect(201);
+
+      api()
+          .post(CHAT, "{model: route" + path + ", messages: [{role: user, content: hi}]}")
+          .expect(200);
+
+      assertThat(provider.received(path)).hasSize(1);
+    }
+  }
+
   /** A failed test may leave a node stopped, and the later tests would only wait for it. */
   @BeforeEach
   void requireAllNodes() throws Exception {

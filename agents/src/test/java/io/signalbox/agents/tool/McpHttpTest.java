@@ -7,16 +7,23 @@ import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpSessionClient;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.apache.pekko.util.ByteString;
@@ -109,6 +116,48 @@ class McpHttpTest {
   private static Outcome.Failed failed(Outcome outcome) {
     assertThat(outcome).isInstanceOf(Outcome.Failed.class);
     return (Outcome.Failed) outcome;
+  }
+
+  @Test
+  void aChangedStoredSecretOpensANewConnectionAndIsMasked() {
+    Map<String, StoredSecret> stored = new ConcurrentHashMap<>();
+    ToolSettings settings =
+        ToolExecutionHarness.settings("", Optional.empty())
+            .withStored(TenantConnectionSource.of(_ -> new TenantConnections(stored, Map.of())));
+    try (StubHttpService server =
+            StubHttpService.of(it -> answer(it, n -> error(200, -32602, "got stored-value-" + n)));
+        McpConnectionPool servers =
+            McpConnectionPool.open(
+                settings.mcp(),
+                settings.secrets(),
+                settings.tokens(),
+                settings.http(),
+                settings.egress(),
+                McpSessionClient.none());
+        ToolExecutorRegistry toolbox =
+            ToolExecutorRegistry.open(
+                settings, servers, _ -> new Outcome.Unknown(""), InstantSource.system())) {
+      ObjectNode config = Json.object().put("server", "test").put("tool", "do");
+      config.put("pin", McpPins.digest(offered()));
+      config.set(
+          "reach",
+          Json.tree(
+              new McpTransportConfig.Http(
+                  server.url() + "/mcp", Map.of(), Map.of("X-Key", "key"), Optional.empty())));
+      ToolDefinition tool =
+          ToolExecutionHarness.tool(
+              "mcp", ToolRisk.READ, OnUnknownOutcome.ASK, "{}", config.toString());
+      for (String version : List.of("1", "2")) {
+        String value = "stored-value-" + version;
+        stored.put("key", new StoredSecret(version, Optional.of(new SecretValue(value))));
+
+        Outcome outcome =
+            toolbox.execute(ToolExecutionHarness.order(Perform.Mode.SEND, tool, "{}"));
+
+        assertThat(failed(outcome).detail()).isEqualTo("got __secret.key__");
+        assertThat(server.received().getLast().headers().toString()).contains(value);
+      }
+    }
   }
 
   @Test

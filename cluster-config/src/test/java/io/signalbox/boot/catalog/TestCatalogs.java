@@ -14,11 +14,16 @@ public final class TestCatalogs {
   private TestCatalogs() {}
 
   public static Catalog open(Database database, List<ToolDefinition> builtins) {
+    return open(database, builtins, ContentKeyStore.disabled());
+  }
+
+  public static Catalog open(
+      Database database, List<ToolDefinition> builtins, ContentKeyStore keys) {
     return Catalog.open(
         database,
         builtins,
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunInterpreter.Bounds.STANDARD),
-        ContentKeyStore.disabled());
+        keys);
   }
 }

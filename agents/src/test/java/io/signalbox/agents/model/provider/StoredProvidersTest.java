@@ -1,0 +1,250 @@
+package io.signalbox.agents.model.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.secrets.TestSecrets;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how stored providers are resolved, priced, checked and probed. */
+@Timeout(60)
+class StoredProvidersTest {
+  private static final EgressSettings LOCAL =
+      new EgressSettings(List.of("*"), List.of(), true, Set.of());
+  private static final EgressSettings PUBLIC =
+      new EgressSettings(List.of("*"), List.of(), false, Set.of());
+  private static final String ANSWER =
+      "{\"choices\": [{\"finish_reason\": \"stop\", \"message\": {\"content\": \"hi\"}}]}";
+
+  private final StubProviderServer server = new StubProviderServer();
+  private final Map<String, TenantConnections> tenants = new ConcurrentHashMap<>();
+  private final SecretStore secrets =
+      TestSecrets.of(
+          Map.of(),
+          TenantConnectionSource.of(it -> tenants.getOrDefault(it, TenantConnections.NONE)));
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private ProviderDefinition provider(String name, String kind, String path, String secret) {
+    return new ProviderDefinition(
+        name,
+        kind,
+        Optional.of(server.at(path).toString()),
+        Optional.of(secret).filter(it -> !it.isEmpty()),
+        List.of(),
+        Map.of());
+  }
+
+  private void store(ProviderDefinition provider, String key) {
+    StoredSecret secret = new StoredSecret("1", Optional.of(new SecretValue(key)));
+    tenants.put(
+        "acme", new TenantConnections(Map.of("key", secret), Map.of(provider.name(), provider)));
+  }
+
+  private ModelDispatcher dispatcher(String settings, EgressSettings egress) {
+    return ModelDispatcher.of(
+        ModelsSettings.from(ProviderCalls.settings(settings)), egress, secrets);
+  }
+
+  private NodeConnectionDirectory directory(EgressSettings egress) {
+    return new NodeConnectionDirectory(
+        ModelsSettings.from(ProviderCalls.settings("")),
+        dispatcher("", egress).providers(),
+        secrets,
+        new EgressGuard(egress));
+  }
+
+  private static ProviderResult ask(ModelDispatcher models, String tenant, String model) {
+    ProviderCall call =
+        ProviderCalls.call(
+            model, ModelApi.CHAT, "{'messages': [{'role': 'user', 'content': 'hi'}]}");
+    return models.forward(
+        new ProviderCall(
+            tenant, model, call.request(), call.identity(), call.timeouts(), call.live()));
+  }
+
+  private static ModelAnswer.Failed failure(ProviderResult result) {
+    return ProviderCalls.failed(result).failure();
+  }
+
+  private ConnectionDirectory.TestResult probe(String kind, String path) {
+    store(provider("own", kind, path, "key"), "the-stored-key");
+    return directory(LOCAL).test("acme", "own", Optional.empty()).orElseThrow();
+  }
+
+  @Test
+  void aStoredProviderInheritsNoKeyAndBelongsToOneTenant() {
+    ModelDispatcher models = dispatcher("openai.api-key = the-operators-key", LOCAL);
+    store(provider("own", "openai", "/v1", ""), "unused");
+    server.willAnswer(200, ANSWER);
+
+    ProviderCalls.answered(ask(models, "acme", "own/m"));
+
+    assertThat(server.got.remove().headers()).doesNotContainKey("Authorization");
+    assertThat(failure(ask(models, "globex", "own/m")).status()).isEqualTo(404);
+  }
+
+  @Test
+  void aProviderInTheSettingsTakesPrecedence() {
+    store(provider("openai", "openai", "/stored", "key"), "the-stored-key");
+    server.willAnswer(200, ANSWER);
+
+    ask(dispatcher("openai.base-url = \"" + server.at("/file") + "\"", LOCAL), "acme", "openai/m");
+
+    assertThat(server.got.remove().path()).startsWith("/file");
+  }
+
+  @Test
+  void aCallInFlightSurvivesTheDeletionOfItsProvider() throws Exception {
+    ModelDispatcher models = dispatcher("", LOCAL);
+    store(provider("own", "openai", "/v1", "key"), " the-stored-key ");
+    var call = Blocking.runOnVirtualThread(() -> ask(models, "acme", "own/m"));
+    assertThat(server.got.take().headers()).containsEntry("Authorization", "Bearer the-stored-key");
+
+    tenants.clear();
+    assertThat(failure(ask(models, "acme", "own/m")).status()).isEqualTo(404);
+    server.willAnswer(200, ANSWER);
+
+    ProviderCalls.answered(call.get());
+  }
+
+  @Test
+  void aKeyThatIsMissingOrIllegalInAHeaderIsNotSent() {
+    ModelDispatcher models = dispatcher("", LOCAL);
+    store(provider("own", "openai", "/v1", "key"), "first-line\nsecond-line");
+    assertThat(failure(ask(models, "acme", "own/m")).detail())
+        .contains("line break")
+        .doesNotContain("first-line");
+    store(provider("own", "openai", "/v1", "absent"), "unused");
+    assertThat(failure(ask(models, "acme", "own/m")).errorCode())
+        .isEqualTo(ErrorCode.SECRET_MISSING);
+    assertThat(server.got).isEmpty();
+  }
+
+  @Test
+  void theEgressRulesApplyEvenIfTheSettingsTrustTheSameAddress() {
+    ProviderDefinition provider = provider("own", "openai", "/v1", "");
+    store(provider, "unused");
+    String trusted = "providers.file.base-url = \"" + server.at("/v1") + "\"";
+
+    assertThat(failure(ask(dispatcher(trusted, PUBLIC), "acme", "own/m")).errorCode())
+        .isEqualTo(ErrorCode.EGRESS_DENIED);
+    String remedy = "signalbox.agents.tools.egress.loopback = allowed";
+    assertThat(directory(PUBLIC).findEgressRefusal(provider).orElseThrow()).contains(remedy);
+    for (Optional<String> model : List.of(Optional.<String>empty(), Optional.of("m"))) {
+      assertThat(directory(PUBLIC).test("acme", "own", model).orElseThrow().message())
+          .contains(remedy);
+    }
+    assertThat(directory(ProviderCalls.NOWHERE).findEgressRefusal(provider).orElseThrow())
+        .contains("egress.hosts += \"127.0.0.1\"");
+    assertThat(directory(LOCAL).findEgressRefusal(provider)).isEmpty();
+    assertThat(server.got).isEmpty();
+  }
+
+  @Test
+  void listPricesApplyUnderAnyNameButOnlyAtTheVendor() {
+    ProviderResolver providers = dispatcher("", LOCAL).providers();
+    store(
+        new ProviderDefinition(
+            "work", "openai", Optional.empty(), Optional.of("key"), List.of(), Map.of()),
+        "unused");
+    assertThat(providers.prices().forTenant("acme").find("work/gpt-5-mini")).isPresent();
+    assertThat(providers.listedModels("acme")).contains("work/gpt-5-mini");
+    assertThat(providers.listedModels("globex")).isEmpty();
+
+    store(provider("work", "openai", "/v1", ""), "unused");
+    assertThat(providers.prices().forTenant("acme").find("work/gpt-5-mini")).isEmpty();
+  }
+
+  @Test
+  void aKindSaysWhatItLacks() {
+    Function<String, List<String>> pointers =
+        kind ->
+            directory(LOCAL)
+                .validate(
+                    new ProviderDefinition(
+                        "p", kind, Optional.empty(), Optional.empty(), List.of(), Map.of()))
+                .stream()
+                .map(ValidationError::pointer)
+                .toList();
+    assertThat(pointers.apply("azure")).containsExactly("/baseUrl");
+    assertThat(pointers.apply("anthropic")).containsExactly("/apiKeySecret");
+    assertThat(pointers.apply("ollama")).isEmpty();
+    assertThat(directory(LOCAL).kinds())
+        .filteredOn(it -> it.settingsOnly().isPresent())
+        .extracting(ConnectionDirectory.Kind::kind)
+        .containsExactly("vertex");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "openai|/v1|/v1/models|{\"data\": [{\"id\": \"m\"}]}",
+        "anthropic|/v1|/v1/models?limit=1000|{\"data\": [{\"id\": \"m\"}]}",
+        "gemini|/v1beta/openai|/v1beta/openai/models|{\"data\": [{\"id\": \"models/m\"}]}",
+        "azure|/|/openai/v1/models|{\"data\": [{\"id\": \"m\"}]}",
+        "ollama|/|/api/tags|{\"models\": [{\"name\": \"m\"}]}"
+      })
+  void theTestListsModels(String kind, String base, String path, String body) {
+    server.willAnswer(200, body);
+    assertThat(probe(kind, base).models()).containsExactly("m");
+    assertThat(server.got.remove().path()).isEqualTo(path);
+  }
+
+  @Test
+  void theTestExplainsAWrongKeyWithoutRepeatingIt() {
+    server.willAnswer(401, "{\"error\": {\"message\": \"Wrong: the-stored-key\"}}");
+    assertThat(probe("openai", "/v1").message())
+        .contains("rejected the key")
+        .doesNotContain("the-stored-key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "/v1/chat/completions"})
+  void theTestFindsTheRightPath(String wrong) {
+    server.willAnswer(404, "").willAnswer(200, "{\"data\": []}");
+    assertThat(probe("openai", wrong).message())
+        .contains("set baseUrl to " + server.at("/v1") + ".");
+  }
+
+  @Test
+  void theTestExplainsAServerThatIsSilentOrStopped() throws Exception {
+    store(provider("own", "openai", "/v1", ""), "unused");
+    ProviderEndpoint endpoint = dispatcher("", LOCAL).providers().find("acme", "own").orElseThrow();
+    ProviderProbe probe =
+        new ProviderProbe("acme", endpoint, new EgressGuard(LOCAL), Duration.ofMillis(200));
+    server.willAnswer(0, "");
+    assertThat(probe.run(Optional.empty()).message()).contains("did not answer within");
+    server.close();
+    assertThat(probe("openai", "/v1").message()).contains("cannot be reached", "is running");
+  }
+}

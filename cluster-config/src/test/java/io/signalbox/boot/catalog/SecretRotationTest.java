@@ -1,0 +1,93 @@
+package io.signalbox.boot.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.catalog.Catalog;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.MasterKeyCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that stored secrets follow the rotation of the master key and stay within a tenant. */
+class SecretRotationTest {
+  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+
+  private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.defaultReference());
+  private static final String OLD = "ab".repeat(32);
+  private static final String NEW = "cd".repeat(32);
+  private static final SecretValue VALUE = new SecretValue("the-value");
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  private static Config keyFile(Path folder, String... keys) throws IOException {
+    Path file = Files.write(Files.createTempFile(folder, "master", ".key"), List.of(keys));
+    return ConfigFactory.parseMap(
+        Map.of(
+            EntityKeyExchange.KEY_FILE,
+            file.toString(),
+            "signalbox.runtime.erasure.lost-keys",
+            List.of()));
+  }
+
+  private static CatalogReply put(ContentKeyStore keys) {
+    TestProbe<CatalogReply> replies = KIT.createTestProbe();
+    KIT.spawn(TestCatalogs.open(DATABASE.database(), List.of(), keys).actor())
+        .tell(new CatalogCommand.PutSecret("acme", "key", VALUE, replies.getRef()));
+    return replies.receiveMessage(Duration.ofSeconds(30));
+  }
+
+  private static List<Optional<SecretValue>> read(Config config, String tenant) {
+    Catalog catalog = TestCatalogs.open(DATABASE.database(), List.of(), ContentKeyStore.of(config));
+    return Blocking.await(catalog.tenantRules().connections().load(tenant))
+        .secrets()
+        .values()
+        .stream()
+        .map(StoredSecret::value)
+        .toList();
+  }
+
+  @Test
+  void aSecretSurvivesTheRotationOfTheMasterKey(@TempDir Path folder) throws Exception {
+    Config onlyNew = keyFile(folder, NEW);
+    ContentKeyStore both = ContentKeyStore.of(keyFile(folder, NEW, OLD));
+    assertThat(put(ContentKeyStore.disabled())).isInstanceOf(CatalogReply.Refused.class);
+    assertThat(put(ContentKeyStore.of(keyFile(folder, OLD))))
+        .isInstanceOf(CatalogReply.Saved.class);
+    assertThat(read(onlyNew, "acme")).containsExactly(Optional.empty());
+
+    try (Connection connection = DATABASE.database().pool().getConnection()) {
+      assertThatThrownBy(() -> MasterKeyCheck.run(connection, onlyNew))
+          .isInstanceOf(IOException.class);
+      DATABASE.database().callBlocking(it -> both.rewrap(it, 10));
+      MasterKeyCheck.run(connection, onlyNew);
+    }
+
+    assertThat(read(onlyNew, "acme")).containsExactly(Optional.of(VALUE));
+    assertThat(read(onlyNew, "globex")).isEmpty();
+  }
+}
