@@ -722,7 +722,9 @@ paths:
         - {name: model, in: query, description: "`PROVIDER/MODEL`, or the name that the caller sent.", schema: {type: string}}
         - {name: thread, in: query, description: The ID or name of a thread., schema: {type: string}}
         - {name: run, in: query, schema: {type: string}}
+        - {name: id, in: query, description: "The ID of a call, or of its run or thread.", schema: {type: string}}
         - {name: status, in: query, schema: {type: integer, minimum: 100, maximum: 599}}
+        - {name: failed, in: query, description: Returns only calls whose status is not 200., schema: {type: boolean, default: false}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
         - {$ref: "#/components/parameters/Limit"}
@@ -769,6 +771,8 @@ paths:
         thread, and the request fails with 409 if there is none.
       tags: [usage]
       parameters:
+        - {name: offset, in: query, description: The number of calls to skip. It is ignored if there is a cursor., schema: {type: integer, minimum: 0, maximum: 2147483647}}
+        - {name: around, in: query, description: "The ID of a call. The page begins three calls before it, or at the first call if the thread has no such call. It is ignored if there is a cursor or an offset.", schema: {type: string}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -781,7 +785,7 @@ paths:
                   - {$ref: "#/components/schemas/Thread"}
                   - type: object
                     required: [items]
-                    properties: {items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+                    properties: {offset: {type: integer, description: The number of calls before this page. Present if `offset` or `around` chose the page.}, items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/audit:
@@ -3364,6 +3368,8 @@ components:
         startedAt: {type: string, format: date-time}
         endedAt: {type: string, format: date-time}
         waitingFor: {type: array, items: {type: string}}
+        startedBy: {type: string, description: "The principal, event or run that started the run."}
+        costMicros: {type: integer, description: "The cost of the run's model calls in millionths of a US dollar, without those of child runs. Absent if it has no call with a price."}
     RunPage:
       type: object
       required: [items]

@@ -252,7 +252,9 @@ final class Fakes {
                                     Map.of(),
                                     FakeBackendState.T,
                                     Optional.empty(),
-                                    List.of())),
+                                    List.of(),
+                                    Optional.empty(),
+                                    Optional.empty())),
                             Optional.of("c2")));
             case ViewQuery.ListApprovals it ->
                 it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty()));

@@ -32,7 +32,7 @@ final class SessionTranscript {
       case SessionEvent.MessageReceived received ->
           updated.add(entry(at, "user", received.message(), Optional.empty(), context));
       case SessionEvent.ModelReplied replied ->
-          updated.addAll(modelEntries(replied.answer(), at, context));
+          updated.addAll(modelEntries(replied.answer(), at, withUsage(context, replied)));
       case SessionEvent.ToolSettled settled ->
           updated.add(
               entry(
@@ -91,6 +91,13 @@ final class SessionTranscript {
     return transcript.subList(from, transcript.size());
   }
 
+  /** All entries of one model call have its number and its usage. */
+  private static ObjectNode withUsage(ObjectNode context, SessionEvent.ModelReplied replied) {
+    return context
+        .put("modelCall", replied.call())
+        .set("usage", Json.tree(replied.answer().usage()));
+  }
+
   private static List<Entry> modelEntries(ModelAnswer answer, Instant at, ObjectNode context) {
     return switch (answer) {
       case ModelAnswer.Text text ->
@@ -124,7 +131,8 @@ final class SessionTranscript {
                     "editedArguments", SessionText.truncate(it.toString(), MAX_ENTRY_LENGTH)));
     return switch (settled.outcome()) {
       case Outcome.Succeeded _ -> context;
-      case Outcome.Failed _, Outcome.Absent _ -> context.put("outcome", "failed");
+      case Outcome.Failed it -> context.put("outcome", "failed").put("code", it.errorCode().id());
+      case Outcome.Absent _ -> context.put("outcome", "failed");
       case Outcome.Unknown _ -> context.put("outcome", "unknown");
     };
   }
@@ -144,6 +152,10 @@ final class SessionTranscript {
 
   private static Entry entry(
       Instant at, String role, String content, Optional<String> tool, JsonNode metadata) {
-    return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, metadata);
+    JsonNode marked =
+        content.length() > MAX_ENTRY_LENGTH
+            ? metadata.<ObjectNode>deepCopy().put("truncated", true)
+            : metadata;
+    return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, marked);
   }
 }

@@ -199,6 +199,11 @@ class CallLogTest {
     threads.store.record(attempts, Optional.empty()).toCompletableFuture().join();
     assertThat(usage(threads.all(), 1, "model")).containsExactly("p/m 1 5 0 1 0 0 0 1 1");
     assertThat(calls(threads.all(), ANY, ANY, Optional.of(503))).containsExactly("1");
+    assertThat(callIds(ANY, true)).containsExactly("1");
+    assertThat(callIds(Optional.of("2"), false)).containsExactly("2");
+    assertThat(callIds(it.origin().run(), false)).containsExactlyInAnyOrder("1", "2");
+    assertThat(callIds(it.request().map(sent -> sent.thread()), false)).hasSize(2);
+    assertThat(callIds(Optional.of("3"), false)).isEmpty();
   }
 
   private List<String> calls(
@@ -208,7 +213,15 @@ class CallLogTest {
       Optional<Integer> status) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-            Optional.of(CALLER), model, thread, ANY, status, Optional.of(NOON), Optional.empty());
+            Optional.of(CALLER),
+            model,
+            thread,
+            ANY,
+            status,
+            Optional.of(NOON),
+            Optional.empty(),
+            ANY,
+            false);
     return readAll(1, page -> threads.log.listCalls(visibility, filter, page)).stream()
         .map(it -> it.get("id").asText())
         .toList();
@@ -237,6 +250,47 @@ class CallLogTest {
         .hasMessageContaining("cursor");
   }
 
+  private List<String> callIds(Optional<String> id, boolean failedOnly) {
+    CallLog.CallFilter filter =
+        new CallLog.CallFilter(
+            ANY,
+            ANY,
+            ANY,
+            ANY,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            id,
+            failedOnly);
+    return readAll(1, page -> threads.log.listCalls(threads.all(), filter, page)).stream()
+        .map(it -> it.get("id").asText())
+        .toList();
+  }
+
+  /** Returns the offset of a start and the id of the call that is read from there. */
+  private String seek(CallLog.ThreadStart start) {
+    CallLog.ThreadPosition position =
+        threads.log.seekThread(threads.all(), "work", CALLER, start).orElseThrow();
+    CallLog.PageRequest page = new CallLog.PageRequest(1, position.cursor());
+    List<ObjectNode> items =
+        threads.log.readThread(threads.all(), "work", CALLER, page).orElseThrow().calls().items();
+    return position.offset()
+        + " "
+        + (items.isEmpty() ? "end" : items.getFirst().get("id").asText());
+  }
+
+  @Test
+  void aThreadIsReadFromAnOffsetOrAroundACall() {
+    List.of("a", "b", "c", "d", "e", "f").forEach(it -> call(chat(it)));
+    List<String> ids = transcript(10).stream().map(it -> it.get("id").asText()).toList();
+    assertThat(seek(new CallLog.ThreadStart.Offset(0))).isEqualTo("0 " + ids.get(0));
+    assertThat(seek(new CallLog.ThreadStart.Offset(4))).isEqualTo("4 " + ids.get(4));
+    assertThat(seek(new CallLog.ThreadStart.Offset(99))).isEqualTo("6 end");
+    assertThat(seek(new CallLog.ThreadStart.Around(ids.get(5)))).isEqualTo("2 " + ids.get(2));
+    assertThat(seek(new CallLog.ThreadStart.Around(ids.get(1)))).isEqualTo("0 " + ids.get(0));
+    assertThat(seek(new CallLog.ThreadStart.Around("none"))).isEqualTo("0 " + ids.get(0));
+  }
+
   @Test
   void aReaderOfAnotherNamespaceOrTenantSeesNothing() {
     String id = call(chat("a")).reference().thread();
@@ -247,6 +301,8 @@ class CallLogTest {
             new CallLog.Visibility("other", Optional.empty()))) {
       assertThat(usage(other, 1, "thread")).isEmpty();
       assertThat(calls(other, ANY, Optional.of(id), Optional.empty())).isEmpty();
+      assertThat(threads.log.seekThread(other, id, CALLER, new CallLog.ThreadStart.Offset(1)))
+          .isEmpty();
       assertThat(threads.log.listThreads(other, ANY, ANY, page).items()).isEmpty();
       assertThat(threads.log.readThread(other, id, CALLER, page)).isEmpty();
     }

@@ -68,6 +68,8 @@ public interface CallLog {
    *
    * @param thread a thread's id or name
    * @param to exclusive
+   * @param id the id of a call, or of its run or thread
+   * @param failedOnly whether to leave out the calls with the status 200
    */
   record CallFilter(
       Optional<String> caller,
@@ -76,7 +78,23 @@ public interface CallLog {
       Optional<String> run,
       Optional<Integer> status,
       Optional<Instant> from,
-      Optional<Instant> to) {}
+      Optional<Instant> to,
+      Optional<String> id,
+      boolean failedOnly) {}
+
+  /** Where the first page of a transcript begins. */
+  sealed interface ThreadStart {
+    /** After this number of calls. */
+    record Offset(long calls) implements ThreadStart {}
+
+    /** A few calls before the call with this id, or at the first call if there is no such call. */
+    record Around(String call) implements ThreadStart {}
+  }
+
+  /** A place in a thread: the number of calls before it, and the cursor that reads on from it. */
+  record ThreadPosition(long offset, Optional<String> cursor) {
+    public static final ThreadPosition FIRST = new ThreadPosition(0, Optional.empty());
+  }
 
   /** A thread with its totals, and a page of its calls from oldest to newest. */
   record Transcript(ObjectNode thread, Page calls) {}
@@ -97,6 +115,10 @@ public interface CallLog {
    */
   Optional<Transcript> readThread(
       Visibility visibility, String idOrName, String preferredCaller, PageRequest page);
+
+  /** Finds a place in the thread that {@link #readThread} selects with the same arguments. */
+  Optional<ThreadPosition> seekThread(
+      Visibility visibility, String idOrName, String preferredCaller, ThreadStart start);
 
   /** Returns one item of totals for each group, in the order of the groups. */
   Page usage(Visibility visibility, UsageQuery query, PageRequest page);

@@ -281,7 +281,12 @@ public sealed interface ViewQuery {
     }
   }
 
-  /** A row in the list of runs. */
+  /**
+   * A row in the list of runs.
+   *
+   * @param startedBy absent if a node of an earlier version answered
+   * @param costMicros the cost of the run's own entries in the call log, if any of them has a price
+   */
   record RunRow(
       String id,
       String namespace,
@@ -291,7 +296,9 @@ public sealed interface ViewQuery {
       Map<String, String> labels,
       Instant startedAt,
       Optional<Instant> endedAt,
-      List<String> waitingFor) {
+      List<String> waitingFor,
+      Optional<String> startedBy,
+      Optional<Long> costMicros) {
     public RunRow {
       labels = Map.copyOf(labels);
       waitingFor = List.copyOf(waitingFor);

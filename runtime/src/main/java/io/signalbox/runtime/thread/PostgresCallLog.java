@@ -50,6 +50,18 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
                               + " || array(select id from model_thread where name = ?))",
                           ColumnArrays.literal(ThreadDigests.parse(it).stream()),
                           it));
+          filter
+              .id()
+              .ifPresent(
+                  it ->
+                      where.and(
+                          "(id = ? or run = ? or thread = any (cast(? as uuid[])))",
+                          it,
+                          it,
+                          ColumnArrays.literal(ThreadDigests.parse(it).stream())));
+          if (filter.failedOnly()) {
+            where.and("status <> 200");
+          }
           cursor.ifPresent(it -> where.and("(started_at, id) < (?, ?)", it.at(), it.id()));
           return CallLogCursor.page(
               filter.model().isPresent()
@@ -124,6 +136,23 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
                   new TranscriptReader(
                           connection, content.get(), pricing.forTenant(visibility.tenant()))
                       .read(visibility.tenant(), thread.orElseThrow().id(), page)));
+        });
+  }
+
+  @Override
+  public Optional<ThreadPosition> seekThread(
+      Visibility visibility, String idOrName, String preferredCaller, ThreadStart start) {
+    if (!visibility.includesThreads()) {
+      return Optional.empty();
+    }
+    String tenant = visibility.tenant();
+    return read(
+        connection -> {
+          Optional<ThreadRow> thread =
+              ThreadRow.find(connection, tenant, idOrName, Optional.of(preferredCaller));
+          return thread.isEmpty()
+              ? Optional.empty()
+              : Optional.of(new ThreadSeeker(connection, tenant, thread.get().id()).seek(start));
         });
   }
 

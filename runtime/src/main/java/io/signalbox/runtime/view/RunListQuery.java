@@ -13,11 +13,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads pages of the list of runs. */
 final class RunListQuery {
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<List<String>> TEXTS = new TypeReference<>() {};
+
+  /**
+   * The starter and the cost are looked up for each page, so that a run stores neither twice. The
+   * tenant is compared as an expression to keep the index by time out of the plan.
+   */
+  private static final String COLUMNS =
+      """
+      namespace, workflow, version, status, labels, ended_at, waiting_for,
+      (select actor from audit_entry e
+        where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
+          and e.seq_nr = 1 and e.action = 'run.start' limit 1) as started_by,
+      (select cast(sum(cost_micros) as bigint) from model_call c
+        where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
+      """;
 
   private RunListQuery() {}
 
@@ -46,12 +61,7 @@ final class RunListQuery {
       page.where("not hidden");
     }
     return page.read(
-        connection,
-        "namespace, workflow, version, status, labels, ended_at, waiting_for",
-        query.limit(),
-        query.cursor(),
-        RunListQuery::readRow,
-        Reply.Runs::new);
+        connection, COLUMNS, query.limit(), query.cursor(), RunListQuery::readRow, Reply.Runs::new);
   }
 
   /**
@@ -72,7 +82,9 @@ final class RunListQuery {
         ViewRows.fromJson(row.getString("labels"), LABELS),
         ViewRows.instant(row, "started_at"),
         ViewRows.optionalInstant(row, "ended_at"),
-        ViewRows.fromJson(row.getString("waiting_for"), TEXTS));
+        ViewRows.fromJson(row.getString("waiting_for"), TEXTS),
+        Optional.ofNullable(row.getString("started_by")),
+        Optional.ofNullable(row.getObject("cost_micros", Long.class)));
   }
 
   private static String validateStatus(String text) {

@@ -158,6 +158,8 @@ public final class RunRoutes {
     item.put("startedAt", row.startedAt().toString());
     row.endedAt().ifPresent(at -> item.put("endedAt", at.toString()));
     item.set("waitingFor", Json.tree(row.waitingFor()));
+    row.startedBy().ifPresent(it -> item.put("startedBy", it));
+    row.costMicros().ifPresent(it -> item.put("costMicros", it));
     return item;
   }
 

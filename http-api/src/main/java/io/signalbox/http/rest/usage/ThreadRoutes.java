@@ -42,7 +42,10 @@ public record ThreadRoutes(CallLog log) {
             call.query("status")
                 .map(_ -> (int) QueryParameters.number(call, "status", 200, 100, 599)),
             time(call, "from"),
-            time(call, "to"));
+            time(call, "to"),
+            call.query("id"),
+            QueryParameters.choice(call, "failed", List.of("true", "false"))
+                .equals(Optional.of("true")));
     CallLog.Page page = log.listCalls(visibility(call), filter, page(call));
     return QueryParameters.pageResponse(page.items(), page.nextCursor());
   }
@@ -59,12 +62,32 @@ public record ThreadRoutes(CallLog log) {
     return QueryParameters.pageResponse(page.items(), page.nextCursor());
   }
 
+  /** A cursor takes precedence, so that a client can keep its other parameters while it pages. */
+  private static Optional<CallLog.ThreadStart> start(ApiCall call) {
+    if (QueryParameters.cursor(call).isPresent()) {
+      return Optional.empty();
+    }
+    if (call.query("offset").isPresent()) {
+      long calls = QueryParameters.number(call, "offset", 0, 0, Integer.MAX_VALUE);
+      return Optional.of(new CallLog.ThreadStart.Offset(calls));
+    }
+    return call.query("around").map(CallLog.ThreadStart.Around::new);
+  }
+
   private ApiResponse transcript(ApiCall call) {
     String id = call.path("id");
+    String caller = call.caller().id();
+    Optional<CallLog.ThreadPosition> position =
+        start(call).flatMap(it -> log.seekThread(visibility(call), id, caller, it));
+    CallLog.PageRequest page =
+        position
+            .map(it -> new CallLog.PageRequest(QueryParameters.limit(call), it.cursor()))
+            .orElseGet(() -> page(call));
     CallLog.Transcript transcript =
-        log.readThread(visibility(call), id, call.caller().id(), page(call))
+        log.readThread(visibility(call), id, caller, page)
             .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
     ObjectNode body = Json.object().setAll(transcript.thread());
+    position.ifPresent(it -> body.put("offset", it.offset()));
     body.putArray("items").addAll(transcript.calls().items());
     transcript.calls().nextCursor().ifPresent(it -> body.put("nextCursor", it));
     return new ApiResponse.JsonResponse(200, body);
