@@ -6,6 +6,7 @@ import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
+import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { runJourneys } from './runs.mjs'
 import { browserPath, Environment } from './environment.mjs'
@@ -44,5 +45,5 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) go(`${title}, ${input.name}`, journey, input)
   if (long) return
 
-  for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys })) go(title, journey, keyboard)
+  for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys, ...conversationJourneys })) go(title, journey, keyboard)
 })

@@ -1,4 +1,5 @@
 // Measures console latency with many runs: `./signalbox bench console [--quick] [--json]`. Exits with 1 if a target is missed.
+import { withProvider } from './conversations.mjs'
 import { browserPath, until, Environment } from './environment.mjs'
 
 const flags = process.argv.slice(2)
@@ -8,6 +9,7 @@ if (!browserPath || flags.some((flag) => !['--quick', '--json'].includes(flag)))
 }
 const RUNS = flags.includes('--quick') ? 2_000 : 100_000
 const STEPS = 10_000
+const TURNS = 500
 const figures = []
 
 /** Times the work repeatedly. The first sample counts like the others and is also reported separately. */
@@ -46,6 +48,28 @@ async function long(env, name, steps, step) {
   return id
 }
 
+/** Builds a thread with 4 kB in each turn, and opens it at its first and at its last call. */
+async function thread(env, page) {
+  const paragraph = 'The **order** was delivered on time, and `refund` is possible for thirty more days. '
+  const answer = `${paragraph.repeat(30)}\n\n| Item | Amount |\n|---|---|\n${'| Kettle | 42.50 |\n'.repeat(10)}\n\`\`\`js\n${'refund(order)\n'.repeat(10)}\`\`\``
+  const last = await withProvider(env, 'bench', answer, async (send) => {
+    const messages = []
+    for (let turn = 1; turn <= TURNS; turn++) {
+      messages.push({ role: 'user', content: `Question ${turn}. ${paragraph.repeat(14)}` })
+      await send(messages)
+      messages.push({ role: 'assistant', content: answer })
+    }
+  })
+  const opens = (query, selector) => async () => {
+    await page.goto(`${env.url}/threads/${last.thread}${query}`, { waitUntil: 'commit' })
+    await page.waitForFunction((wanted) => document.querySelector(wanted), selector, { polling: 20 })
+  }
+  const what = `a thread of ${TURNS} turns and 2 MB`
+  await measure(`${what}, until its first answer is formatted`, 1_000, 50, 11, opens('', 'li[data-role=assistant] strong'))
+  await measure(`${what}, until the answer of a link to its last call is formatted`, 1_000, 50, 11, opens(`?call=${last.id}`, 'li[aria-current] strong'))
+  await measure(`${what}, until all turns have been appended`, 5_000, 50, 5, opens('', `li[data-role=assistant]:nth-child(${2 * TURNS})`))
+}
+
 const SET = "{ set: { n: '${ $i }' } }"
 const CALL = "{ call: tool, with: { tool: echo, arguments: { n: '${ $i }' } } }"
 const env = await Environment.open()
@@ -64,6 +88,7 @@ try {
     await page.goto(`${env.url}/runs/${id}`, { waitUntil: 'commit' })
     await page.waitForFunction(() => document.querySelector('li[data-state=failed]'), null, { polling: 20 })
   })
+  await thread(env, page)
 } finally {
   await env.close()
 }

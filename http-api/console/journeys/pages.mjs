@@ -6,6 +6,7 @@ import { createServer } from 'node:http'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { parse, stringify } from 'yaml'
+import { conversationPages } from './conversations.mjs'
 import { crewPages } from './crews.mjs'
 import { bills } from './runs.mjs'
 
@@ -28,6 +29,7 @@ export const pageJourneys = {
       home: '/', approval: `/approvals/${payment}`, review: `/approvals/${id}`, run: `/runs/${run}`, failed: `/runs/${bad.id}`, compare: `/runs/${bad.id}/compare`, agent: `/agents/reviewer?session=${session}`, tool: '/tools/echo',
       workflow: review, text: `${review}?side=text`, try: `${review}?side=try`, versions: `${review}/versions`, start: `${review}/start`, new: '/workflows/new',
       ...await crewPages(env),
+      ...await conversationPages(env),
       ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'audit', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
     }
     const page = await open('/')

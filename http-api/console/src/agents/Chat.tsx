@@ -1,79 +1,88 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { Link } from '@tanstack/react-router'
-import { useEffect, useRef, useState } from 'react'
+import { Link, useSearch } from '@tanstack/react-router'
+import { useEffect, useRef, useState, type FormEvent } from 'react'
 import { Input, TextField } from 'react-aria-components'
 import { randomId, gateway, unwrap, read, ApiError } from '../api/gateway'
-import { StatusBadge } from '../ui/StatusBadge'
+import { ConversationView } from '../conversation/ConversationView'
+import { fromSession, isTruncated, restoreContent, runOfOpenCalls } from '../conversation/fromSession'
+import { journalCalls } from '../conversation/journal'
+import { toolCalls, toPart, type Entry } from '../conversation/model'
+import { useHistory } from '../run/useHistory'
 import { Button } from '../ui/Button'
 import { Send } from '../ui/icons'
-import { moment } from '../ui/time'
-import { Value } from '../ui/Value'
-import { heading, joinWords } from '../workflow/names'
-import css from './AgentPage.module.css'
-import { editedArguments, resultOf, stateOf, type Turn } from './transcript'
+import { StatusBadge } from '../ui/StatusBadge'
+import { heading } from '../workflow/names'
+import css from './Chat.module.css'
 import { usePendingApprovals } from './usePendingApprovals'
 
+const MAX_EXPORT_PAGES = 200
+
+/** The conversation of one session, with a field for the next message. An empty `session` starts a new one. */
 export function Chat({ agent, session, open }: { agent: string; session: string; open: (session: string) => void }) {
   const cache = useQueryClient()
-  const query = read('/v1/agents/{name}/sessions/{session}', { path: { name: agent, session } })
-  const { data: talk } = useQuery({ ...query, enabled: session !== '', retry: false, refetchInterval: ({ state }) => (state.data?.status === 'busy' ? 1_500 : 15_000) })
-  const [draft, write] = useState('')
+  const { at } = useSearch({ strict: false }) as { at?: string }
+  const [draft, setDraft] = useState('')
   const say = useMutation({
-    mutationFn: ({ to, content }: { to: string; content: string }) => unwrap<unknown>(gateway.POST('/v1/agents/{name}/sessions/{session}/messages', { params: { path: { name: agent, session: to } }, body: { content } })),
-    onSuccess: (_, { to }) => { write(''); if (to !== session) open(to) },
+    mutationFn: ({ to, content }: { to: string; content: string; after?: string }) =>
+      unwrap<unknown>(gateway.POST('/v1/agents/{name}/sessions/{session}/messages', { params: { path: { name: agent, session: to } }, body: { content } })),
+    onSuccess: (_, { to }) => {
+      setDraft('')
+      if (to !== session) open(to)
+    },
     onSettled: () => cache.invalidateQueries(),
   })
-  const turns = talk?.transcript ?? []
-  const approvals = usePendingApprovals(agent, session || (say.variables?.to ?? ''))
-  const end = useRef<HTMLLIElement>(null)
-  useEffect(() => { void end.current?.scrollIntoView({ block: 'nearest' }) }, [turns.length, say.isPending])
+  const name = session || (say.variables?.to ?? '')
+  const { data } = useQuery({
+    ...read('/v1/agents/{name}/sessions/{session}', { path: { name: agent, session: name } }), enabled: name !== '', retry: false,
+    refetchInterval: ({ state }) => (say.isPending || state.data?.status === 'busy' ? 1_500 : 15_000),
+  })
+  const exported = useMutation({ mutationFn: () => exportSession(agent, name) })
+  const turns = restoreContent(data?.transcript ?? [], exported.data ?? [])
+  const history = useHistory(runOfOpenCalls(turns) ?? '', true)
+  const entries = fromSession(heading(agent), turns, journalCalls(history.events))
+  const lastMessage = turns.findLast(({ role }) => role === 'user')?.at
+  const unsent: Entry[] = say.isPending && say.variables.after === lastMessage ? [{ id: 'unsent', role: 'user', speaker: 'You', parts: [toPart(say.variables.content)] }] : []
+  const shownApprovals = entries.flatMap(({ parts }) => toolCalls(parts).map(({ approval }) => approval))
+  const approvals = usePendingApprovals(agent, name)
+  const focus = at && !say.variables ? entries.find((entry) => entry.role === 'assistant' && Date.parse(entry.at!) >= Date.parse(at))?.id : undefined
+
+  const form = useRef<HTMLFormElement>(null)
+  useEffect(() => {
+    if (!focus && (turns.length > 0 || say.isPending)) form.current?.scrollIntoView({ block: 'nearest' })
+  }, [turns.length, say.isPending, focus])
+  const send = (event: FormEvent) => {
+    event.preventDefault()
+    if (draft.trim() && !say.isPending) say.mutate({ to: name || `console-${randomId().slice(0, 8)}`, content: draft.trim(), after: lastMessage })
+  }
+  const error = say.error ?? exported.error
   return (
-    <section className={css.talk} aria-label="Conversation">
-      <ol aria-live="polite">
-        {turns.length === 0 && !say.isPending && <li className={css.empty}>No messages yet. Send one to start the conversation.</li>}
-        {turns.map((turn, i) => (turn.role === 'tool' ? null : turn.tool ? <ToolCall key={i} turn={turn} result={resultOf(turns, i)} /> : (
-          <li key={i} className={css.said} data-you={turn.role === 'user' || undefined}>
-            <p className="quiet">{turn.role === 'user' ? 'User' : heading(agent)}, {moment(turn.at)}</p>
-            <div className={css.words}><Value value={data(turn.content)} /></div>
-          </li>
-        )))}
-        {say.isPending && <><li className={css.said} data-you><p className="quiet">You, now</p><p className={css.words}>{say.variables.content}</p></li><li><StatusBadge state="running" word={`${heading(agent)} is working`} small /></li></>}
-        {approvals.map(({ id, what }) => <li key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></li>)}
-        {talk?.heldBy && <li><StatusBadge state="caution" word={`Blocked by ${talk.heldBy.replace(':', ' ')}`} small /></li>}
-        <li ref={end} />
-      </ol>
-      {say.error && <p role="alert" className={css.fault}>{say.error instanceof ApiError ? say.error.message : 'The gateway did not respond. Try again.'}</p>}
-      <form className={css.write} onSubmit={(event) => { event.preventDefault(); if (draft.trim()) say.mutate({ to: session || `console-${randomId().slice(0, 8)}`, content: draft.trim() }) }}>
-        <TextField aria-label="Message" value={draft} onChange={write}><Input placeholder={`Message ${agent}`} /></TextField>
+    <section className={css.chat} aria-label="Conversation">
+      {turns.length === 0 && !say.isPending && <p className="quiet">No messages yet. Send one to start the conversation.</p>}
+      {turns.length > 0 && turns[0]!.role !== 'user' && <p className="quiet">This session is long, so only its newest messages are shown.</p>}
+      <ConversationView entries={[...entries, ...unsent]} focus={focus} live />
+      {turns.some(isTruncated) && <p><Button isDisabled={exported.isPending} onPress={() => exported.mutate()}>Load the full text of long messages</Button></p>}
+      {approvals.filter(({ id }) => !shownApprovals.includes(id)).map(({ id, what }) => (
+        <p key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></p>
+      ))}
+      {say.isPending && approvals.length === 0 && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
+      {data?.heldBy && <p><StatusBadge state="caution" word={`Blocked by ${data.heldBy.replace(':', ' ')}`} small /></p>}
+      {error && <p role="alert" className={css.fault}>{error instanceof ApiError ? error.message : 'The gateway did not respond. Try again.'}</p>}
+      <form ref={form} className={css.write} onSubmit={send}>
+        <TextField aria-label="Message" value={draft} onChange={setDraft}><Input placeholder={`Message ${agent}`} /></TextField>
         <Button type="submit" look="main" icon aria-label="Send" isDisabled={say.isPending}><Send size={17} /></Button>
       </form>
     </section>
   )
 }
 
-/** Parses a message that contains JSON, so that it is shown as fields. */
-function data(text: string): unknown {
-  try {
-    const value: unknown = /^[[{]/.test(text) ? JSON.parse(text) : text
-    return value
-  } catch {
-    return text
+/** Loads the events of a session, which are not truncated as its transcript is. */
+async function exportSession(name: string, session: string): Promise<Record<string, unknown>[]> {
+  const events: Record<string, unknown>[] = []
+  let cursor: string | undefined
+  for (let page = 0; page < MAX_EXPORT_PAGES && (page === 0 || cursor); page++) {
+    const { items, nextCursor } = await unwrap(gateway.GET('/v1/agents/{name}/sessions/{session}/export', { params: { path: { name, session }, query: { cursor } } }))
+    events.push(...items)
+    cursor = nextCursor
   }
-}
-
-const short = (answer: unknown) => (typeof answer === 'object' && answer !== null ? `Returned ${Array.isArray(answer) ? `${answer.length} items` : joinWords(Object.keys(answer))}` : String(answer).slice(0, 140))
-
-/** Shows a tool call in the transcript, with its arguments and result. */
-function ToolCall({ turn, result }: { turn: Turn; result?: Turn }) {
-  const said = result?.content ?? ''
-  const edited = editedArguments(result)
-  return (
-    <li className={css.tool}>
-      <StatusBadge state={stateOf(result)} word={false} small />
-      <details>
-        <summary><span><b>{heading((turn.tool ?? 'tool').split('.').at(-1)!)}</b>{short(data(said))}</span><code>{turn.tool}</code></summary>
-        <div className={css.more}><p className="quiet">Arguments</p><Value value={data(turn.content)} />{edited && <><p className="quiet">Changed by an approver to</p><Value value={data(edited)} /></>}{result && <><p className="quiet">Result</p><Value value={data(said)} /></>}</div>
-      </details>
-    </li>
-  )
+  return events
 }

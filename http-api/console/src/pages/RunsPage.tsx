@@ -2,14 +2,15 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { Input, Label, SearchField, ToggleButton, ToggleButtonGroup } from 'react-aria-components'
+import { ToggleButton, ToggleButtonGroup } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
 import { useAffectedRuns } from './AffectedRuns'
 import { StatusBadge, type State } from '../ui/StatusBadge'
-import { Button } from '../ui/Button'
 import { RunLine } from '../ui/RunLine'
+import { SearchBox } from '../ui/SearchBox'
 import { Page } from '../ui/Shell'
+import { NoRuns } from './NoRuns'
 import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
 import { selectStatus } from './statusFilter'
@@ -22,7 +23,6 @@ const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; 
   { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
   { status: 'completed', state: 'done', name: 'Completed' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
 ]
-const DEBOUNCE_MS = 250
 
 export default function RunsPage() {
   const search = normalizeSearch(useSearch({ strict: false }))
@@ -60,10 +60,10 @@ export default function RunsPage() {
         <ToggleButton className={css.only!} isSelected={standalone} onChange={(on) => wanted({ hidden: on ? 'true' : undefined })}>{standalone ? 'Standalone calls are shown' : 'Standalone calls are hidden'}</ToggleButton>
         {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
-      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox words={q} find={(words) => wanted({ q: words })} /></RunFilters>
+      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox label="Search runs" placeholder="Name, label or ID" words={q} find={(words) => wanted({ q: words })} /></RunFilters>
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
-        {pages.isSuccess && lines.length === 0 && <p>{Object.keys(search).length > 0 ? 'No runs match these filters.' : 'No runs yet. Start a workflow to create one.'}{!standalone && <> Standalone model calls, tool calls and agent messages are hidden. <Button onPress={() => wanted({ hidden: 'true' })}>Show standalone calls</Button></>}</p>}
+        {pages.isSuccess && lines.length === 0 && <NoRuns search={search} showStandalone={() => wanted({ hidden: 'true' })} />}
         <ul ref={list} style={{ height: rows.getTotalSize() }}>
           {rows.getVirtualItems().map(({ index, start, key }) => (
             <li key={key} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1} style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
@@ -79,15 +79,6 @@ function useCounts(): Summary | undefined {
   const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
   const paused = useQuery({ ...read('/v1/runs', { query: { status: 'suspended', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
   return counts && { ...counts, suspended: Math.max(counts.suspended, paused) }
-}
-
-/** A search field that waits for a typing pause before it searches. */
-function SearchBox({ words, find }: { words: string; find: (words: string) => void }) {
-  const [typed, type] = useState<string>()
-  const due = useRef(0)
-  useEffect(() => () => clearTimeout(due.current), [])
-  const later = (next: string) => { type(next); clearTimeout(due.current); due.current = window.setTimeout(() => find(next.trim()), DEBOUNCE_MS) }
-  return <SearchField value={typed ?? words} onChange={later} onBlur={() => type(undefined)}><Label>Search runs</Label><Input placeholder="Name, label or ID" /></SearchField>
 }
 
 function Problems({ counts }: { counts: Summary }) {

@@ -9,8 +9,9 @@ import { about, dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card, Table } from '../ui/Table'
 import { moment, span } from '../ui/time'
+import { Value } from '../ui/Value'
 import { brief } from '../workflow/sample'
-import { differences, paired, type Difference } from './compare'
+import { differences, excerpts, paired, type Difference } from './compare'
 import type { Step } from './history'
 import { useHistory } from './useHistory'
 import { formatError, stepHeading, type Run } from './describe'
@@ -78,14 +79,31 @@ function StepStatus({ step }: { step?: Step }) {
   return <div><StatusBadge state={step.state} small /><p className="quiet">{step.error ? formatError(step.error) : step.to !== undefined && span(step.to - step.from)}{step.times > 1 && ` (${step.times} times)`}</p></div>
 }
 
+function DifferenceLine({ at, one, other }: Difference) {
+  const texts = typeof one === 'string' && typeof other === 'string' ? excerpts(one, other) : undefined
+  const short = (value: unknown) => (typeof value === 'string' ? `“${brief(value, 80)}”` : brief(value, 80))
+  const [here, there] = texts?.map((text) => `“${text}”`) ?? [short(one), short(other)]
+  return (
+    <li>
+      {at && <><code>{at}</code>: </>}<b>{here}</b> in this run, <b>{there}</b> in the other
+      {`${here}${there}`.includes('…') && (
+        <details>
+          <summary className="quiet">Show both in full</summary>
+          <p className="quiet">This run</p><Value value={one} whole />
+          <p className="quiet">Other run</p><Value value={other} whole />
+        </details>
+      )}
+    </li>
+  )
+}
+
 function Differences({ one, other }: { one: unknown; other: unknown }) {
   const found: Difference[] = []
   for (const each of differences(one, other)) if (found.push(each) > MAX_DIFFERENCES) break
   if (found.length === 0) return <span className="quiet">Identical</span>
-  const said = (value: unknown) => <b>{typeof value === 'string' ? `“${brief(value, 80)}”` : brief(value, 80)}</b>
   return (
     <ul>
-      {found.slice(0, MAX_DIFFERENCES).map((each) => <li key={each.at}>{each.at && <><code>{each.at}</code>: </>}{said(each.one)} in this run, {said(each.other)} in the other</li>)}
+      {found.slice(0, MAX_DIFFERENCES).map((each) => <DifferenceLine key={each.at} {...each} />)}
       {found.length > MAX_DIFFERENCES && <li className="quiet">and more</li>}
     </ul>
   )

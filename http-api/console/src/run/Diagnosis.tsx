@@ -6,6 +6,7 @@ import css from './RunPage.module.css'
 import { stepHeading, formatMessage } from './describe'
 
 const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', well: '' }
+const AFTER_COMPENSATION = 'This run has undone its steps, so it cannot be retried or migrated. Remove the cause, then start a new run or fork this one from an earlier step.'
 
 /** Shows the suggested action of a diagnosis, with the commands between backticks as code. */
 export function Advice({ text }: { text: string }) {
@@ -13,7 +14,7 @@ export function Advice({ text }: { text: string }) {
 }
 
 /** Shows the root cause of a failed or stalled run, the chain of events, and a suggested action. */
-export function Diagnosis({ id, status, find }: { id: string; status: string; find: (task: string) => void }) {
+export function Diagnosis({ id, status, compensated, find }: { id: string; status: string; compensated: boolean; find: (task: string) => void }) {
   const wanted = ['faulted', 'waiting', 'suspended'].includes(status)
   const found = useQuery({ ...diagnosis(id), enabled: wanted }).data
   const [first, ...others] = found?.causes ?? []
@@ -23,7 +24,7 @@ export function Diagnosis({ id, status, find }: { id: string; status: string; fi
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>
       <p className={css.cause}>{place(first.task)} {formatMessage(first.why)}</p>
-      {found.next && <p><b>Suggested action:</b> <Advice text={found.next} /></p>}
+      {found.next && <p><b>Suggested action:</b> <Advice text={compensated && status === 'faulted' ? AFTER_COMPENSATION : found.next} /></p>}
       {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ul></details>}
       {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}

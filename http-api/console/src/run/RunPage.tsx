@@ -1,11 +1,10 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
-import { useMemo, useState, type ReactNode } from 'react'
+import { lazy, Suspense, useMemo, useState, type ReactNode } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
 import { diagnosis, workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
-import { Conversation } from '../crews/Conversation'
 import { formatRequester } from '../pages/decision'
 import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
@@ -17,6 +16,7 @@ import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
 import { Advice, Diagnosis } from './Diagnosis'
 import { describeLoss } from './loss'
+import { MigrateButton } from './MigrateButton'
 import { describeNotices } from './notices'
 import { AgentMessages, ExternalCalls, Timeline } from './Panels'
 import css from './RunPage.module.css'
@@ -26,6 +26,10 @@ import { states } from './states'
 import { StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
 import { pointer, describeStatus, type Run } from './describe'
+
+// Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
+const CrewConversation = lazy(() => import('../crews/Conversation'))
+const RunConversation = lazy(() => import('../conversation/RunConversation'))
 
 const by = (starter: string) => { const who = formatRequester(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
 const ENDED = ['completed', 'faulted', 'cancelled']
@@ -67,7 +71,10 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const { title, lead } = describeStatus(run, approval, now, notices.length > 0)
   const lost = run.waitingFor.filter(({ kind }) => kind === 'outcome')
   const started = history.started
+  const isBuiltIn = run.workflow.namespace === BUILT_IN_NAMESPACE
+  const isJob = isBuiltIn && run.workflow.name === 'job'
   const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
+  const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
   const note = (block: Block) => {
     const step = history.steps.get(pointer(block))
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
@@ -77,21 +84,25 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
       {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
-      {conversations.map((name) => <Conversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} />)}
+      <Suspense>
+        {conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} events={history.events} />)}
+        {isBuiltIn && modelCalls}
+      </Suspense>
       <div className={css.layout}>
         <section className={css.board} aria-label="Steps" data-theme="dark">
           {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
             selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
         </section>
         <div className={css.side}>
-          <Diagnosis id={run.id} status={run.status} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
+          <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
-          <ExternalCalls calls={history.calls.filter(({ target }) => !target.startsWith('conversation.'))} />
+          <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {conversations.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
           <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
           <RunDetails run={run} />
         </div>
       </div>
+      <Suspense>{!isBuiltIn && modelCalls}</Suspense>
     </Page>
   )
 }
@@ -108,10 +119,13 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const retry = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: {} })), onSettled })
   const error = suspend.error ?? retry.error
   const ended = ENDED.includes(run.status)
+  const isCompensated = !!run.compensation?.cause
+  const canMigrate = ['faulted', 'waiting', 'suspended'].includes(run.status) && run.workflow.namespace !== BUILT_IN_NAMESPACE && !isCompensated
   return (
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
       <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
+      {canMigrate && <MigrateButton run={run} />}
       {run.status === 'suspended' ? <ResumeButton id={run.id} /> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
         <ActionDialog button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
@@ -119,7 +133,7 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
           <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
         </ActionDialog>
       )}
-      {run.status === 'faulted' && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
+      {run.status === 'faulted' && !isCompensated && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>
   )
@@ -134,6 +148,7 @@ function RunDetails({ run }: { run: Run }) {
         {row('ID', <code>{run.id}</code>)}
         {row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
         {Object.entries(run.labels).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
+        {(run.usage.inputTokens ?? 0) > 0 && row('Model calls', <Link to="/calls" search={{ run: run.id } as never}>Show in the call log</Link>)}
         {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
         {run.forkedFrom && row('Forked from', <Link to="/runs/$id" params={{ id: run.forkedFrom.run }}>{run.forkedFrom.run}</Link>)}
       </dl>

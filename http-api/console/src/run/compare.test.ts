@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { differences, paired } from './compare'
+import { differences, excerpts, paired } from './compare'
 import { Flow } from './flow'
 import type { Step } from './history'
 
@@ -8,6 +8,14 @@ const steps = (...tasks: string[]) => new Map(tasks.map((task): [string, Step] =
 it('reports the paths at which values differ, regardless of field order', () => {
   expect([...differences({ a: 1, b: [1, { c: null }] }, { b: [1, {}], a: 1 })]).toEqual([{ at: '.b[1].c', one: null, other: undefined }])
   expect([...differences([], {})]).toHaveLength(1)
+})
+
+it('shows two long answers from the place at which they differ', () => {
+  const same = 'The order was delivered. '.repeat(40)
+  const [one, other] = excerpts(`${same}Refund it.`, `${same}Keep it.`)
+  expect(one).toMatch(/^….{1,80}Refund it\.$/)
+  expect(other).toMatch(/^….{1,80}Keep it\.$/)
+  expect(excerpts('yes', 'no')).toEqual(['yes', 'no'])
 })
 
 it('matches a step after another step was inserted before it', () => {

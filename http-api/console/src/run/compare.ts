@@ -12,6 +12,18 @@ export function* differences(one: unknown, other: unknown, at = ''): Generator<D
   } else if (one !== other) yield { at, one, other }
 }
 
+const CONTEXT_LENGTH = 40
+const EXCERPT_LENGTH = 240
+
+/** Returns the part of each text that begins shortly before their first difference. */
+export function excerpts(one: string, other: string): [string, string] {
+  let same = 0
+  while (same < one.length && one[same] === other[same]) same++
+  const start = same <= CONTEXT_LENGTH ? 0 : Math.max(one.lastIndexOf(' ', same - CONTEXT_LENGTH) + 1, same - 2 * CONTEXT_LENGTH)
+  const cut = (text: string) => `${start > 0 ? '…' : ''}${text.slice(start, start + EXCERPT_LENGTH)}${text.length > start + EXCERPT_LENGTH ? '…' : ''}`
+  return [cut(one), cut(other)]
+}
+
 /** Removes the indexes from a step pointer, because another version may have the step at a different index. */
 export const named = (task: string) => task.replace(/\/(do|try|branches)\/\d+\//g, '/$1/')
 

@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { formatRequester, name, votes } from '../pages/decision'
+import { BUILT_IN_NAMESPACE } from '../ui/runs'
 import { moment, span } from '../ui/time'
 import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
@@ -18,13 +19,14 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
   const took = run.endedAt ? span(Date.parse(run.endedAt) - Date.parse(run.startedAt)) : ''
   const hold = run.waitingFor.find(({ kind }) => kind === 'outcome') ?? run.waitingFor.find(({ kind }) => kind === 'approval') ?? run.waitingFor[0]
   switch (run.status) {
-    case 'completed': return { title: 'Completed', lead: `The run took ${took} and ended ${at(run.endedAt!)}.` }
-    case 'cancelled': return { title: 'Cancelled', lead: `The run was cancelled after ${took}, ${at(run.endedAt!)}.${describeCompensation(run)}` }
+    case 'completed': return { title: `${subject(run)} completed`, lead: `The run took ${took} and ended ${at(run.endedAt!)}.` }
+    case 'cancelled': return { title: `${subject(run)} was cancelled`, lead: `The run was cancelled after ${took}, ${at(run.endedAt!)}.${describeCompensation(run)}` }
     case 'faulted': return { title: run.error ? `Failed at “${stepHeading(run.error.instance)}”` : 'Failed', lead: `${formatError(run.error)}${describeCompensation(run)}` }
     case 'suspended': return { title: 'Paused', lead: hold?.kind === 'freeze' ? hold.what : 'The run is paused until a user resumes it.' }
     case 'pending': return { title: 'Starting', lead: '' }
     case 'running': case 'waiting': break
   }
+  if (!hold && run.workflow.namespace === BUILT_IN_NAMESPACE && run.workflow.name === 'job') return { title: `${subject(run)} is open`, lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   if (!hold) return { title: run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
@@ -40,6 +42,14 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'quota': return { title: 'Waiting for budget', lead: `${sentence(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
   }
+}
+
+const STANDALONE: Record<string, string> = { 'ask-model': 'The model call', 'ask-agent': 'The agent’s turn', 'call-tool': 'The tool call' }
+
+/** Names a run for the start of its title. */
+function subject({ workflow, labels }: Run): string {
+  if (workflow.namespace !== BUILT_IN_NAMESPACE) return `“${heading(workflow.name)}”`
+  return STANDALONE[workflow.name] ?? (labels.job ? `The job “${labels.job}”` : heading(workflow.name))
 }
 
 const at = (time: string) => { const said = moment(time); return /^\d/.test(said) && said.includes(':') ? `at ${said}` : /^\d/.test(said) ? `on ${said}` : said }
@@ -116,4 +126,5 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
 }
 
 const because = (reason: string) => (reason ? `: “${reason}”` : '')
-const agent = (data: Record<string, unknown>) => String((data.session as { agent?: string } | undefined)?.agent ?? 'An agent')
+/** A session is written as `TENANT|AGENT|NAME`. The calls of a job have none. */
+const agent = (data: Record<string, unknown>) => String(data.session ?? '').split('|')[1] || 'The client'

@@ -9,7 +9,7 @@ export interface Step { state: State; from: number; to?: number; input?: unknown
 export interface Fault { title?: string; detail?: string; status?: number; code?: string }
 
 /** An external call, identified by its idempotency key. */
-export interface Call { key: string; task: string; target: string; agent: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
+export interface Call { key: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
 export interface HistorySummary { steps: Map<string, Step>; calls: Call[]; people: number; started?: HistoryEvent; ended?: HistoryEvent }
 
@@ -63,7 +63,7 @@ function trackCall({ type, task, time, data }: HistoryEvent, calls: Map<string, 
   if (!key) return
   const call = calls.get(key)
   if (['tool.called', 'model.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
-    calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', at: call?.at ?? time, state: 'running', attempts: Number(data.attempt ?? 1), what: data.arguments })
+    calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: 'running', attempts: Number(data.attempt ?? 1), what: data.arguments })
     return
   }
   if (!call) return

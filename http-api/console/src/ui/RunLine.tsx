@@ -2,13 +2,15 @@ import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
 import { definition } from '../api/reads'
+import { cost } from '../conversation/usage'
+import { formatRequester } from '../pages/decision'
 import { useNow } from './now'
 import css from './RunLine.module.css'
 import { captions, sections, stateOf, type Line } from './runs'
-import { span } from './time'
+import { span, timestamp } from './time'
 import { Track } from './Track'
 
-/** One row in a list of runs, with the workflow, labels, progress and duration. */
+/** One row in a list of runs, with the workflow, labels, progress, start, caller, duration and cost. */
 export function RunLine({ line }: { line: Line }) {
   const workflow = useQuery(definition(line.workflow)).data?.definition
   const now = useNow()
@@ -21,7 +23,8 @@ export function RunLine({ line }: { line: Line }) {
     <div className={css.line}>
       <Link to="/runs/$id" params={{ id: line.id }}><b>{title}</b><span>{subtitle}</span></Link>
       <Track sections={sections(line, workflow, at)} />
-      <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}</span>
+      <span className={css.start}><time dateTime={line.startedAt}>{timestamp(line.startedAt)}</time><span title={line.startedBy}>{line.startedBy && formatRequester(line.startedBy)}</span></span>
+      <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}{!!line.costMicros && <span>{cost(line.costMicros)}</span>}</span>
     </div>
   )
 }

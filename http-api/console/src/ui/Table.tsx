@@ -9,17 +9,19 @@ export function Table<T>({ label, columns, rows, of, empty, more }: { label: str
   if (rows.length === 0) return <p className={css.empty}>{empty}</p>
   return (
     <>
-      <table className={css.table}>
-        <caption className="hidden">{label}</caption>
-        <thead><tr>{columns.map(({ name, acts }) => <th key={name} scope="col">{acts ? <span className="hidden">{name}</span> : name}</th>)}</tr></thead>
-        <tbody>
-          {rows.map((row) => (
-            <tr key={of(row)}>
-              {columns.map(({ name, show, figures, acts }) => <td key={name} data-name={acts ? undefined : name} data-figures={figures || undefined} data-acts={acts || undefined}>{show(row)}</td>)}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <div className={css.scroll}>
+        <table className={css.table}>
+          <caption className="hidden">{label}</caption>
+          <thead><tr>{columns.map(({ name, acts }) => <th key={name} scope="col">{acts ? <span className="hidden">{name}</span> : name}</th>)}</tr></thead>
+          <tbody>
+            {rows.map((row) => (
+              <tr key={of(row)}>
+                {columns.map(({ name, show, figures, acts }) => <td key={name} data-name={acts ? undefined : name} data-figures={figures || undefined} data-acts={acts || undefined}>{show(row)}</td>)}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
       {more && <Button onPress={more}>Show more</Button>}
     </>
   )

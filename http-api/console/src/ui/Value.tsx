@@ -2,26 +2,37 @@ import { heading } from '../workflow/names'
 import css from './Value.module.css'
 
 const LONG = 280
+const SHORT = 120
 
 /** Renders any JSON value as fields, lists and plain text. Text is never interpreted as markup. */
-export function Value({ value, depth = 0 }: { value: unknown; depth?: number }) {
+export function Value({ value, depth = 0, whole }: { value: unknown; depth?: number; /** Does not shorten a long text. */ whole?: boolean }) {
   if (value === null || value === undefined || value === '') return <span className="quiet">empty</span>
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
   if (typeof value === 'number') return <>{value.toLocaleString('en', { maximumFractionDigits: 20 })}</>
-  if (typeof value === 'string') return value.length <= LONG ? <span className={css.text}>{value}</span> : (
+  if (typeof value === 'string') return whole || value.length <= LONG ? <span className={css.text}>{value}</span> : (
     <details className={css.long}><summary>{value.slice(0, LONG)} …</summary><span className={css.text}>{value}</span></details>
   )
-  if (depth > 3) return <code className={css.text}>{JSON.stringify(value)}</code>
+  if (depth > 3) return <Nested value={value} />
   if (Array.isArray(value)) return value.length === 0 ? <span className="quiet">none</span> : (
-    <ol className={css.list}>{value.slice(0, 50).map((item, i) => <li key={i}><Value value={item} depth={depth + 1} /></li>)}{value.length > 50 && <li className="quiet">and {value.length - 50} more</li>}</ol>
+    <ol className={css.list}>{value.slice(0, 50).map((item, i) => <li key={i}><Value value={item} depth={depth + 1} /></li>)}{value.length > 50 && <li><Nested value={value.slice(50)} label={`and ${value.length - 50} more`} /></li>}</ol>
   )
   return <Fields value={value as object} depth={depth + 1} />
 }
 
+/** Further indentation would leave no room for text, so deeper values are shown as JSON, in a box that scrolls. */
+function Nested({ value, label }: { value: unknown; label?: string }) {
+  const text = JSON.stringify(value)
+  if (!label && text.length <= SHORT) return <code className={css.text}>{text}</code>
+  return <details className={css.nested}><summary>{label ?? `${text.slice(0, SHORT)} …`}</summary><Raw value={value} /></details>
+}
+
+/** Whether a value needs most of a row, so that it moves below its name in a narrow place. */
+const isWide = (value: unknown): boolean => (typeof value === 'string' ? value.length > 14 : typeof value === 'object' && value !== null)
+
 export function Fields({ value, depth = 0 }: { value: object; depth?: number }) {
   const entries = Object.entries(value)
   if (entries.length === 0) return <span className="quiet">empty</span>
-  return <dl className={css.fields} data-inner={depth > 0 || undefined}>{entries.map(([name, inner]) => <div key={name}><dt>{heading(name)}</dt><dd><Value value={inner} depth={depth} /></dd></div>)}</dl>
+  return <dl className={css.fields} data-inner={depth > 0 || undefined}>{entries.map(([name, inner]) => <div key={name}><dt>{heading(name)}</dt><dd data-wide={isWide(inner) || undefined}><Value value={inner} depth={depth} /></dd></div>)}</dl>
 }
 
 /** Renders a value as formatted JSON. */

@@ -14,6 +14,7 @@ export interface NavigationEntry {
 const DAILY: NavigationEntry[] = [
   { to: '/', label: 'Home', icon: icons.Home },
   { to: '/approvals', label: 'Approvals', icon: icons.Approvals, needs: 'approval:read' },
+  { to: '/calls', label: 'Calls', icon: icons.Calls, needs: 'model-call:read' },
   { to: '/runs', label: 'Runs', icon: icons.Runs, needs: 'run:read' },
   { to: '/usage', label: 'Usage', icon: icons.Usage, needs: 'usage:read' },
 ]

@@ -9,6 +9,8 @@ export type Definition = { document?: { title?: string; name?: string }; do?: Re
 /** The namespace of the workflows that run jobs and standalone calls. They cannot be edited. */
 export const BUILT_IN_NAMESPACE = 'signalbox'
 
+export const isJobId = (run: string): boolean => /[._]job$/.test(run)
+
 /** Parses the kind and step pointer of everything that a run is waiting for. */
 const holds = (line: Line) => line.waitingFor.map((hold) => ({ kind: hold.split(' ')[0]!, task: hold.slice(hold.indexOf(' ') + 1) }))
 

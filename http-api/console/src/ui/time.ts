@@ -15,6 +15,16 @@ export function span(ms: number): string {
 
 export const clock = (at: string) => new Date(at).toLocaleTimeString('en-GB')
 
+const TIME_OF_DAY = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })
+const DATE = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
+
+/** Formats a timestamp to the second, with the date unless it is today: "16:00:05" or "24 Dec, 16:00:05". */
+export function timestamp(at: string, now = new Date()): string {
+  const then = new Date(at)
+  if (then.toDateString() === now.toDateString()) return TIME_OF_DAY.format(then)
+  return `${DATE.format(then)}${then.getFullYear() === now.getFullYear() ? '' : ` ${then.getFullYear()}`}, ${TIME_OF_DAY.format(then)}`
+}
+
 /** Formats a timestamp relative to today, for example "16:00", "tomorrow at 9:30" or "24 December". */
 export function moment(at: string, now = new Date()): string {
   const then = new Date(at)

@@ -404,6 +404,7 @@ paths:
       tags: [runs]
       parameters:
         - {name: after, in: query, description: Returns only events with a higher sequence number., schema: {type: integer, minimum: 0}}
+        - {name: modelContent, in: query, description: "With `false`, model calls keep their references to the thread instead of their requests and responses.", schema: {type: boolean, default: true}}
         - {$ref: "#/components/parameters/Limit"}
         - {name: Last-Event-ID, in: header, schema: {type: integer}}
       responses:

@@ -3,6 +3,7 @@ package io.signalbox.http.runs;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.protocol.Json;
@@ -51,7 +52,8 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
                 .handle(call)
                 .thenCompose(
                     response -> {
-                      if (!(response instanceof ApiResponse.JsonResponse document)) {
+                      if (!(response instanceof ApiResponse.JsonResponse document)
+                          || (ofRun && !isWanted(call))) {
                         return CompletableFuture.<ApiResponse>completedStage(response);
                       }
                       return ofRun
@@ -60,6 +62,11 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
                           : this.<ApiResponse>inline(
                               document, (it, body) -> it.inApprovals(call.tenant(), body));
                     }));
+  }
+
+  /** Returns false if the request asks to keep the references. */
+  public static boolean isWanted(ApiCall call) {
+    return !call.query("modelContent").equals(Optional.of("false"));
   }
 
   /** Returns a copy of one run's data in which the references to its own calls are resolved. */

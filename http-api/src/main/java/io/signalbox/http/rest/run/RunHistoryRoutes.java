@@ -7,6 +7,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunIds;
@@ -106,7 +107,12 @@ public final class RunHistoryRoutes {
     var entity =
         HttpEntities.createChunked(
             MediaTypes.TEXT_EVENT_STREAM.toContentType(),
-            stream.source(run, after, PathPrefix.of(call.request()), mask));
+            stream.source(
+                run,
+                after,
+                PathPrefix.of(call.request()),
+                ModelContentInliner.isWanted(call),
+                mask));
     return new ApiResponse.RawResponse(HttpResponse.create().withEntity(entity));
   }
 }

@@ -56,10 +56,11 @@ public final class RunHistoryStream {
     this.timeouts = timeouts;
   }
 
-  Source<ByteString, NotUsed> source(RunId run, long after, String prefix, RunCredentialMask mask) {
+  Source<ByteString, NotUsed> source(
+      RunId run, long after, String prefix, boolean withModelContent, RunCredentialMask mask) {
     StreamPosition start = new StreamPosition(after, timeouts.pollInterval(), false, 0);
     return Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
-            start, position -> next(run, position, prefix))
+            start, position -> next(run, position, prefix, withModelContent))
         .<List<HistoryEvent>>mapConcat(
             batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
         .<ByteString>map(
@@ -73,7 +74,7 @@ public final class RunHistoryStream {
   }
 
   private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> next(
-      RunId run, StreamPosition position, String prefix) {
+      RunId run, StreamPosition position, String prefix, boolean withModelContent) {
     if (position.ended()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -82,17 +83,14 @@ public final class RunHistoryStream {
         .ask(
             ViewQuery.Reply.Events.class,
             replyTo -> new ViewQuery.History(run, position.after(), BATCH_SIZE, replyTo))
-        .thenCompose(events -> loadBlobs(run, events, prefix))
+        .thenCompose(events -> modules.blobInliner().inline(run.tenant(), prefix, events))
+        .thenCompose(
+            events ->
+                withModelContent
+                    ? modelContent.inline(run, events)
+                    : CompletableFuture.completedStage(events))
         .thenCompose(events -> advance(position, events))
         .exceptionallyCompose(failure -> retry(position, failure));
-  }
-
-  private CompletionStage<ViewQuery.Reply.Events> loadBlobs(
-      RunId run, ViewQuery.Reply.Events events, String prefix) {
-    return modules
-        .blobInliner()
-        .inline(run.tenant(), prefix, events)
-        .thenCompose(it -> modelContent.inline(run, it));
   }
 
   private CompletionStage<Optional<Pair<StreamPosition, List<HistoryEvent>>>> advance(

@@ -1,0 +1,45 @@
+import { Link, useNavigate, useSearch } from '@tanstack/react-router'
+import { gateway, unwrap } from '../api/gateway'
+import { cost, count } from '../conversation/usage'
+import { usePages } from '../operate/usePages'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { Card, Table, type Column } from '../ui/Table'
+import { span, timestamp } from '../ui/time'
+import { CallFilters } from './CallFilters'
+import { normalizeFilters, toQuery, type Filters } from './filters'
+import { describeStatus, type ModelCall } from './status'
+
+const POLL_INTERVAL_MS = 3_000
+
+const COLUMNS: Column<ModelCall>[] = [
+  { name: 'Time', show: ({ id, startedAt }) => <Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link> },
+  { name: 'Caller', show: ({ caller, agent }) => <div>{caller}{agent && <p className="quiet">through the agent {agent}</p>}</div> },
+  { name: 'Model', show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
+  { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className="quiet">{call.errorCode}</p>}</div> },
+  { name: 'Tokens in', figures: true, show: ({ inputTokens, cachedInputTokens }) => <div>{count(inputTokens)}{cachedInputTokens > 0 && <p className="quiet">{count(cachedInputTokens)} cached</p>}</div> },
+  { name: 'Tokens out', figures: true, show: ({ outputTokens }) => count(outputTokens) },
+  { name: 'Cost', figures: true, show: ({ costMicros, status }) => (costMicros !== undefined ? cost(costMicros) : status === 200 ? 'no price' : 'unknown') },
+  { name: 'Latency', figures: true, show: ({ latencyMs }) => span(latencyMs) },
+]
+
+/** The log of all model calls: those of clients, jobs, workflows, agents and crews. */
+export default function CallsPage() {
+  const filters = normalizeFilters(useSearch({ strict: false }))
+  const go = useNavigate()
+  const change = (changed: Filters) =>
+    void go({ to: '/calls', search: ((before: Filters) => normalizeFilters({ ...before, ...changed })) as never, replace: true, resetScroll: false })
+  const calls = usePages(['/v1/model-calls', filters], (cursor, signal) =>
+    unwrap(gateway.GET('/v1/model-calls', { params: { query: { ...toQuery(filters), limit: 50, cursor } }, signal })), POLL_INTERVAL_MS)
+  const empty = Object.keys(filters).length > 0
+    ? 'No calls match these filters.'
+    : <>No model has been called yet. <Link to="/setup">Connect a model and make a first call.</Link></>
+  return (
+    <Page title="Calls" lead="Every model call of clients, jobs, workflows, agents and crews. A call appears here when it has ended.">
+      <CallFilters filters={filters} calls={calls.rows} onChange={change} />
+      <Card title={filters.run ? `Calls of the run ${filters.run}` : 'Newest first'}>
+        <Table label="Model calls" columns={COLUMNS} rows={calls.rows} of={({ id }) => id} more={calls.more} empty={calls.ready ? empty : 'Loading …'} />
+      </Card>
+    </Page>
+  )
+}

@@ -1,0 +1,18 @@
+const NAMES = ['id', 'key', 'model', 'status', 'thread', 'run', 'from', 'to'] as const
+
+/** The filters in the URL of the call log. `status` is an HTTP status or `failed`. */
+export type Filters = Partial<Record<(typeof NAMES)[number], string>>
+
+/** Keeps the known filters, as strings, because the router parses numeric values. */
+export function normalizeFilters(given: Record<string, unknown>): Filters {
+  return Object.fromEntries(NAMES.filter((name) => (given[name] ?? '') !== '').map((name) => [name, String(given[name])]))
+}
+
+/** Returns the query parameters of `GET /v1/model-calls`. */
+export function toQuery({ status, ...others }: Filters) {
+  return { ...others, ...(status === 'failed' ? { failed: true } : status ? { status: Number(status) } : {}) }
+}
+
+/** Converts between a timestamp and the value of a `datetime-local` field, which is in the browser's time zone. */
+export const toLocalTime = (at?: string): string => (Number.isNaN(Date.parse(at ?? '')) ? '' : new Date(at!).toLocaleString('sv').replace(' ', 'T').slice(0, 16))
+export const fromLocalTime = (value: string): string | undefined => (/^[1-9]\d{3}-/.test(value) ? new Date(value).toISOString() : undefined)

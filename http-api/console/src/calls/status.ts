@@ -1,0 +1,21 @@
+import type { Schemas } from '../api/gateway'
+import type { State } from '../ui/StatusBadge'
+
+export type ModelCall = Schemas['ModelCall']
+type Result = Pick<ModelCall, 'status' | 'errorCode'>
+
+const DISCONNECTED = 499
+const LOST = 598
+
+export function describeStatus({ status }: Result): { state: State; word: string } {
+  if (status === 200) return { state: 'done', word: 'OK' }
+  if (status === DISCONNECTED) return { state: 'skipped', word: 'Cancelled' }
+  if (status === LOST) return { state: 'unknown', word: 'Lost' }
+  return { state: 'failed', word: `Failed (${status})` }
+}
+
+export function describeFailure({ status, errorCode }: Result): string {
+  if (status === DISCONNECTED) return 'The call was cancelled, or its client disconnected.'
+  if (status === LOST) return 'The call was lost when its node stopped. The provider may still bill it.'
+  return `The call failed with the status ${status}${errorCode ? ` (${errorCode})` : ''}.`
+}

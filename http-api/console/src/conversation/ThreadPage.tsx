@@ -1,0 +1,41 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useParams, useSearch } from '@tanstack/react-router'
+import { useHistory } from '../run/useHistory'
+import { ButtonLink } from '../ui/Button'
+import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
+import { isJobId } from '../ui/runs'
+import { Page } from '../ui/Shell'
+import { timestamp } from '../ui/time'
+import css from './ConversationView.module.css'
+import { ThreadView } from './ThreadView'
+import { count, describeUsage } from './usage'
+import { useThread } from './useThread'
+
+export default function ThreadPage() {
+  const { id } = useParams({ strict: false }) as { id: string }
+  const { call } = useSearch({ strict: false }) as { call?: string }
+  return <Thread key={`${id} ${call}`} id={id} call={call === undefined ? undefined : String(call)} />
+}
+
+function Thread({ id, call }: { id: string; call?: string }) {
+  const cache = useQueryClient()
+  const loaded = useThread(id, call)
+  const { thread, error } = loaded
+  const job = [thread?.items.find((each) => each.id === call), ...(thread?.items ?? [])].map((each) => each?.run ?? '').find(isJobId)
+  const { events } = useHistory(job ?? '', true)
+  if (!thread) return error ? <ErrorPage error={error} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />
+  const isUnpriced = thread.costMicros === 0 && thread.items.some(({ priced }) => !priced)
+  const totals = describeUsage({ ...thread, costMicros: isUnpriced ? undefined : thread.costMicros })
+  const actions = (
+    <>
+      {job && <ButtonLink href={`/runs/${encodeURIComponent(job)}`}>Open job</ButtonLink>}
+      <ButtonLink href={`/calls?thread=${encodeURIComponent(JSON.stringify(thread.id))}`}>List calls</ButtonLink>
+    </>
+  )
+  return (
+    <Page title={thread.name ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
+      lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
+      <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} focus={call} /></section>
+    </Page>
+  )
+}

@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest'
+import { fromSession, restoreContent, runOfOpenCalls, type Turn } from './fromSession'
+import type { JournalCall } from './journal'
+import { toolCalls } from './model'
+
+const AT = '2026-03-01T12:00:00Z'
+const turn = (role: string, key: string, more: object = {}): Turn =>
+  ({ at: AT, role, content: '{}', tool: 'refund', metadata: { key, run: 'r', callId: 'm0001t001', ...more } }) as Turn
+const FIRST = [turn('agent', 'r-2'), turn('tool', 'r-2'), turn('agent', 'r-9')]
+const outcomes = (later: Turn[], journal?: JournalCall[]) =>
+  fromSession('Support', [...FIRST, ...later], journal).flatMap(({ parts }) => toolCalls(parts)).map(({ outcome }) => outcome)
+
+it('does not show the result of an earlier message for a call that waits', () => {
+  expect(outcomes([])).toEqual(['succeeded', 'running'])
+  expect(runOfOpenCalls(FIRST)).toBe('r')
+  expect(runOfOpenCalls(FIRST.slice(0, 2))).toBeUndefined()
+})
+
+it.each([
+  [{}, 'succeeded'],
+  [{ outcome: 'failed' }, 'failed'],
+  [{ outcome: 'failed', code: 'approval_denied' }, 'rejected'],
+  [{ outcome: 'failed', code: 'policy_denied' }, 'denied'],
+  [{ outcome: 'unknown' }, 'unknown'],
+  [{ outcome: 'of a later version' }, 'unknown'],
+])('shows a call whose result has %o as %s', (result, outcome) => {
+  expect(outcomes([turn('tool', 'r-9', result)])).toEqual(['succeeded', outcome])
+})
+
+it('shows a call as unknown if its turn ended first', () => {
+  const failure = { ...turn('agent', 'r-9', { callId: undefined, failed: true }), tool: undefined }
+  expect(outcomes([failure, turn('tool', 'r-12')])).toEqual(['succeeded', 'unknown'])
+})
+
+it('takes the state of an open call from the same message in the journal', () => {
+  const recorded = (parent: number, outcome: string) => ({ parent, callId: 'm0001t001', call: { outcome } }) as JournalCall
+  expect(outcomes([], [recorded(2, 'succeeded')])).toEqual(['succeeded', 'running'])
+  expect(outcomes([], [recorded(2, 'succeeded'), recorded(9, 'approval')])).toEqual(['succeeded', 'approval'])
+})
+
+it('shows the text and the calls of one response together, and its usage once', () => {
+  const billed = { modelCall: 1, thoughts: 'Hm.', usage: { inputTokens: 10, outputTokens: 2, costMicros: 7 } }
+  const entries = fromSession('Support', [{ ...turn('agent', 'r-2', billed), tool: undefined, content: 'One moment.' }, turn('agent', 'r-2', billed)])
+  expect(entries.map(({ parts }) => parts.map(({ type }) => type))).toEqual([['reasoning', 'text', 'tool']])
+  expect(entries[0]!.usage).toMatchObject({ inputTokens: 10, outputTokens: 2, costMicros: 7 })
+})
+
+it('restores a truncated result from the event of the same message', () => {
+  const settled = (key: string, result: string) => ({ key, at: AT, callId: 'm0001t001', outcome: { result } })
+  const [restored] = restoreContent([turn('tool', 'r-9', { truncated: true })], [settled('r-2', 'earlier'), settled('r-9', 'whole')])
+  expect(restored!.content).toBe('"whole"')
+})

@@ -1,0 +1,108 @@
+import type { Schemas } from '../api/gateway'
+import type { JournalCall } from './journal'
+import { outcomeOfFailure, parseJson, toPart, type Entry, type ToolCall, type Usage } from './model'
+
+export type Turn = Schemas['Session']['transcript'][number]
+
+interface Metadata {
+  key?: string; run?: string; from?: string; editedBy?: string; failed?: boolean; truncated?: boolean
+  callId?: string; outcome?: string; code?: string; editedArguments?: string
+  modelCall?: number; model?: string; thoughts?: string; priced?: boolean
+  usage?: { inputTokens: number; outputTokens: number; costMicros: number }
+  tokens?: { input: number; output: number; cachedInput: number }
+}
+
+const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
+
+/** Converts the transcript of an agent's session. The journal tells what a call without a result is waiting for. */
+export function fromSession(agent: string, turns: Turn[], journal: JournalCall[] = []): Entry[] {
+  const entries: Entry[] = []
+  turns.forEach((turn, i) => {
+    const { key, from, editedBy, failed, thoughts, model, run } = metadata(turn)
+    const id = `${key}/${turn.at}/${turn.role}/${entries.filter(({ at }) => at === turn.at).length}`
+    if (turn.role === 'tool') return
+    if (turn.role === 'user') {
+      entries.push({ id, role: 'user', speaker: from ?? 'User', detail: editedBy && `edited by ${editedBy}`, at: turn.at, parts: [toPart(turn.content)] })
+      return
+    }
+    const part = turn.tool ? toolCall(turns, i, journal) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
+    if (turn.tool && isSameResponse(turns[i - 1], turn)) {
+      entries.at(-1)!.parts.push(part)
+      return
+    }
+    entries.push({
+      id, role: 'assistant', speaker: agent, detail: model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
+      parts: thoughts ? [{ type: 'reasoning', text: thoughts }, part] : [part],
+      link: run ? { label: 'Run', href: `/runs/${encodeURIComponent(run)}` } : undefined,
+    })
+  })
+  return entries
+}
+
+/** Returns the run whose history explains the calls that have no result yet. */
+export function runOfOpenCalls(turns: Turn[]): string | undefined {
+  return metadata(turns.findLast((turn, i) => turn.role === 'agent' && turn.tool && !resultOf(turns, i))).run
+}
+
+export const isTruncated = (turn: Turn): boolean => metadata(turn).truncated === true
+
+/** Replaces truncated content with the full text from the session's exported events. */
+export function restoreContent(turns: Turn[], events: Record<string, unknown>[]): Turn[] {
+  return turns.map((turn) => {
+    if (!isTruncated(turn)) return turn
+    const full = events
+      .filter(({ key, at }) => key === metadata(turn).key && Date.parse(String(at)) === Date.parse(turn.at))
+      .map((event) => contentOf(event, turn))
+      .find((content) => content !== undefined)
+    return full === undefined ? turn : { ...turn, content: full, metadata: { ...metadata(turn), truncated: false } }
+  })
+}
+
+function contentOf(event: Record<string, unknown>, turn: Turn): string | undefined {
+  const { callId } = metadata(turn)
+  const { message, answer, outcome } = event as {
+    message?: string
+    answer?: { content?: string; calls?: { id: string; arguments: unknown }[] }
+    outcome?: { result?: unknown; detail?: string }
+  }
+  if (turn.role === 'user') return message
+  if (turn.role === 'tool') return event.callId === callId ? outcome?.detail ?? JSON.stringify(outcome?.result) : undefined
+  if (metadata(turn).failed) return outcome?.detail
+  return turn.tool ? JSON.stringify(answer?.calls?.find(({ id }) => id === callId)?.arguments) : answer?.content
+}
+
+function isSameResponse(previous: Turn | undefined, turn: Turn): boolean {
+  const [one, other] = [metadata(previous), metadata(turn)]
+  return previous?.role === 'agent' && previous.at === turn.at && one.key === other.key && one.modelCall === other.modelCall
+}
+
+function usage({ usage: billed, tokens, priced }: Metadata): Usage | undefined {
+  const inputTokens = tokens?.input ?? billed?.inputTokens ?? 0
+  const outputTokens = tokens?.output ?? billed?.outputTokens ?? 0
+  if (inputTokens + outputTokens === 0) return undefined
+  return { inputTokens, outputTokens, cachedInputTokens: tokens?.cachedInput, costMicros: priced === false ? undefined : billed?.costMicros }
+}
+
+/** Returns the result of the call at this index, or the failure that ended its turn first. Call IDs repeat in every message. */
+function resultOf(turns: Turn[], index: number): Turn | undefined {
+  const { key, callId } = metadata(turns[index])
+  const later = turns.slice(index + 1).filter((turn) => metadata(turn).key === key)
+  return later.find((turn) => (turn.role === 'tool' ? metadata(turn).callId === callId : metadata(turn).failed))
+}
+
+function toolCall(turns: Turn[], index: number, journal: JournalCall[]): ToolCall {
+  const turn = turns[index]!
+  const call = { type: 'tool', name: turn.tool!, arguments: parseJson(turn.content) } as const
+  const result = resultOf(turns, index)
+  if (!result) {
+    // A message's key ends with the number of its execution in the run.
+    const { key, run, callId } = metadata(turn)
+    const recorded = journal.findLast((each) => each.callId === callId && `${run}-${each.parent}` === key)
+    return { ...call, outcome: 'running', ...recorded?.call }
+  }
+  const { outcome, code, editedArguments } = metadata(result)
+  const edited = { ...call, editedArguments: parseJson(editedArguments) }
+  if (result.role !== 'tool') return { ...call, outcome: 'unknown' }
+  if (outcome === undefined) return { ...edited, outcome: 'succeeded', result: [toPart(result.content)] }
+  return { ...edited, outcome: outcome === 'failed' ? outcomeOfFailure(code) : 'unknown', result: [{ type: 'error', text: result.content }] }
+}

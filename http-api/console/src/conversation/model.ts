@@ -1,0 +1,90 @@
+/**
+ * What is known about a tool call. Only the journal can establish `succeeded`.
+ * `reported` and `reportedError` are claims of a client, and `requested` means that nothing else is known.
+ */
+export type Outcome =
+  | 'succeeded' | 'failed' | 'rejected' | 'expired' | 'denied' | 'cancelled' | 'unknown'
+  | 'approval' | 'running' | 'reported' | 'reportedError' | 'requested'
+
+export interface ToolCall {
+  type: 'tool'
+  name: string
+  arguments?: unknown
+  outcome: Outcome
+  result?: Part[]
+  /** The arguments that an approver put in place of the requested ones. */
+  editedArguments?: unknown
+  /** The ID of the approval, if one was requested. */
+  approval?: string
+}
+
+export type Part =
+  | { type: 'text' | 'reasoning' | 'error' | 'note'; text: string }
+  | { type: 'image'; url: string }
+  /** Structured content. With a label, it is collapsed. */
+  | { type: 'data'; value: unknown; label?: string }
+  | ToolCall
+
+export interface CacheMiss { cause: 'model' | 'tools' | 'system' | 'message' | 'expired' | 'uncached'; tokens: number; message?: number; costMicros?: number }
+
+export interface Usage {
+  inputTokens: number
+  outputTokens: number
+  cachedInputTokens?: number
+  /** Absent if the model has no price. */
+  costMicros?: number
+  latencyMs?: number
+  cacheMiss?: CacheMiss
+}
+
+/** One message of a conversation, whatever its source. */
+export interface Entry {
+  id: string
+  role: 'system' | 'user' | 'assistant' | 'notice'
+  speaker: string
+  /** Follows the speaker's name, as in "asks reviewer". */
+  detail?: string
+  /** A page of the console that has more about this entry. */
+  link?: { label: string; href: string }
+  at?: string
+  parts: Part[]
+  usage?: Usage
+  /** The entry of the call log that this message belongs to. */
+  call?: string
+}
+
+/** Parses text that holds a JSON object or array. Any other value is returned unchanged. */
+export function parseJson(value: unknown): unknown {
+  if (typeof value !== 'string' || !/^\s*[[{]/.test(value)) return value
+  try {
+    return JSON.parse(value)
+  } catch {
+    return value
+  }
+}
+
+/** Shows text as a message and anything else as fields. */
+export function toPart(value: unknown): Part {
+  const parsed = parseJson(value)
+  return typeof parsed === 'string' ? { type: 'text', text: parsed } : { type: 'data', value: parsed }
+}
+
+export const toolCalls = (parts: Part[]): ToolCall[] => parts.filter((part) => part.type === 'tool')
+
+const REFUSALS: Record<string, Outcome> = {
+  approval_denied: 'rejected', policy_denied: 'denied', egress_denied: 'denied', budget_exceeded: 'denied',
+}
+
+/** Returns the outcome of a call that failed with this error code. */
+export const outcomeOfFailure = (code: unknown): Outcome => REFUSALS[String(code)] ?? 'failed'
+
+/** Inserts entries among others by time. Both lists keep their own order. */
+export function mergeByTime(entries: Entry[], others: Entry[]): Entry[] {
+  const merged: Entry[] = []
+  let next = 0
+  for (const entry of entries) {
+    while (next < others.length && Date.parse(others[next]!.at ?? '') < Date.parse(entry.at ?? '')) merged.push(others[next++]!)
+    merged.push(entry)
+  }
+  return [...merged, ...others.slice(next)]
+}
