@@ -14,7 +14,7 @@ it('tells a call that may be a duplicate from one that was not made again', () =
 })
 
 it('does not say that a job with a notice needs no action', () => {
-  const run = { status: 'running', startedAt: '2026-01-01T00:00:00Z', waitingFor: [], currentTasks: [] } as unknown as Run
+  const run = { workflow: { namespace: 'signalbox', name: 'job' }, labels: { job: 'nightly' }, status: 'running', startedAt: '2026-01-01T00:00:00Z', waitingFor: [], currentTasks: [] } as unknown as Run
   expect(describeStatus(run, undefined, Date.parse(run.startedAt), false).lead).toContain('No action is needed')
   expect(describeStatus(run, undefined, Date.parse(run.startedAt), true).lead).not.toContain('No action is needed')
 })
