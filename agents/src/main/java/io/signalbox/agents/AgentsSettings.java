@@ -13,6 +13,7 @@ import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.support.platform.Installation;
 import java.util.Optional;
 
 /** The settings of the agents module, read at startup. Each part validates itself. */
@@ -42,7 +43,7 @@ public record AgentsSettings(
         TokenEstimateSettings.from(section.getConfig("quota")),
         GuardrailSettings.from(section.getConfig("guardrails")),
         section.getString("embeddings.model").isEmpty()
-            ? new LocalEmbedder()
+            ? new LocalEmbedder(Installation.current())
             : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()));
   }
 

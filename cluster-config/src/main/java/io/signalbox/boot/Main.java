@@ -8,6 +8,8 @@ import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.telemetry.LoggingSetup;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.protocol.support.platform.OptionalPart;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -76,6 +78,11 @@ public final class Main {
     if (!arguments.foreground()) {
       // The launcher shows these lines. In the foreground, the log already goes to standard error.
       warnings.forEach(warning -> stderr.println("warning: " + warning));
+    }
+    for (OptionalPart part : OptionalPart.values()) {
+      Installation.current()
+          .whyUnavailable(part)
+          .ifPresent(LoggerFactory.getLogger(Main.class)::info);
     }
     OutboundNetwork.install(OutboundSettings.from(config), settings.data());
     GatewayNode gateway = GatewayNode.start(config, arguments);

@@ -335,6 +335,10 @@ public enum ErrorCode {
       Category.AVAILABILITY,
       "The node, the run or the tool has too much work in progress.",
       "Retry after the indicated delay, or add capacity."),
+  PART_NOT_INSTALLED(
+      Category.AVAILABILITY,
+      "The request needs an optional part of Signalbox that this node does not have.",
+      "Add the part that the detail names, and restart the node."),
   DATABASE_UNAVAILABLE(
       Category.AVAILABILITY,
       "The gateway cannot reach its database.",

@@ -2,9 +2,11 @@ package io.signalbox.agents.builtin;
 
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.platform.Installation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -24,7 +26,11 @@ public final class LocalEmbedder implements TextEmbeddingModel {
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
           Thread.ofPlatform().daemon().name("signalbox-meaning-", 0).factory());
 
-  private final MiniLmEmbedder model = new MiniLmEmbedder(0);
+  private final MiniLmEmbedder model;
+
+  public LocalEmbedder(Installation installation) {
+    this.model = new MiniLmEmbedder(0, installation);
+  }
 
   @Override
   public String model() {
@@ -44,6 +50,13 @@ public final class LocalEmbedder implements TextEmbeddingModel {
     try {
       return model.embed(text + " ."); // The model fails on a text that has no tokens.
     } catch (DetectorUnavailableException e) {
+      if (e.rule().equals(MiniLmEmbedder.NOT_INSTALLED)) {
+        throw RefusalException.conflict(
+                "Memory and knowledge need an embedding model. "
+                    + e.getMessage()
+                    + " To use a provider's model instead, set signalbox.agents.embeddings.model.")
+            .withCode(ErrorCode.PART_NOT_INSTALLED);
+      }
       throw RefusalException.conflict(
           "Memory is unavailable because the embedding model failed: " + e.getMessage());
     }

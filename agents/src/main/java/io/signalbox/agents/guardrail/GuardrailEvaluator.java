@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.InspectionScope;
 import io.signalbox.agents.guardrail.injection.InspectionTimeoutException;
+import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
@@ -14,6 +15,8 @@ import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.protocol.support.platform.OptionalPart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,7 +106,17 @@ public final class GuardrailEvaluator {
                           it.stage().text(),
                           it.place().isEmpty() ? "/" : it.place()))
           .reduce((a, b) -> a + "; " + b)
+          .map(text -> text + remedy())
           .orElse("");
+    }
+
+    private String remedy() {
+      return findings.stream().anyMatch(it -> it.rule().equals(MiniLmEmbedder.NOT_INSTALLED))
+          ? Installation.current()
+              .whyUnavailable(OptionalPart.EMBEDDINGS)
+              .map(why -> ". " + why)
+              .orElse("")
+          : "";
     }
   }
 

@@ -23,6 +23,12 @@ record InjectionDescriptor(InjectionDetector detector) implements DetectorDescri
   @Override
   public void validate(JsonNode options, BiConsumer<String, String> errors) {
     DetectorOptionRules.checkThreshold(options, errors);
+    if (options.path("model").asBoolean(true)) {
+      detector
+          .whyModelUnavailable()
+          .ifPresent(
+              why -> errors.accept("model", "must be false, so that only rules are used. " + why));
+    }
   }
 
   @Override

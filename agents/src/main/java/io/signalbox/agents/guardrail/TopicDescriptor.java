@@ -23,6 +23,9 @@ record TopicDescriptor(TopicDetector topics) implements DetectorDescriptor {
   public void validate(JsonNode options, BiConsumer<String, String> errors) {
     DetectorOptionRules.checkThreshold(options, errors);
     DetectorOptionRules.checkStrings(options, "examples", errors);
+    topics
+        .whyModelUnavailable()
+        .ifPresent(why -> errors.accept("detector", "cannot be topic. " + why));
   }
 
   @Override

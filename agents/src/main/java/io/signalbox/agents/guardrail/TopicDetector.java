@@ -8,6 +8,7 @@ import io.signalbox.agents.guardrail.injection.TextWindows;
 import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Detects a topic that a guardrail defines by examples. A text matches if its embedding is similar
@@ -20,6 +21,11 @@ public final class TopicDetector {
 
   public TopicDetector(DetectorEmbedder embedder) {
     this.embedder = embedder;
+  }
+
+  /** Returns why this installation cannot run the embedding model, with the remedy. */
+  public Optional<String> whyModelUnavailable() {
+    return embedder.whyUnavailable();
   }
 
   List<DetectorMatch> find(JsonNode options, String text, InspectionScope scope)

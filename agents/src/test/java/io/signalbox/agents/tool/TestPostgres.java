@@ -2,6 +2,7 @@ package io.signalbox.agents.tool;
 
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,7 +23,11 @@ import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
 /** Runs a real PostgreSQL server on loopback for one test class and removes it afterwards. */
 final class TestPostgres implements AutoCloseable {
-  private static final String BINARIES = "/postgres-linux-x86_64.txz";
+  private static final String BINARIES =
+      "/postgres-%s-%s.txz"
+          .formatted(
+              Platform.current().isMacOs() ? "darwin" : "linux",
+              Platform.current().isArm() ? "arm_64" : "x86_64");
   private static final int NOBODY = 65534;
   private static final boolean ROOT = System.getProperty("user.name").equals("root");
 

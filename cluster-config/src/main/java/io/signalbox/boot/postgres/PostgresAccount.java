@@ -1,5 +1,6 @@
 package io.signalbox.boot.postgres;
 
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The operating system user that runs the database. This is the gateway's own user, unless that is
- * root, which PostgreSQL refuses. In that case {@code setpriv} switches to an unprivileged id,
+ * root, which PostgreSQL refuses. On Linux, {@code setpriv} then switches to an unprivileged id,
  * which needs no user namespaces.
  *
  * @param uid the numeric user id, or -1 for the gateway's own user
@@ -24,15 +25,28 @@ record PostgresAccount(int uid) {
   private static final List<Path> SETPRIV =
       List.of(Path.of("/usr/bin/setpriv"), Path.of("/bin/setpriv"));
 
-  static PostgresAccount current() throws IOException {
-    if (!Files.exists(SELF)) {
+  static PostgresAccount current(Platform platform) throws IOException {
+    // In a container, user 0 need not have a name.
+    boolean root =
+        platform.isLinux()
+            ? (int) Files.getAttribute(SELF, "unix:uid") == 0
+            : "root".equals(System.getProperty("user.name"));
+    return select(platform, root);
+  }
+
+  static PostgresAccount select(Platform platform, boolean root) throws IOException {
+    if (!platform.isSupported()) {
       throw new IOException(
-          "The embedded PostgreSQL runs only on Linux. Specify an external database with"
-              + " --db-url.");
+          ("The embedded PostgreSQL runs on Linux and macOS with an x86-64 or ARM processor, but"
+                  + " this machine is %s. Specify an external database with --db-url. On Windows,"
+                  + " run Signalbox in WSL.")
+              .formatted(platform.id()));
     }
-    return (int) Files.getAttribute(SELF, "unix:uid") == 0
-        ? new PostgresAccount(UNPRIVILEGED_UID)
-        : new PostgresAccount(-1);
+    if (root && !platform.isLinux()) {
+      throw new IOException(
+          "PostgreSQL does not run as root. Start Signalbox without sudo, or specify --db-url.");
+    }
+    return new PostgresAccount(root ? UNPRIVILEGED_UID : -1);
   }
 
   boolean isSeparateUser() {

@@ -1,5 +1,6 @@
 package io.signalbox.boot.postgres;
 
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Locale;
 import java.util.Set;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -30,14 +30,21 @@ final class PostgresBinaries {
    * Returns the folder that contains {@code bin/postgres}, and unpacks it under the given folder if
    * necessary.
    */
-  static Path install(Path cache) throws IOException {
-    Path installation = cache.resolve("postgres-" + VERSION);
+  static Path install(Path cache, Platform platform) throws IOException {
+    // Machines with different processors may share a home folder.
+    String suffix = platform.equals(Platform.LINUX_X86_64) ? "" : "-" + platform.id();
+    Path installation = cache.resolve("postgres-" + VERSION + suffix);
     if (Files.isExecutable(installation.resolve("bin/postgres"))) {
       return installation;
     }
     Files.createDirectories(cache);
     Path staging = Files.createTempDirectory(cache, ".unpacking-");
-    unpack(staging);
+    try {
+      unpack(staging, platform);
+    } catch (IOException e) {
+      DataFolders.delete(staging);
+      throw e;
+    }
     Files.setPosixFilePermissions(staging, EXECUTABLE);
     try {
       return Files.move(staging, installation, StandardCopyOption.ATOMIC_MOVE);
@@ -50,24 +57,35 @@ final class PostgresBinaries {
     }
   }
 
-  private static void unpack(Path target) throws IOException {
-    String archive = "/postgres-linux-" + architecture() + ".txz";
-    try (InputStream packed = PostgresBinaries.class.getResourceAsStream(archive)) {
-      if (packed == null) {
-        throw new IOException(
-            "The class path has no PostgreSQL for this machine ("
-                + archive
-                + "). Specify an external database with --db-url.");
-      }
-      try (TarArchiveInputStream tar =
-          new TarArchiveInputStream(new XZCompressorInputStream(new BufferedInputStream(packed)))) {
-        for (TarArchiveEntry entry = tar.getNextEntry();
-            entry != null;
-            entry = tar.getNextEntry()) {
-          write(tar, entry, target);
-        }
+  /** Returns the name of the platform's archive on the class path, without its extension. */
+  static String resourceName(Platform platform) {
+    return "/postgres-%s-%s"
+        .formatted(platform.isMacOs() ? "darwin" : "linux", platform.isArm() ? "arm_64" : "x86_64");
+  }
+
+  private static void unpack(Path target, Platform platform) throws IOException {
+    try (var tar = new TarArchiveInputStream(open(platform))) {
+      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        write(tar, entry, target);
       }
     }
+  }
+
+  /** A distribution has a plain tar file, and a source checkout has the compressed original. */
+  private static InputStream open(Platform platform) throws IOException {
+    InputStream plain = PostgresBinaries.class.getResourceAsStream(resourceName(platform) + ".tar");
+    if (plain != null) {
+      return new BufferedInputStream(plain, 1 << 16);
+    }
+    InputStream packed =
+        PostgresBinaries.class.getResourceAsStream(resourceName(platform) + ".txz");
+    if (packed == null) {
+      throw new IOException(
+          ("This build has no embedded PostgreSQL for %s. Use the archive for that platform, build"
+                  + " again on this machine, or specify an external database with --db-url.")
+              .formatted(platform.id()));
+    }
+    return new XZCompressorInputStream(new BufferedInputStream(packed));
   }
 
   private static void write(TarArchiveInputStream tar, TarArchiveEntry entry, Path target)
@@ -92,14 +110,5 @@ final class PostgresBinaries {
       Files.setPosixFilePermissions(
           path, (entry.getMode() & 0100) != 0 ? EXECUTABLE : NOT_EXECUTABLE);
     }
-  }
-
-  private static String architecture() {
-    String name = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
-    return switch (name) {
-      case "amd64", "x86_64" -> "x86_64";
-      case "aarch64", "arm64" -> "arm_64";
-      default -> name;
-    };
   }
 }

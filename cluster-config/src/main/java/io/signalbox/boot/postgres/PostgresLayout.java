@@ -1,5 +1,6 @@
 package io.signalbox.boot.postgres;
 
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +40,8 @@ record PostgresLayout(
   /** Returns the layout for a data folder of the gateway. */
   static PostgresLayout of(Path data, Map<String, String> settings) throws IOException {
     Path real = DataFolders.createTraversable(data).toRealPath();
-    PostgresAccount account = PostgresAccount.current();
+    Platform platform = Platform.current();
+    PostgresAccount account = PostgresAccount.current(platform);
     Path base = real;
     if (account.isSeparateUser() && !DataFolders.isTraversable(real, account.uid())) {
       base = SYSTEM_DATA.resolve(digest(real.toString()));
@@ -49,7 +51,10 @@ record PostgresLayout(
     }
     Path folder = DataFolders.createPrivate(base.resolve("pg"), account);
     return new PostgresLayout(
-        folder, PostgresBinaries.install(binariesCache(base, account)), account, settings);
+        folder,
+        PostgresBinaries.install(binariesCache(base, account), platform),
+        account,
+        settings);
   }
 
   Path cluster() {

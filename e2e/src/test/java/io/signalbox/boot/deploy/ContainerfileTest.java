@@ -28,11 +28,11 @@ class ContainerfileTest {
   }
 
   @Test
-  void theImageRequiresAStartupCacheOnlyWhereTheDatabaseIsEmbedded(@TempDir Path home)
+  void theImageRequiresAStartupCacheOnEveryProcessor(@TempDir Path home)
       throws Exception {
     // Like the launcher after a failed training, this program succeeds without writing a cache.
     Files.createSymbolicLink(home.resolve("signalbox"), Path.of("/bin/true"));
-    assertThat(imageStepSucceeds("server.aot", home, "aarch64")).isTrue();
+    assertThat(imageStepSucceeds("server.aot", home, "aarch64")).isFalse();
     assertThat(imageStepSucceeds("server.aot", home, "x86_64")).isFalse();
     Files.createFile(Files.createDirectory(home.resolve("cache")).resolve("server.aot"));
     assertThat(imageStepSucceeds("server.aot", home, "x86_64")).isTrue();

@@ -5,11 +5,14 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.protocol.support.platform.OptionalPart;
 import io.signalbox.runtime.memory.MemorySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -20,17 +23,26 @@ import java.util.concurrent.TimeUnit;
 final class DocumentExtractor {
   private final Semaphore permits = new Semaphore(2, true);
   private final MemorySettings settings;
+  private final Installation installation;
 
   /** The result of an extraction. {@code otherwise} is the reason if there are no passages. */
   record Result(List<PassageSplitter.Passage> passages, String otherwise) {}
 
-  DocumentExtractor(MemorySettings settings) {
+  DocumentExtractor(MemorySettings settings, Installation installation) {
+    this.installation = installation;
     this.settings = settings;
   }
 
   List<PassageSplitter.Passage> extract(String name, byte[] content) {
     if (PlainTextExtractor.supports(name) || content.length == 0) {
       return PlainTextExtractor.extract(content);
+    }
+    Optional<String> missing = installation.whyUnavailable(OptionalPart.DOCUMENTS);
+    if (missing.isPresent()) {
+      // The document is not invalid, so a synchronization tries it again once the part is there.
+      throw RefusalException.conflict(
+              missing.get() + " Without it, only .txt, .md, .csv and .rst files can be read.")
+          .withCode(ErrorCode.PART_NOT_INSTALLED);
     }
     try {
       if (!permits.tryAcquire(settings.readerTimeout().toMillis(), TimeUnit.MILLISECONDS)) {

@@ -9,6 +9,7 @@ import io.signalbox.protocol.memory.KnowledgeService.Document;
 import io.signalbox.protocol.memory.KnowledgeService.Sources;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
@@ -47,7 +48,7 @@ public final class KnowledgeRepository implements KnowledgeService {
     this.database = database;
     this.memories = memories;
     this.settings = settings;
-    this.extractor = new DocumentExtractor(settings);
+    this.extractor = new DocumentExtractor(settings, Installation.current());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.signalbox.agents.guardrail.pii.DetectorMatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,11 @@ public final class InjectionDetector {
   public InjectionDetector(DetectorEmbedder embedder, InjectionClassifier classifier) {
     this.embedder = embedder;
     this.classifier = classifier;
+  }
+
+  /** Returns why this installation cannot run the embedding model, with the remedy. */
+  public Optional<String> whyModelUnavailable() {
+    return embedder.whyUnavailable();
   }
 
   /** The score of a window and the rule that contributed most to it. */

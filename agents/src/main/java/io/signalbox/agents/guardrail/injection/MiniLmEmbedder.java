@@ -2,8 +2,12 @@ package io.signalbox.agents.guardrail.injection;
 
 import com.google.common.cache.CacheBuilder;
 import dev.langchain4j.model.embedding.onnx.allminilml6v2q.AllMiniLmL6V2QuantizedEmbeddingModel;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.protocol.support.platform.OptionalPart;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +22,22 @@ public final class MiniLmEmbedder implements DetectorEmbedder {
   private static final Semaphore PERMITS =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors()));
 
+  /** The rule of the finding that reports that this installation lacks the model. */
+  public static final String NOT_INSTALLED = "model-not-installed";
+
+  private final Optional<String> whyUnavailable;
+  private final AtomicBoolean absenceLogged = new AtomicBoolean();
   private final Map<String, float[]> cache;
 
   /**
    * @param cacheSize the maximum number of cached embeddings
    */
   public MiniLmEmbedder(int cacheSize) {
+    this(cacheSize, Installation.current());
+  }
+
+  public MiniLmEmbedder(int cacheSize, Installation installation) {
+    this.whyUnavailable = installation.whyUnavailable(OptionalPart.EMBEDDINGS);
     this.cache = CacheBuilder.newBuilder().maximumSize(cacheSize).<String, float[]>build().asMap();
   }
 
@@ -46,7 +60,19 @@ public final class MiniLmEmbedder implements DetectorEmbedder {
   }
 
   @Override
+  public Optional<String> whyUnavailable() {
+    return whyUnavailable;
+  }
+
+  @Override
   public float[] embed(String text) throws DetectorUnavailableException {
+    if (whyUnavailable.isPresent()) {
+      // A guardrail whose `onError` is `allow` reports no finding, so the log must say it.
+      if (absenceLogged.compareAndSet(false, true)) {
+        LOG.error("A guardrail or a memory needs embeddings. {}", whyUnavailable.get());
+      }
+      throw new DetectorUnavailableException(NOT_INSTALLED, whyUnavailable.get());
+    }
     float[] cached = cache.get(text);
     if (cached != null) {
       return cached;

@@ -40,7 +40,7 @@ public record McpSettings(
       Optional<String> user) {
     public Stdio {
       commands = List.copyOf(commands);
-      if (maxProcesses < 1 || memory < 1 || files < 1 || fileSize < 0) {
+      if (maxProcesses < 1 || memory < 0 || files < 1 || fileSize < 0) {
         throw new IllegalArgumentException("mcp.stdio: every limit must be 1 or more");
       }
     }

@@ -27,12 +27,12 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class McpTransports implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(McpTransports.class);
 
-  private final OrphanProcessReaper reaper = new OrphanProcessReaper();
+  private final OrphanProcessReaper reaper = new OrphanProcessReaper(Platform.current());
   private final McpSettings settings;
   private final SecretStore secretStore;
   private final AuthorizationResolver authorizations;
@@ -177,6 +177,8 @@ final class McpTransports implements AutoCloseable {
           "The command '%s' is not one of signalbox.agents.tools.mcp.stdio.commands."
               .formatted(stdio.command()));
     }
+    List<String> line =
+        StdioCommandLine.wrap(Platform.current(), limits, stdio.command(), stdio.args());
     Map<String, String> environment = new HashMap<>();
     INHERITED_VARIABLES.forEach(
         it -> Optional.ofNullable(System.getenv(it)).ifPresent(v -> environment.put(it, v)));
@@ -186,31 +188,11 @@ final class McpTransports implements AutoCloseable {
           secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
     }
     try {
-      return McpStdioTransport.start(
-          commandLine(limits, stdio), environment, reaper, MAPPER, settings.maxMessageBytes());
+      return McpStdioTransport.start(line, environment, reaper, MAPPER, settings.maxMessageBytes());
     } catch (IOException e) {
       throw CallException.failed(
           "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());
     }
-  }
-
-  private static List<String> commandLine(
-      McpSettings.Stdio limits, McpTransportConfig.Stdio stdio) {
-    List<String> command = new ArrayList<>(List.of("setsid", "prlimit", "--core=0"));
-    command.add("--as=" + limits.memory());
-    command.add("--nofile=" + limits.files());
-    command.add("--fsize=" + limits.fileSize());
-    command.addAll(List.of("setpriv", "--no-new-privs"));
-    limits
-        .user()
-        .map(it -> it.split(":", 2))
-        .ifPresent(
-            it ->
-                command.addAll(List.of("--reuid=" + it[0], "--regid=" + it[1], "--clear-groups")));
-    command.add("--");
-    command.add(stdio.command());
-    command.addAll(stdio.args());
-    return command;
   }
 
   /** Resolves a reference of the form {@code NAME} or {@code NAME.FIELD}. */

@@ -12,6 +12,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -40,12 +41,18 @@ public final class ProcessExecutor implements ToolExecutor {
   /** The exit codes with which a shell reports SIGKILL, SIGXCPU and SIGXFSZ. */
   private static final Set<Integer> LIMIT_EXIT_CODES = Set.of(128 + 9, 128 + 24, 128 + 25);
 
+  private final Platform platform;
   private final ProcessSettings settings;
   private final InstantSource clock;
   private final Semaphore permits;
   private final AtomicBoolean sandboxVerified = new AtomicBoolean();
 
   public ProcessExecutor(ProcessSettings settings, InstantSource clock) {
+    this(Platform.current(), settings, clock);
+  }
+
+  ProcessExecutor(Platform platform, ProcessSettings settings, InstantSource clock) {
+    this.platform = platform;
     this.settings = settings;
     this.clock = clock;
     this.permits = new Semaphore(settings.limits().maxConcurrent());
@@ -72,7 +79,8 @@ public final class ProcessExecutor implements ToolExecutor {
       if (spec.limits() != ProcessSpec.LimitScope.NONE) {
         verifySandbox();
       }
-      return toOutcome(call, ProcessRunner.execute(settings, spec, directory, timeout), timeout);
+      return toOutcome(
+          call, ProcessRunner.execute(platform, settings, spec, directory, timeout), timeout);
     } catch (IOException e) {
       throw CallException.failed("runtime", 500, "The process cannot be started: " + e.getMessage())
           .withCode(ErrorCode.PROCESS_FAILED);
@@ -96,7 +104,8 @@ public final class ProcessExecutor implements ToolExecutor {
               Optional.empty(),
               ProcessSpec.LimitScope.ALL,
               List.of());
-      ProcessRunner.Result result = ProcessRunner.execute(settings, noOp, directory, LEASE_MARGIN);
+      ProcessRunner.Result result =
+          ProcessRunner.execute(platform, settings, noOp, directory, LEASE_MARGIN);
       if (result.code() != 0) {
         throw CallException.failed(
                 "runtime",

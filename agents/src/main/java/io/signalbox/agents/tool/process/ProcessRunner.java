@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.process;
 
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +19,7 @@ final class ProcessRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessRunner.class);
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
 
+  private final Platform platform;
   private final Process process;
   private final List<String> cleanupCommand;
   private final long maxOutputBytes;
@@ -36,16 +39,22 @@ final class ProcessRunner {
   /** The result of the process. The output has no trailing newline. */
   record Result(Termination termination, int code, String stdout, String stderr) {}
 
-  private ProcessRunner(Process process, List<String> cleanupCommand, long maxOutputBytes) {
+  private ProcessRunner(
+      Platform platform, Process process, List<String> cleanupCommand, long maxOutputBytes) {
+    this.platform = platform;
     this.process = process;
     this.cleanupCommand = cleanupCommand;
     this.maxOutputBytes = maxOutputBytes;
   }
 
   static Result execute(
-      ProcessSettings settings, ProcessSpec spec, ProcessDirectory directory, Duration timeout)
-      throws IOException {
-    List<String> line = SandboxCommandLine.wrap(settings, spec.limits(), spec.command());
+      Platform platform,
+      ProcessSettings settings,
+      ProcessSpec spec,
+      ProcessDirectory directory,
+      Duration timeout)
+      throws IOException, CallException {
+    List<String> line = SandboxCommandLine.wrap(platform, settings, spec.limits(), spec.command());
     ProcessBuilder builder = new ProcessBuilder(line).directory(directory.folder().toFile());
     builder.environment().clear();
     builder.environment().putAll(spec.environment());
@@ -53,7 +62,8 @@ final class ProcessRunner {
     builder.environment().putIfAbsent("HOME", directory.folder().toString());
     builder.environment().putIfAbsent("TMPDIR", directory.folder().toString());
     ProcessRunner runner =
-        new ProcessRunner(builder.start(), spec.cleanupCommand(), settings.limits().output());
+        new ProcessRunner(
+            platform, builder.start(), spec.cleanupCommand(), settings.limits().output());
     return runner.awaitExit(spec.stdin().orElse(""), timeout);
   }
 
@@ -118,14 +128,18 @@ final class ProcessRunner {
     }
   }
 
-  /** Kills the whole process group, of which the process is the leader. */
+  /** Kills the process's descendants. Only on Linux is the process the leader of its own group. */
   private void kill(boolean force) {
     try {
-      new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
-          .redirectErrorStream(true)
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-          .start()
-          .waitFor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      if (platform.isLinux()) {
+        new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start()
+            .waitFor(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      } else {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+      }
       if (force) {
         process.destroyForcibly();
         if (!cleanupCommand.isEmpty()) {

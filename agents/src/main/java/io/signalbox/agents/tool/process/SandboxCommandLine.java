@@ -1,5 +1,8 @@
 package io.signalbox.agents.tool.process;
 
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.support.platform.Platform;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +17,28 @@ final class SandboxCommandLine {
    * Wraps the command. {@code setsid} makes it the leader of a group that can be killed together,
    * {@code prlimit} limits its resources, {@code unshare} removes network access, and {@code
    * setpriv} drops privileges.
+   *
+   * @throws CallException if the platform cannot enforce the limits
    */
   static List<String> wrap(
-      ProcessSettings settings, ProcessSpec.LimitScope limitScope, List<String> command) {
+      Platform platform,
+      ProcessSettings settings,
+      ProcessSpec.LimitScope limitScope,
+      List<String> command)
+      throws CallException {
+    if (!platform.isLinux()) {
+      if (limitScope == ProcessSpec.LimitScope.NONE) {
+        return command;
+      }
+      throw CallException.failed(
+              "configuration",
+              403,
+              ("Shell commands and scripts cannot run on %s, because only Linux can enforce their"
+                      + " memory, privilege and network limits. Use `run: container`, or run this"
+                      + " node on Linux.")
+                  .formatted(platform.id()))
+          .withCode(ErrorCode.PROCESS_FAILED);
+    }
     List<String> line = new ArrayList<>(List.of("setsid"));
     if (limitScope == ProcessSpec.LimitScope.NONE) {
       line.addAll(command);

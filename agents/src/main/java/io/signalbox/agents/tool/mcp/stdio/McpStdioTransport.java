@@ -45,11 +45,12 @@ public final class McpStdioTransport implements McpClientTransport {
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("mcp-writer").factory());
   private final Process process;
-  private final String marker;
+  private final Runnable killMarked;
 
-  private McpStdioTransport(Process process, String marker, McpJsonMapper mapper, int maxLength) {
+  private McpStdioTransport(
+      Process process, Runnable killMarked, McpJsonMapper mapper, int maxLength) {
     this.process = process;
-    this.marker = marker;
+    this.killMarked = killMarked;
     this.mapper = mapper;
     this.maxLength = maxLength;
   }
@@ -72,7 +73,8 @@ public final class McpStdioTransport implements McpClientTransport {
     ProcessBuilder builder = new ProcessBuilder(line);
     builder.environment().clear();
     builder.environment().putAll(marked);
-    return new McpStdioTransport(builder.start(), marker, mapper, maxLength);
+    return new McpStdioTransport(
+        builder.start(), () -> reaper.killMarked(marker), mapper, maxLength);
   }
 
   @Override
@@ -202,7 +204,7 @@ public final class McpStdioTransport implements McpClientTransport {
       Thread.currentThread().interrupt();
     } finally {
       process.destroyForcibly();
-      OrphanProcessReaper.killMarked(marker);
+      killMarked.run();
       descendants.forEach(ProcessHandle::destroyForcibly);
     }
   }

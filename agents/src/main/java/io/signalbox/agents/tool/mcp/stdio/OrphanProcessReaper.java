@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.mcp.stdio;
 
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,13 +25,28 @@ public final class OrphanProcessReaper implements AutoCloseable {
   /** The script waits for the end of its input, which also occurs when the gateway is killed. */
   private static final String SWEEP_SCRIPT =
       """
+      trap '' HUP INT TERM
       cat > /dev/null
       sleep "$1"
       for round in 1 2 3 4 5; do
-        found=$(grep -lsF -e "$0" /proc/[0-9]*/environ | cut -d / -f 3)
+        found=$(marked)
         [ "$found" ] || exit 0
         for it in $found; do kill -KILL "-$it" "$it"; done 2> /dev/null
       done
+      """;
+
+  private static final String FIND_IN_PROC =
+      """
+      marked() { grep -lsF -e "SIGNALBOX_SERVER=$0" /proc/[0-9]*/environ | cut -d / -f 3; }
+      """;
+
+  /** The name and the value are joined only inside awk, so that the search does not find itself. */
+  private static final String FIND_WITH_PS =
+      """
+      marked() {
+        ps axeww -o pid= -o command= |
+          LC_ALL=C awk -v value="$0" 'index($0, "SIGNALBOX_SERVER=" value) { print $1 }'
+      }
       """;
 
   /** The seconds that servers get to exit by themselves after the gateway has stopped. */
@@ -39,27 +55,29 @@ public final class OrphanProcessReaper implements AutoCloseable {
   private static final File DEV_NULL = new File("/dev/null");
   private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(5);
 
+  private final Platform platform;
   private final String gatewayId = UUID.randomUUID().toString();
   private final AtomicLong count = new AtomicLong();
   private Optional<Process> watchdog = Optional.empty();
+
+  public OrphanProcessReaper(Platform platform) {
+    this.platform = platform;
+  }
 
   /**
    * Adds a marker to the environment of a process that is about to start, and returns the marker.
    */
   synchronized String mark(Map<String, String> environment) throws IOException {
     if (watchdog.filter(Process::isAlive).isEmpty()) {
-      watchdog =
-          Optional.of(
-              startSweeper(
-                  MARKER_VARIABLE + "=" + gatewayId, GRACE_SECONDS, ProcessBuilder.Redirect.PIPE));
+      watchdog = Optional.of(startSweeper(gatewayId, GRACE_SECONDS, ProcessBuilder.Redirect.PIPE));
     }
     String marker = gatewayId + "." + count.incrementAndGet() + ".";
     environment.put(MARKER_VARIABLE, marker);
-    return MARKER_VARIABLE + "=" + marker;
+    return marker;
   }
 
   /** Kills all processes that have this marker. This method blocks. */
-  static void killMarked(String marker) {
+  void killMarked(String marker) {
     try {
       Process sweeper = startSweeper(marker, "0", ProcessBuilder.Redirect.from(DEV_NULL));
       if (!sweeper.waitFor(SWEEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -72,10 +90,17 @@ public final class OrphanProcessReaper implements AutoCloseable {
     }
   }
 
-  /** Starts the script in its own session, so that it is not killed together with the gateway. */
-  private static Process startSweeper(String marker, String grace, ProcessBuilder.Redirect input)
+  /**
+   * Starts the script so that it is not killed together with the gateway. It ignores the signals of
+   * a terminal, and on Linux it has its own session.
+   */
+  private Process startSweeper(String marker, String grace, ProcessBuilder.Redirect input)
       throws IOException {
-    return new ProcessBuilder(List.of("setsid", "sh", "-c", SWEEP_SCRIPT, marker, grace))
+    List<String> line =
+        platform.isLinux()
+            ? List.of("setsid", "sh", "-c", FIND_IN_PROC + SWEEP_SCRIPT, marker, grace)
+            : List.of("sh", "-c", FIND_WITH_PS + SWEEP_SCRIPT, marker, grace);
+    return new ProcessBuilder(line)
         .redirectInput(input)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
