@@ -8,6 +8,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +25,7 @@ class LauncherJourney {
   private static final String STAND_IN =
       """
       #!/bin/sh
+      echo "$*" >>"$TMPDIR/../commands"
       case $* in
         *AOTMode=create*)
           for word; do case $word in -XX:AOTCache=*) cache=${word#*=} ;; esac; done
@@ -145,6 +148,81 @@ class LauncherJourney {
         .noneMatch(line -> line.contains(folder.toString()));
   }
 
+  @Test
+  void optionsThatARunningServerLacksAreReportedAsNotApplied() throws Exception {
+    replaceJava();
+    Path config = Files.writeString(folder.resolve("my first.conf"), "");
+    String other = Files.writeString(folder.resolve("other.conf"), "").toString();
+    assertThat(launch("start", "--config", config.toString()).code()).isZero();
+
+    Said refused = launch("start", "--config", other, "--port", "1", "--db-url", "u:secret@db");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.text())
+        .contains("not applied: --config " + other + " --port 1 --db-url.", "signalbox stop")
+        .doesNotContain("secret")
+        .doesNotContainPattern("(?m)^ready ");
+
+    String[] same = {"start", "--port", "7420", "--config", folder + "/./my first.conf"};
+    assertThat(launch(same).text()).containsPattern("(?m)^ready ").doesNotContain("not applied");
+    Files.setLastModifiedTime(config, FileTime.from(Instant.now().plusSeconds(60)));
+    assertThat(launch(same).text()).contains("the change was not applied");
+  }
+
+  @Test
+  void onMacOsAServerAndACacheBuildAreFoundAndStoppedWithoutLinuxPrograms() throws Exception {
+    pretendToBe("Darwin", "arm64");
+    Files.writeString(folder.resolve("lib/release"), "1.0 macos-aarch64\n");
+    startWithCacheBuildWaiting();
+
+    assertThat(launch("start").text()).contains("already running");
+    assertThat(launch("stop", "--node", "1").text()).startsWith("Stopped process");
+    assertThat(launch("stop").text()).contains("No server is running");
+    assertThat(folder.resolve("tmp")).isEmptyDirectory();
+    assertThat(folder.resolve("bin/used")).doesNotExist();
+  }
+
+  @Test
+  void aMachineThatCannotRunTheInstallationIsToldWhy() throws Exception {
+    replaceJava();
+    Files.writeString(folder.resolve("lib/release"), "1.0 linux-aarch64\n");
+    pretendToBe("MINGW64_NT-10.0", "x86_64");
+    assertThat(launch("start").text()).contains("Git Bash", "wsl --install");
+    pretendToBe("Darwin", "x86_64");
+    assertThat(launch("start").text()).contains("for linux-aarch64, but this machine is macos-");
+
+    pretendToBe("Linux", "aarch64");
+    Path part = Files.createDirectories(folder.resolve("parts/documents"));
+    Files.writeString(part.resolve("release"), "1.0 linux-x86_64\n");
+    assertThat(launch("start").text()).contains("is for 1.0 linux-x86_64, but this installation");
+  }
+
+  @Test
+  void optionalPartsAreOnTheServersClassPathButNotInTheStartupCache() throws Exception {
+    Path part = Files.createDirectories(folder.resolve("parts/documents"));
+    Files.createFile(part.resolve("reader.jar"));
+    startWithCacheBuildWaiting();
+
+    assertThat(Files.readAllLines(folder.resolve("commands")))
+        .filteredOn(line -> line.contains("io.signalbox.boot.Main"))
+        .hasSize(2)
+        .allMatch(line -> line.contains("reader.jar: io.") != line.contains("AOTMode=record"));
+  }
+
+  /** Replaces uname. Programs that only Linux has record their use and fail. */
+  private void pretendToBe(String system, String processor) throws IOException {
+    Path bin = Files.createDirectories(folder.resolve("bin"));
+    writeScript(
+        bin.resolve("uname"),
+        "#!/bin/sh\n[ $1 = -m ] && echo %s || echo %s".formatted(processor, system));
+    for (String program : List.of("setsid", "sha256sum", "flock")) {
+      writeScript(bin.resolve(program), "#!/bin/sh\ntouch \"${0%/*}/used\"; exit 1");
+    }
+  }
+
+  private static void writeScript(Path file, String text) throws IOException {
+    assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+  }
+
   private void startWithCacheBuildWaiting() throws Exception {
     replaceJava();
     backgroundCache = "on";
@@ -156,7 +234,7 @@ class LauncherJourney {
   private void replaceJava() throws IOException {
     Files.delete(folder.resolve("runtime"));
     Path java = Files.createDirectories(folder.resolve("runtime/bin")).resolve("java");
-    assertThat(Files.writeString(java, STAND_IN).toFile().setExecutable(true)).isTrue();
+    writeScript(java, STAND_IN);
   }
 
   private Said launch(String... words) throws Exception {
@@ -169,6 +247,7 @@ class LauncherJourney {
     launcher.environment().put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
     launcher.environment().put("SIGNALBOX_BACKGROUND_CACHE", backgroundCache);
     launcher.environment().put("TMPDIR", folder.resolve("tmp").toString());
+    launcher.environment().put("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"));
     Process process = launcher.start();
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Said(process.waitFor(), text);

@@ -28,8 +28,7 @@ class ContainerfileTest {
   }
 
   @Test
-  void theImageRequiresAStartupCacheOnEveryProcessor(@TempDir Path home)
-      throws Exception {
+  void theImageRequiresAStartupCacheOnEveryProcessor(@TempDir Path home) throws Exception {
     // Like the launcher after a failed training, this program succeeds without writing a cache.
     Files.createSymbolicLink(home.resolve("signalbox"), Path.of("/bin/true"));
     assertThat(imageStepSucceeds("server.aot", home, "aarch64")).isFalse();

@@ -1,8 +1,13 @@
 package io.signalbox.runtime.knowledge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.protocol.support.platform.Platform;
 import io.signalbox.runtime.knowledge.PassageSplitter.Passage;
 import io.signalbox.runtime.memory.MemorySettings;
 import java.io.ByteArrayOutputStream;
@@ -13,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pdfbox.pdmodel.PDDocument;
 import org.apache.pdfbox.pdmodel.PDPage;
@@ -34,8 +40,24 @@ class DocumentExtractorTest {
   private final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
   private static DocumentExtractor within(Duration time) {
+    return within(time, Installation.current());
+  }
+
+  private static DocumentExtractor within(Duration time, Installation installation) {
     return new DocumentExtractor(
-        new MemorySettings(1, 1, Optional.empty(), Map.of(), 256 << 20, time));
+        new MemorySettings(1, 1, Optional.empty(), Map.of(), 256 << 20, time), installation);
+  }
+
+  @Test
+  void withoutTheReadersTextIsReadAndOtherDocumentsAreNotCalledInvalid() {
+    var basic = within(Duration.ofMinutes(1), new Installation(Platform.LINUX_X86_64, Set.of()));
+    byte[] content = "Some text".getBytes(StandardCharsets.UTF_8);
+
+    assertThat(basic.extract("a.md", content)).hasSize(1);
+    assertThatExceptionOfType(RefusalException.class)
+        .isThrownBy(() -> basic.extract("a.html", content))
+        .withMessageContaining("unpack signalbox-documents-")
+        .matches(it -> it.refusal() instanceof Refusal.Conflict);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -208,9 +209,10 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void limitsAreOnTheCommandLine() {
+  void limitsAreOnTheCommandLine() throws CallException {
     List<String> line =
         SandboxCommandLine.wrap(
+            Platform.LINUX_X86_64,
             settings("network = false, user = \"7:8\""),
             ProcessSpec.LimitScope.ALL,
             List.of("a", "b"));
@@ -220,7 +222,10 @@ class ProcessExecutorTest {
         .endsWith("--", "a", "b");
     assertThat(
             SandboxCommandLine.wrap(
-                settings(""), ProcessSpec.LimitScope.ALL_BUT_MEMORY, List.of("a")))
+                Platform.LINUX_X86_64,
+                settings(""),
+                ProcessSpec.LimitScope.ALL_BUT_MEMORY,
+                List.of("a")))
         .contains("--map-root-user")
         .noneMatch(it -> it.startsWith("--as") || it.startsWith("--nproc"));
   }
