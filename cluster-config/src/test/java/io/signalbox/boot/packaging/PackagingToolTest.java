@@ -72,7 +72,7 @@ class PackagingToolTest {
     universal.putInt(0x0100000C).putInt(0).putInt(52).putInt(4).putInt(0);
     byte[] binary = universal.put("x64!arm!".getBytes(UTF_8)).array();
     var original = new ByteArrayOutputStream();
-    try (var tar = ReproducibleTar.open(new XZCompressorOutputStream(original, 0))) {
+    try (var tar = ReproducibleTar.open(new XZCompressorOutputStream(original))) {
       ReproducibleTar.addFolder(tar, "bin/");
       for (String name : List.of("bin/postgres", "lib/z.1.dylib", "lib/z.dylib", "lib/z.a")) {
         ReproducibleTar.addFile(tar, name, binary, name.startsWith("bin"));

@@ -13,10 +13,6 @@ import java.util.Locale;
 final class StdioCommandLine {
   private static final String SETTINGS = "signalbox.agents.tools.mcp.stdio";
 
-  /** Bash counts the file size in units of 1,024 bytes. */
-  private static final String ULIMIT_SCRIPT =
-      "ulimit -c 0 && ulimit -n %d && ulimit -f %d && exec -- \"$@\"";
-
   private StdioCommandLine() {}
 
   static List<String> wrap(
@@ -59,8 +55,13 @@ final class StdioCommandLine {
                   + " servers without that limit, or run this node on Linux.")
               .formatted(platform.id(), SETTINGS));
     }
+    // Bash counts the file size in units of 1,024 bytes.
     String script =
-        String.format(Locale.ROOT, ULIMIT_SCRIPT, limits.files(), limits.fileSize() / 1024);
+        String.format(
+            Locale.ROOT,
+            "ulimit -c 0 && ulimit -n %d && ulimit -f %d && exec -- \"$@\"",
+            limits.files(),
+            limits.fileSize() / 1024);
     // With -p, Bash takes no startup file and no functions from the server's environment.
     return List.of("/bin/bash", "-p", "-c", script, "signalbox");
   }
