@@ -20,6 +20,9 @@ class StoredProviderJourney {
           LiveGateway.masterKey()
               + """
           signalbox.agents.tools.secrets.values.from-file = file-value-1
+          signalbox.agents.tools.egress { loopback = refused, hosts = [] }
+          signalbox.agents.tools.egress.hosts += "127.0.0.1"
+          signalbox.agents.tools.egress.networks += "127.0.0.1"
           signalbox.agents.models.openai { api-key = "", base-url = "https://api.openai.com/v1" }
           signalbox.agents.models.providers.fixed.base-url = "%s"
           """
@@ -102,6 +105,14 @@ class StoredProviderJourney {
                 .problem(400)
                 .toString())
         .doesNotContain("unquotedvalue");
+  }
+
+  @Test
+  void anAddressThatTheEgressRulesRefuseIsNotStored() throws Exception {
+    String definition = "{kind: ollama, baseUrl: 'http://localhost:" + outside.port() + "'}";
+    assertThat(admin.put("/v1/providers/near", definition).problem(422).path("detail").asText())
+        .contains("signalbox.agents.tools.egress.hosts += \"localhost\"");
+    admin.get("/v1/providers/near").problem(404);
   }
 
   @Test
