@@ -43,15 +43,18 @@ export const administrationJourneys = {
     await page.getByRole('heading', { name: 'Some calls are frozen' }).waitFor()
     await user.fill(page, 'Unfreeze …', [], /^Unfreeze$/)
     await user.fill(page, 'New budget …', [[/^Name/, name], [/^Scope/, `tool:${name}`], [/^Calls/, '7']], 'Save')
-    await page.getByText(/^7 calls per 24 hours/).waitFor()
+    await page.getByText(/^7 calls per month/).waitFor()
+    assert.deepEqual((await env.request('GET', `/v1/budgets/${name}`)).scope, { tool: name })
     assert.deepEqual((await env.request('GET', '/v1/freezes')).items, [])
   },
 
   async 'a role and a key are created, and the audit log passes verification'({ env, user, open, name }) {
     const page = await open('/access')
     await user.fill(page, 'New role …', [[/^Name/, name], [/^Permissions/, 'run:read in billing']], 'Save')
-    await user.fill(page, 'New key …', [[/^Principal/, 'user:erik'], [/^Roles/, name]], 'Create key')
-    assert.equal((await env.request('GET', '/v1/me', undefined, await page.getByText(/^sbk_/).innerText())).principal, 'user:erik')
+    await user.fill(page, 'New key …', [[/^Name/, 'erik'], [/^Roles/, name]], 'Create key')
+    const { principal, permissions } = await env.request('GET', '/v1/me', undefined, await page.getByText(/^sbk_/).innerText())
+    assert.equal(principal, 'user:erik')
+    assert.deepEqual(permissions, [{ namespace: '*', permission: 'mcp:*' }, { namespace: 'billing', permission: 'run:read' }])
     await page.goto(`${env.url}/audit`)
     await user.press(page, 'button', 'Verify integrity')
     await page.getByText(/rows are intact/).waitFor()

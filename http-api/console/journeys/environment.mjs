@@ -40,7 +40,8 @@ const free = () => new Promise((resolve) => {
 })
 
 export class Environment {
-  static async open() {
+  /** An empty environment has neither the sandbox nor the example, like a new installation. */
+  static async open({ empty = false } = {}) {
     const env = new Environment()
     env.folder = mkdtempSync(join(tmpdir(), 'signalbox-journeys-'))
     // The embedded database may run as another user, which needs to traverse this folder.
@@ -48,21 +49,24 @@ export class Environment {
     env.port = await free()
     env.url = `http://127.0.0.1:${env.port}`
     try {
-      const sandbox = await env.launch('sandbox', 'sandbox ready ', {}, 'sandbox', '--port', '0', '--data', join(env.folder, 'sandbox'), '--seed', example)
-      env.sandbox = sandbox.child
-      env.environment = { SANDBOX_URL: sandbox.url, COMPLIANCE_EXAMPLE: example }
-      await env.start()
-      env.admin = readFileSync(join(env.folder, 'data/admin.key'), 'utf8').trim()
-      await env.request('PUT', '/v1/tools/internal.repository-info', JSON.parse(readFileSync(join(example, 'internal.repository-info.json'), 'utf8')))
-      await env.request('PUT', '/v1/agents/reviewer', JSON.parse(readFileSync(join(example, 'reviewer.json'), 'utf8')))
-      await env.deploy(readFileSync(join(example, 'review.yaml'), 'utf8'))
-      env.carol = (await env.request('POST', '/v1/keys', { principal: 'user:carol', roles: ['compliance-officer', 'member'] })).secret
+      await (empty ? env.start() : env.startExample())
       env.browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--force-color-profile=srgb'] })
       return env
     } catch (failure) {
       await env.close()
       throw failure
     }
+  }
+
+  async startExample() {
+    const sandbox = await this.launch('sandbox', 'sandbox ready ', {}, 'sandbox', '--port', '0', '--data', join(this.folder, 'sandbox'), '--seed', example)
+    this.sandbox = sandbox.child
+    this.environment = { SANDBOX_URL: sandbox.url, COMPLIANCE_EXAMPLE: example }
+    await this.start()
+    await this.request('PUT', '/v1/tools/internal.repository-info', JSON.parse(readFileSync(join(example, 'internal.repository-info.json'), 'utf8')))
+    await this.request('PUT', '/v1/agents/reviewer', JSON.parse(readFileSync(join(example, 'reviewer.json'), 'utf8')))
+    await this.deploy(readFileSync(join(example, 'review.yaml'), 'utf8'))
+    this.carol = (await this.request('POST', '/v1/keys', { principal: 'user:carol', roles: ['compliance-officer', 'member'] })).secret
   }
 
   /** Runs a launcher command and waits for the line that reports its address. */
@@ -79,8 +83,10 @@ export class Environment {
   }
 
   async start() {
-    const server = await this.launch('server', 'ready ', this.environment, 'start', '--foreground', '--port', String(this.port), '--data', join(this.folder, 'data'), '--config', join(example, 'sandbox.conf'))
+    const config = this.sandbox ? ['--config', join(example, 'sandbox.conf')] : []
+    const server = await this.launch('server', 'ready ', this.environment, 'start', '--foreground', '--port', String(this.port), '--data', join(this.folder, 'data'), ...config)
     this.server = server.child
+    this.admin = readFileSync(join(this.folder, 'data/admin.key'), 'utf8').trim()
   }
 
   /** Sends SIGKILL to simulate a machine failure. */

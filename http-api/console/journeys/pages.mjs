@@ -30,7 +30,7 @@ export const pageJourneys = {
       workflow: review, text: `${review}?side=text`, try: `${review}?side=try`, versions: `${review}/versions`, start: `${review}/start`, new: '/workflows/new',
       ...await crewPages(env),
       ...await conversationPages(env),
-      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'audit', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
+      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
     }
     const page = await open('/')
     const faults = []

@@ -30,7 +30,8 @@ export function planTeamKey(input: TeamKeyInput, existing: Existing): TeamKeyPla
   const principal = `service:${team}${keyName && `/${keyName}`}`
   if (input.models.length === 0) throw new Error('Choose at least one model.')
   // A role that names no particular model would leave the key with the default role member.
-  if (input.models.some((model) => model.startsWith('*'))) throw new Error('To allow many models, choose all models of a provider, such as openai/*.')
+  const vague = input.models.find((model) => !/^[\w.-]+\/\S+$/.test(model))
+  if (vague) throw new Error(`Write the model “${vague}” as PROVIDER/MODEL, PROVIDER/* or route/NAME.`)
   const permissions = input.models.map((model) => `model:${model}:call`)
   const roleNames = [...existing.roles.map(({ name }) => name), ...existing.keys.flatMap(({ roles }) => roles)]
   const role = { name: freeName(`key-${team}${keyName && `.${keyName}`}`, roleNames), body: { description: `The models of ${principal}`, permissions } }

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
-import { describeScope, sortUsage } from './budgets'
+import type { Schemas } from '../api/gateway'
+import { toBudget, toDraft } from './budgetDraft'
+import { currentUsage, describeLimits, describeScope, remainders, sortUsage } from './budgets'
 
 it('describes every form of a tenant-wide scope as everything', () => {
   expect([undefined, 'tenant', {}].map((scope) => describeScope(scope))).toEqual(['Everything', 'Everything', 'Everything'])
@@ -12,4 +14,25 @@ it('sorts usage by the amount that the budget limits, and otherwise by cost', ()
   const usage = [row('idle', 0, 1), row('busy', 0, 9), row('costly', 2, 3)]
   expect(sortUsage(usage).map(({ value }) => value)).toEqual(['costly', 'busy', 'idle'])
   expect(sortUsage(usage, { calls: 10 }).map(({ value }) => value)).toEqual(['busy', 'costly', 'idle'])
+})
+
+it('writes periods in plain words', () => {
+  expect(describeLimits({ limits: { money: 50 }, period: 'PT720H', rate: { calls: 1, per: 'PT1M' } })).toBe('$50.00 per 30 days; 1 call per minute')
+  expect(describeLimits({ limits: { time: 'PT1H30M' }, period: 'P1M', timeZone: 'UTC' })).toBe('1 hour 30 minutes per month')
+})
+
+it('counts reservations as used, but not the usage of an earlier period', () => {
+  const amounts = { money: 20, calls: 1, tokens: 0, time: 'PT0S' }
+  const usage = { used: amounts, reserved: amounts, open: 1, until: '2026-02-01T00:00:00Z' }
+  expect(remainders({ money: 50, calls: 0 }, usage).map(({ left, share }) => [left, share])).toEqual([['$10.00', 0.8], ['0 calls', 1]])
+  expect(currentUsage([usage], Date.parse(usage.until))).toEqual([])
+})
+
+it('saves an unchanged form as the same budget', () => {
+  const budget: Schemas['Budget'] = {
+    scope: { key: 'service:a', model: 'ollama/llama3:8b' }, limits: { money: 0, time: 'PT90S' }, period: 'P2W', timeZone: 'Asia/Tokyo',
+    rate: { calls: 2, per: 'PT10S', burst: 9 }, concurrency: 3, warn: { channels: ['ops'], percent: 70 }, unpriced: 'refuse', onLimit: 'wait',
+  }
+  expect(toBudget(toDraft(budget), { ...budget, version: '3' })).toEqual(budget)
+  expect(() => toBudget({ ...toDraft(budget), scope: ['team:a', 'team:b'] })).toThrow('only one team')
 })

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest'
+import { findProgress, type Inventory } from './progress'
+
+const empty: Inventory = { providers: [], keys: [], answeredCalls: [], tools: [{ name: 'echo', kind: 'builtin', approvers: ['role:admin'] }], policies: [] }
+
+test('built-in tools and shadow policies complete no step', () => {
+  const rules = [{ effect: 'ask' as const, tools: ['*'] }]
+  expect(Object.values(findProgress({ ...empty, policies: [{ mode: 'shadow', rules }] }))).not.toContain(true)
+  expect(findProgress({ ...empty, policies: [{ mode: 'enforce', rules }] }).approval).toBe(true)
+})
