@@ -5,7 +5,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import OpenAI from 'openai'
-import { startOpenAiStandIn } from './standIns.mjs'
+import { until } from './environment.mjs'
+import { startOpenAiStandIn, startShopStandIn } from './standIns.mjs'
 
 const PROVIDER_KEY = 'stand-in-key-4711'
 
@@ -16,8 +17,12 @@ export async function setUpEmptyGateway(env) {
     await connectProvider(page, env)
     const key = await createTeamKey(page, env)
     await makeCalls(page, env, key)
+    await readConversation(page)
     await readUsage(page)
     await exhaustTeamBudget(page, env, key)
+    await addRoute(page, env)
+    await approveImportedTool(page, env)
+    await checkNavigation(env, key)
     assert.deepEqual(page.errors, [])
   } catch (failure) {
     await picture(page, 'failure')
@@ -35,7 +40,7 @@ const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText())
 
 async function pick(page, label, option) {
   await page.getByRole('combobox', { name: label }).click()
-  await page.getByRole('option', { name: option, exact: true }).click()
+  await page.getByRole('option').getByText(option, { exact: true }).click()
   await page.getByRole('listbox').waitFor({ state: 'hidden' })
 }
 
@@ -58,7 +63,7 @@ async function connectProvider(page, env) {
   await press(page, 'Connect a provider …')
   await page.getByLabel(/^Name/).fill('stand-in')
   await page.getByLabel(/^Address/).fill('not an address')
-  await page.getByLabel(/^API key/).fill(PROVIDER_KEY)
+  await page.getByLabel(/^API key/).fill('a-mistyped-key')
   await press(page, 'Add a price')
   await page.getByLabel('Model in row 1').fill('large')
   await page.getByLabel('Input in row 1', { exact: true }).fill('50')
@@ -68,10 +73,15 @@ async function connectProvider(page, env) {
   await page.getByLabel(/^Address/).fill(await startOpenAiStandIn(PROVIDER_KEY, ['large', 'small', 'other']))
   await picture(page, 'provider')
   await submit(page, 'Save and test')
+  await page.getByText('The test of stand-in failed.').waitFor()
+  await page.getByText('Steps done: 0 of 5').waitFor()
+  await press(page, 'Edit stand-in …')
+  await page.getByLabel(/^API key/).fill(PROVIDER_KEY)
+  await submit(page, 'Save and test')
   await page.getByText(/^stand-in answered in/).waitFor()
   await stepIsDone(page, 'Connect a model')
   const secrets = (await env.request('GET', '/v1/secrets')).items.filter(({ source }) => source === 'api')
-  assert.deepEqual(secrets.map(({ name }) => name), ['stand-in-api-key'], 'the refused attempt leaves no secret behind')
+  assert.deepEqual(secrets.map(({ name }) => name), ['stand-in-api-key'], 'the failed attempts leave no secret behind')
 }
 
 async function createTeamKey(page, env) {
@@ -118,6 +128,12 @@ async function makeCalls(page, env, key) {
   await picture(page, 'called')
 }
 
+async function readConversation(page) {
+  await follow(page, 'stand-in/large')
+  await page.locator('strong', { hasText: 'ships today' }).first().waitFor()
+  await page.getByText('Where is order 4711?').first().waitFor()
+}
+
 async function readUsage(page) {
   await follow(page, 'Usage')
   await page.getByRole('table', { name: 'Usage by team' }).getByRole('row', { name: /^support \$0\.40 and 1 call without a price 7,500 3/ }).waitFor()
@@ -154,4 +170,66 @@ async function exhaustTeamBudget(page, env, firstKey) {
   await submit(page, 'Save')
   await page.getByText('Nothing left of $0.50').waitFor()
   for (const key of [firstKey, secondKey]) await assert.rejects(ask(client(env, key), 'stand-in/large'), { status: 429 })
+}
+
+async function addRoute(page, env) {
+  await follow(page, 'Routes')
+  await press(page, 'New route …')
+  await page.getByLabel(/^Name/).fill('chat')
+  await pick(page, 'First choice', 'stand-in/large')
+  await press(page, 'Add a fallback')
+  await pick(page, 'Fallback 1', 'stand-in/small')
+  await press(page, 'Move row 2 up')
+  await picture(page, 'route')
+  await submit(page, 'Save')
+  assert.equal((await ask(client(env, env.admin), 'chat')).signalbox.tried[0].model, 'stand-in/small')
+
+  await follow(page, 'Providers')
+  await press(page, 'Delete …')
+  await page.getByRole('dialog').getByText('model route chat').waitFor()
+  await submit(page, 'Cancel')
+}
+
+async function approveImportedTool(page, env) {
+  const shop = await startShopStandIn()
+  await follow(page, 'Set-up')
+  await follow(page, 'Import an OpenAPI document')
+  await page.getByLabel('Or download it from a URL').fill(shop.documentUrl)
+  await press(page, 'Load')
+  await page.getByRole('checkbox', { name: /^refund/ }).check()
+  await page.getByRole('button', { name: /^Import \d+ tools?$/ }).click()
+  await page.getByRole('link', { name: 'shop.refund' }).waitFor()
+
+  await follow(page, 'Set-up')
+  await stepIsDone(page, 'Add tools')
+  await press(page, 'Require an approval …')
+  await pick(page, 'Tools', 'shop.refund')
+  await submit(page, 'Save')
+  await page.getByRole('heading', { name: 'Signalbox is set up' }).waitFor()
+  await picture(page, 'done')
+
+  await env.request('POST', '/v1/tools/shop.refund/call?wait=PT0S', { arguments: { id: '4711' } })
+  await press(page, 'Go to Home')
+  await page.getByRole('region', { name: 'Pending approvals' }).getByRole('link').click()
+  assert.deepEqual(shop.refunds, [])
+  await press(page, 'Approve')
+  await until('the shop gets the refund', () => shop.refunds.length > 0, 30_000)
+  assert.deepEqual(shop.refunds, ['/orders/4711/refund'])
+}
+
+/** Every entry that a restricted user sees must open. */
+async function checkNavigation(env, teamKey) {
+  const member = (await env.request('POST', '/v1/keys', { principal: 'user:carol' })).secret
+  for (const key of [teamKey, member]) {
+    const page = await env.signedIn(key)
+    await page.goto(env.url)
+    await page.getByRole('heading', { name: 'No approvals are waiting for you' }).waitFor()
+    const links = page.getByRole('navigation').getByRole('link')
+    assert.equal((await links.allInnerTexts()).includes('Usage'), key === member)
+    for (const path of await links.evaluateAll((all) => all.map(({ pathname }) => pathname))) {
+      await page.goto(env.url + path)
+      assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /denied|failed/, path)
+    }
+    await page.context().close()
+  }
 }

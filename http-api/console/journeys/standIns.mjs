@@ -34,7 +34,7 @@ export async function startShopStandIn() {
   const responses = { 200: { description: 'Done.' } }
   const paths = {
     '/orders/{id}': { get: { operationId: 'getOrder', summary: 'Looks up an order', parameters: [order], responses } },
-    '/orders/{id}/refund': { post: { operationId: 'refundOrder', summary: 'Refunds an order', parameters: [order], responses } },
+    '/orders/{id}/refund': { post: { operationId: 'refund', summary: 'Refunds an order', parameters: [order], responses } },
   }
   const url = await serve((request) => {
     if (request.url === '/openapi.json') return [200, { openapi: '3.0.3', info: { title: 'Shop', version: '1' }, servers: [{ url }], paths }]

@@ -15,9 +15,9 @@ test('a team key gets a role with only its models, and a budget for the whole te
 })
 
 test('a further key changes neither the budget nor the role of an earlier one', () => {
-  const second = plan({}, { budgets: [{ name: 'b', scope: { team: 'support' }, limits: { money: 9 } }], keys: [{ principal: 'service:x', roles: ['key-support'] }] })
+  const second = plan({}, { budgets: [{ name: 'b', onLimit: 'fail', scope: { team: 'support' }, limits: { money: 9 } }], keys: [{ principal: 'service:x', roles: ['key-support'] }] })
   expect([second.budget, second.role.name]).toEqual([undefined, 'key-support-2'])
-  expect(() => plan({}, { budgets: [{ name: 'team-support', scope: {} }] })).toThrow('exists')
+  expect(() => plan({}, { budgets: [{ name: 'team-support', onLimit: 'fail', scope: {} }] })).toThrow('exists')
 })
 
 test('scopes keep other roles from widening the key', () => {

@@ -47,7 +47,8 @@ export function ProviderForm({ provider, done }: { provider?: Provider; done: (s
   }
 
   return (
-    <DialogForm title={provider ? `Edit ${provider.name}` : 'Connect a provider'} act="Save and test" send={save} done={done}>
+    <DialogForm title={provider ? `Edit ${provider.name}` : 'Connect a provider'} act="Save and test" send={save} done={done}
+      labels={{ baseUrl: 'Address', value: 'API key', apiKeySecret: 'Secret' }}>
       <FieldRow>
         <Picker label="Kind" options={kinds.map((each) => ({ value: each.kind, description: each.defaultBaseUrl }))} value={form.kind}
           onChange={(next) => set('kind')(next || form.kind)} hint="openai fits any server with OpenAI's API." />

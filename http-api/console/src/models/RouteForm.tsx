@@ -80,10 +80,12 @@ function RouteRows({ rows, onChange }: { rows: RouteRow[]; onChange: (rows: Rout
             onChange={(model) => update(i, { target: { ...target, model } })} />
           <Button look="quiet" icon aria-label={`Move row ${i + 1} up`} isDisabled={i === 0} onPress={() => onChange(moveUp(rows, i))}><Up size={16} /></Button>
           <Button look="quiet" icon aria-label={`Remove row ${i + 1}`} isDisabled={rows.length === 1} onPress={() => onChange(removeRow(rows, i))}><Delete size={16} /></Button>
-          {i > 0 && <CheckInput checked={shared} onChange={(checked) => update(i, { shared: checked })}>Share the traffic with the model above</CheckInput>}
-          {order.filter((position) => position === order[i]).length > 1 && (
-            <TextInput label="Weight" kind="number" value={weight} onChange={(text) => update(i, { weight: text })} />
-          )}
+          <div className={css.sharing}>
+            {i > 0 && <CheckInput checked={shared} onChange={(checked) => update(i, { shared: checked })}>Share the traffic with the model above</CheckInput>}
+            {order.filter((position) => position === order[i]).length > 1 && (
+              <TextInput label="Weight" kind="number" value={weight} onChange={(text) => update(i, { weight: text })} />
+            )}
+          </div>
         </div>
       ))}
       <div><Button onPress={add}>Add a fallback</Button></div>

@@ -33,7 +33,7 @@ export function periodChoices(current?: string): Choice[] {
 }
 
 /** Describes all limits of a budget, for example "$50.00 per month; 2 calls per minute". */
-export function describeLimits({ limits = {}, period, timeZone = 'UTC', warn, rate, concurrency }: Budget): string {
+export function describeLimits({ limits = {}, period, timeZone = 'UTC', warn, rate, concurrency }: Omit<Budget, 'onLimit'>): string {
   const totals = [
     limits.money !== undefined && dollars(limits.money),
     limits.calls !== undefined && countOf(limits.calls, 'call'),

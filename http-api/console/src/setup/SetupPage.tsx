@@ -25,10 +25,12 @@ const CALL_POLL_MS = 1_500
 
 export default function SetupPage() {
   const inventory = useInventory(INVENTORY_POLL_MS)
-  const progress = findProgress(inventory)
+  const test = useConnectionTest()
+  const stored = findProgress(inventory)
+  const testFailed = test.isError || test.data?.ok === false
+  const progress = { ...stored, model: stored.model && (stored.call || !testFailed) }
   const next = STEPS.find((step) => !progress[step])
   const navigate = useNavigate()
-  const test = useConnectionTest()
   const [provider, setProvider] = useState<Schemas['Provider']>()
   const [issued, setIssued] = useState<IssuedKey>()
   const [policy, setPolicy] = useState<unknown>()
@@ -47,9 +49,12 @@ export default function SetupPage() {
       lead={`Steps done: ${STEPS.filter((step) => progress[step]).length} of ${STEPS.length}. You can return to this page with “Set-up” in the navigation.`}>
       <ol className={css.steps}>
         <SetupStep {...state('model')} title="Connect a model"
-          actions={<DialogButton button="Connect a provider …" look={look('model')}><ProviderForm done={connected} /></DialogButton>}
-          text={progress.model
-            ? <>The gateway has {joinWords(inventory.providers.map(({ name }) => name!))}. You can edit and test them under <Link to="/providers">Providers</Link>.</>
+          actions={<>
+            {provider && <DialogButton button={`Edit ${provider.name} …`} look={look('model')}><ProviderForm provider={provider} done={connected} /></DialogButton>}
+            <DialogButton button="Connect a provider …" look={provider ? 'plain' : look('model')}><ProviderForm done={connected} /></DialogButton>
+          </>}
+          text={stored.model
+            ? <>Providers: {joinWords(inventory.providers.map(({ name }) => name!))}. You can edit and test them under <Link to="/providers">Providers</Link>.</>
             : "Paste a provider's API key, or enter the address of your own model server."}>
           <SaveWarnings saved={provider} />
           <ConnectionResult key={test.variables?.name} test={test} />

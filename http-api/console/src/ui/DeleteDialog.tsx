@@ -3,13 +3,16 @@ import type { ReactNode } from 'react'
 import { read, type Schemas } from '../api/gateway'
 import { ActionDialog } from './ActionDialog'
 import { Notice } from './Notice'
+import { countOf } from './quantities'
 
 /** The query for the resources that refer to a resource. */
 export const references = (kind: string, name: string) => ({ ...read('/v1/references', { query: { kind: kind as 'secret', name } }), staleTime: 0 })
 
 /** Names each user once, and counts those that the gateway did not list. */
 export function describeUsers({ items, hidden = 0, omitted = 0 }: Schemas['ResourceUsers']): string[] {
-  const named = new Set(items.map(({ kind, name }) => `${kind.replaceAll('-', ' ')} ${name}`))
+  // The ID of a key means nothing to a reader, so keys are counted.
+  const keys = new Set(items.filter(({ kind }) => kind === 'key').map(({ name }) => name)).size
+  const named = new Set(items.map(({ kind, name }) => (kind === 'key' ? countOf(keys, 'API key') : `${kind.replaceAll('-', ' ')} ${name}`)))
   return [...named, ...(hidden + omitted > 0 ? [`${hidden + omitted} that cannot be listed here`] : [])]
 }
 

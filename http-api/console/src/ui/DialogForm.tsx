@@ -2,8 +2,10 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useContext, type ReactNode } from 'react'
 import { Dialog, DialogTrigger, Heading, Modal, ModalOverlay, OverlayTriggerStateContext } from 'react-aria-components'
 import { ApiError } from '../api/gateway'
+import { heading } from '../workflow/names'
 import { Button } from './Button'
 import css from './Dialog.module.css'
+import { formatFieldError } from './fieldError'
 
 /** A button that opens a dialog. Its content is mounted on opening, so a form starts from current data and loads its choices only then. */
 export function DialogButton({ button, look = 'quiet', children }: { button: string; look?: 'quiet' | 'plain' | 'main'; children: ReactNode }) {
@@ -23,11 +25,13 @@ interface DialogFormProps<T> {
   /** Saves the form. It throws an error whose message tells the user what to correct. */
   send: () => Promise<T>
   done?: ((saved: T) => void) | undefined
+  /** The labels of the request's fields, where they differ from the field names in the gateway's errors. */
+  labels?: Record<string, string>
   children: ReactNode
 }
 
 /** The form inside a `DialogButton`. It closes the dialog after a successful save. */
-export function DialogForm<T>({ title, act = 'Save', send, done, children }: DialogFormProps<T>) {
+export function DialogForm<T>({ title, act = 'Save', send, done, labels = {}, children }: DialogFormProps<T>) {
   const cache = useQueryClient()
   const dialog = useContext(OverlayTriggerStateContext)
   const run = useMutation({
@@ -44,7 +48,7 @@ export function DialogForm<T>({ title, act = 'Save', send, done, children }: Dia
     <form noValidate onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); if (!run.isPending) run.mutate() }}>
       <Heading slot="title">{title}</Heading>
       {children}
-      {run.error && <div role="alert" className={css.fault}>{describeFailure(run.error).map((line) => <p key={line}>{line}</p>)}</div>}
+      {run.error && <div role="alert" className={css.fault}>{describeFailure(run.error, labels).map((line) => <p key={line}>{line}</p>)}</div>}
       <div className={css.acts}>
         <Button look="quiet" onPress={() => dialog?.close()}>Cancel</Button>
         <Button type="submit" look="main" isPending={run.isPending}>{act}</Button>
@@ -53,10 +57,13 @@ export function DialogForm<T>({ title, act = 'Save', send, done, children }: Dia
   )
 }
 
-function describeFailure(error: Error): string[] {
+function describeFailure(error: Error, labels: Record<string, string>): string[] {
   const fields = error instanceof ApiError ? error.problem.errors ?? [] : []
   if (fields.length === 0) return [error.message]
-  return fields.map(({ pointer, message }) => (pointer ? `${pointer.slice(1).replaceAll('/', ' › ')}: ${message}` : message))
+  return fields.map((fault) => {
+    const name = fault.pointer.split('/')[1] ?? ''
+    return formatFieldError(labels[name] ?? heading(name), fault)
+  })
 }
 
 /** Places fields side by side where there is room. */

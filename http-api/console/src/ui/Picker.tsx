@@ -76,8 +76,8 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
         <ListBox<Choice> renderEmptyState={() => <p className={css.empty}>{search ? 'Nothing matches.' : empty ?? 'There is nothing to choose from.'}</p>}>
           {({ value, label: name = value, description }) => (
             <ListBoxItem id={value} textValue={name} className={css.option!}>
-              <Text slot="label">{name}</Text>
-              {description && <Text slot="description" className={css.description}>{description}</Text>}
+              <span>{name}</span>
+              {description && <span className={css.description}>{description}</span>}
             </ListBoxItem>
           )}
         </ListBox>

@@ -66,11 +66,11 @@ record ThreadScenarios(Client client, Crews crews) {
         it -> it.size() == 1);
     assertThat(
             client
-                .get("/v1/usage?by=key,tag:team", "Accept", "text/csv")
+                .get("/v1/usage?by=team,key,tag:team", "Accept", "text/csv")
                 .expect(200)
                 .response()
                 .body())
-        .contains("service:threads,search,2,180,0,20,2000000,0,0,0,0\r\n");
+        .contains("\nthreads,service:threads,search,2,180,0,20,2000000,0,0,0,0\r\n");
   }
 
   void showContentInRunsAndApprovals() throws Exception {
