@@ -56,7 +56,7 @@ const at = (time: string) => { const said = moment(time); return /^\d/.test(said
 /** Formats the timestamps and principals in a gateway message for display. */
 export const formatMessage = (text: string) => sentence(text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
 export const sentence = (text: string) => (text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?”]$/.test(text) ? '' : '.'}`)
-/** Formats an error. A budget refusal is stored with the title of a communication error, because workflows may filter on that title. */
+/** Formats an error. Earlier versions stored a budget refusal with the title of a communication error. */
 export const formatError = (error: Fault | undefined) => (error ? sentence([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, error.detail].filter(Boolean).join(': ')) : '')
 function describeCompensation({ compensation: it }: Run): string {
   if (!it) return ''

@@ -38,7 +38,10 @@ final class ApprovalsCommand extends ServerCommand {
   @Override
   int execute(GatewayClient client) throws CliException {
     if (id.isPresent()) {
-      JsonNode approval = client.get("/v1/approvals/" + CliPathEncoder.encode(id.get()));
+      JsonNode approval =
+          client.get(
+              "/v1/approvals/"
+                  + CliPathEncoder.encode(new ShortIdResolver(client).approval(id.get())));
       if (isJsonOutput()) {
         printJson(approval);
       } else {

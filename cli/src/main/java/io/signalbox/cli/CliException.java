@@ -90,6 +90,9 @@ public final class CliException extends Exception {
     if (code.equals("workflow_not_found")) {
       return "Deploy it with `signalbox deploy FILE`.";
     }
+    if (code.equals("agent_not_found")) {
+      return "Check the name, or deploy the agent with `signalbox deploy FILE`.";
+    }
     return switch (status) {
       case 401 ->
           "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"

@@ -43,8 +43,9 @@ abstract class DecisionCommand extends ServerCommand {
   int execute(GatewayClient client) throws CliException {
     ObjectNode body = CliJson.object().put("decision", decision());
     reason.ifPresent(text -> body.put("reason", text));
+    String wholeId = new ShortIdResolver(client).approval(id);
     JsonNode approval =
-        client.post("/v1/approvals/" + CliPathEncoder.encode(id) + "/decisions", body);
+        client.post("/v1/approvals/" + CliPathEncoder.encode(wholeId) + "/decisions", body);
     if (isJsonOutput()) {
       printJson(approval);
     } else {

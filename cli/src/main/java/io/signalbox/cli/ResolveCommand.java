@@ -46,7 +46,7 @@ final class ResolveCommand extends ServerCommand {
 
   @Override
   int execute(GatewayClient client) throws CliException {
-    String path = "/v1/runs/" + CliPathEncoder.encode(run);
+    String path = "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run));
     JsonNode pendingCall = findPendingCall(client.get(path));
     ObjectNode body =
         CliJson.object()

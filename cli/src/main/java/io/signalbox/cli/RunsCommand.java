@@ -37,7 +37,9 @@ final class RunsCommand extends ServerCommand {
   @Override
   int execute(GatewayClient client) throws CliException {
     if (run.isPresent()) {
-      JsonNode details = client.get("/v1/runs/" + CliPathEncoder.encode(run.get()));
+      JsonNode details =
+          client.get(
+              "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run.get())));
       if (isJsonOutput()) {
         printJson(details);
       } else {
@@ -57,8 +59,20 @@ final class RunsCommand extends ServerCommand {
       printJson(page);
     } else {
       printTable(page);
+      if (page.path("items").isEmpty() && hasModelCalls(client)) {
+        out.println(
+            "Model calls are listed in the call log: the console's Calls page, or GET /v1/model-calls.");
+      }
     }
     return 0;
+  }
+
+  private static boolean hasModelCalls(GatewayClient client) {
+    try {
+      return !client.get("/v1/model-calls?limit=1").path("items").isEmpty();
+    } catch (CliException _) {
+      return false; // A caller that cannot read the call log needs no pointer to it.
+    }
   }
 
   private void printTable(JsonNode page) {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       DecisionCommand.ApproveCommand.class,
       DecisionCommand.RejectCommand.class,
       ResolveCommand.class,
+      AgentsCommand.class,
       EventsCommand.class,
       StatusCommand.class,
       DemoCommand.class

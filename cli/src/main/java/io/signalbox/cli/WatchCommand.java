@@ -17,7 +17,7 @@ final class WatchCommand extends ServerCommand {
 
   @Override
   int execute(GatewayClient client) throws CliException {
-    return follow(client, run, isJsonOutput(), out);
+    return follow(client, new ShortIdResolver(client).run(run), isJsonOutput(), out);
   }
 
   static int follow(GatewayClient client, String run, boolean jsonOutput, TerminalWriter out)

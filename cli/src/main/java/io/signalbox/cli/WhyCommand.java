@@ -14,7 +14,8 @@ final class WhyCommand extends ServerCommand {
 
   @Override
   int execute(GatewayClient client) throws CliException {
-    JsonNode diagnosis = client.get("/v1/runs/" + CliPathEncoder.encode(run) + "/diagnosis");
+    String id = new ShortIdResolver(client).run(run);
+    JsonNode diagnosis = client.get("/v1/runs/" + CliPathEncoder.encode(id) + "/diagnosis");
     if (isJsonOutput()) {
       printJson(diagnosis);
       return 0;

@@ -213,10 +213,7 @@ final class NodeAssembly implements AutoCloseable {
         ToolSourceAssembly.create(settings.agents().tools()),
         resourceKinds,
         agents.models(),
-        new ConfiguredResources(
-            settings.agents().models().providerNames(),
-            agents.secrets(),
-            settings.runtime().tokens().issuers()),
+        new ConfiguredResources(agents.connections(), settings.runtime().tokens().issuers()),
         metrics,
         health::latest,
         JournalLatency.of(system)::delay);

@@ -11,11 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A resource kind that exists only in this test is served by a real gateway and its catalog. */
-class ResourceKindJourney {
+class ResourceKindJourney implements ReferenceScenarios {
   @RegisterExtension
-  static final LiveGateway GATEWAY = new LiveGateway("", List.of(new RunbookKind()));
+  static final LiveGateway GATEWAY =
+      new LiveGateway(LiveGateway.masterKey(), List.of(new RunbookKind()));
 
   private final Client admin = GATEWAY.client();
+
+  @Override
+  public Client admin() {
+    return admin;
+  }
 
   record Runbook(String name, String owner, List<String> steps) {}
 

@@ -66,7 +66,10 @@ final class HttpAuditor {
       @Nullable RequestCaller visitor,
       @Nullable Throwable failure) {
     if (failure != null) {
-      recordRejection(request, match, Optional.empty(), failure);
+      // A read without a credential is no attempt to log in. The console sends some when it opens.
+      if (!match.endpoint().method().equals("GET") || RequestAuthenticator.hasCredential(request)) {
+        recordRejection(request, match, Optional.empty(), failure);
+      }
     } else if (visitor instanceof RequestCaller.Local(Optional<Principal> caller, String _)
         && caller.isPresent()
         && isFirstLoginInInterval(caller.get())) {

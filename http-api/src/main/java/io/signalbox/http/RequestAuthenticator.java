@@ -70,6 +70,13 @@ final class RequestAuthenticator {
         : ProblemException.notPermitted(permission);
   }
 
+  /** Returns whether the request presents any credential, valid or not. */
+  static boolean hasCredential(HttpRequest request) {
+    return request.getHeader("Authorization").isPresent()
+        || modelApiKey(request).isPresent()
+        || ConsoleSessionCookie.read(request).isPresent();
+  }
+
   private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
     Optional<String> header =
         request

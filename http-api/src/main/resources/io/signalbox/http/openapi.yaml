@@ -361,7 +361,7 @@ paths:
         - {name: namespace, in: query, schema: {type: string}}
         - {name: workflow, in: query, schema: {type: string}}
         - {name: label, in: query, description: A label filter in the form `key=value`., schema: {type: string, pattern: "^[^=]+=.*$"}}
-        - {name: q, in: query, description: The text to search for., schema: {type: string}}
+        - {name: q, in: query, description: "The text to search for. A hidden run is found only by the last eight or more characters of its ID, or by the ID of its model call.", schema: {type: string}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
         - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or for an unknown outcome to be resolved., schema: {enum: [approval, outcome]}}
@@ -1252,7 +1252,7 @@ paths:
         "200": {description: Unchanged., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
         "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteOpenApiService, summary: Delete an OpenAPI service, description: Deletes the service and its tools., tags: [tools], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteOpenApiService, summary: Delete an OpenAPI service, description: Deletes the service and its tools., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers:
     get:
       operationId: listMcpServers
@@ -2147,7 +2147,9 @@ paths:
       summary: Delete a secret
       description: Destroys the encrypted value and its key.
       tags: [secrets]
+      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}]
       responses:
+        "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/provider-kinds:
@@ -2194,7 +2196,9 @@ paths:
       summary: Delete a model provider
       description: Removes the provider and keeps its secret.
       tags: [models]
+      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}]
       responses:
+        "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/providers/{name}/test:
@@ -2613,6 +2617,7 @@ components:
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
+    ConfirmInUse: {name: confirm, in: query, description: "Deletes the resource even if it is in use. Otherwise such a deletion is refused with 409 and `usedBy`.", schema: {type: boolean}}
     IfUnused: {name: ifUnused, in: query, description: "Refuses the deletion with 409 and `usedBy` if another resource uses this one.", schema: {type: boolean}}
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
@@ -2693,6 +2698,7 @@ components:
       type: object
       required: [kind]
       properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         kind: {type: string, description: "One of `GET /v1/provider-kinds`. Use `openai` for any server with OpenAI's API."}
         baseUrl: {type: string, description: "The address of the API, such as `http://127.0.0.1:8000/v1`. The default is that of the kind."}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditNote.Result;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,19 @@ class HttpAuditorTest {
     assertThat(note.action()).isEqualTo("login");
     assertThat(note.result()).isEqualTo(Result.REFUSED);
     assertThat(note.detail()).containsEntry("address", "127.0.0.1").doesNotContainValue("who");
+  }
+
+  @Test
+  void aReadWithoutACredentialIsNoRefusedLogin() {
+    HttpRequest.Builder anonymous =
+        HttpRequest.newBuilder(TestHttpServer.to("/v1/taint-rules/x").build().uri());
+
+    assertThat(TestHttpServer.send(anonymous.copy().GET()).status()).isEqualTo(401);
+    assertThat(TestHttpServer.send(anonymous.copy().DELETE()).status()).isEqualTo(401);
+
+    noted(it -> it.target().equals("DELETE /v1/taint-rules/{name}"));
+    assertThat(TestHttpServer.WORLD.notes)
+        .noneMatch(it -> it.target().equals("GET /v1/taint-rules/{name}"));
   }
 
   @Test

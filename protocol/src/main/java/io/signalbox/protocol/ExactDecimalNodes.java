@@ -39,6 +39,11 @@ public final class ExactDecimalNodes extends JsonNodeFactory {
         : super.numberNode(value);
   }
 
+  /** Returns the same number in a form that is written as {@code 50} and not as {@code 5E+1}. */
+  public static BigDecimal withoutExponent(BigDecimal value) {
+    return value.scale() < 0 ? value.setScale(0) : value;
+  }
+
   private static boolean hasSameText(double nearestDouble, BigDecimal value) {
     String text = value.toString();
     return Double.toString(nearestDouble).equals(text)

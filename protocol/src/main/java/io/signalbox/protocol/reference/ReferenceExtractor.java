@@ -77,16 +77,19 @@ public final class ReferenceExtractor {
 
   private void tool(Place tool) {
     Place config = tool.at("config");
-    if (tool.at("kind").text().equals("mcp")) {
-      // The server's definition holds the references, and its tools only repeat them.
-      found.add(ResourceId.MCP_SERVER, config.at("server"), Relation.BELONGS_TO);
-      return;
+    // The definition of a server or service holds the references, and its tools only repeat them.
+    switch (tool.at("kind").text()) {
+      case "mcp" -> found.add(ResourceId.MCP_SERVER, config.at("server"), Relation.BELONGS_TO);
+      case OpenApiService.TOOL_KIND ->
+          found.add(ResourceId.OPENAPI_SERVICE, config.at("service"), Relation.BELONGS_TO);
+      default -> {
+        found.secrets(config.at("credential").at("secret"));
+        approvalRule(tool);
+      }
     }
-    if (tool.at("kind").text().equals(OpenApiService.TOOL_KIND)) {
-      found.add(ResourceId.OPENAPI_SERVICE, config.at("service"), Relation.BELONGS_TO);
-      return;
-    }
-    found.needs(ResourceId.SECRET, config.at("credential").at("secret"));
+  }
+
+  private void approvalRule(Place tool) {
     found.approvers(tool.at("approvers"));
     found.approval(tool.at("approval"));
   }
@@ -97,9 +100,8 @@ public final class ReferenceExtractor {
       found.secrets(connection.at("secrets"));
       found.authentication(connection.at("authentication"));
     }
-    found.needs(ResourceId.SECRET, source.at("secret"));
-    source.at("tools").each().forEach(it -> found.approval(it.at("approval")));
-    source.at("tools").each().forEach(it -> found.approvers(it.at("approvers")));
+    found.secrets(source.at("secret"));
+    source.at("tools").each().forEach(this::approvalRule);
   }
 
   private void channel(Place channel) {

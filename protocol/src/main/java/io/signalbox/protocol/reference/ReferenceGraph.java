@@ -1,5 +1,6 @@
 package io.signalbox.protocol.reference;
 
+import com.google.common.collect.ImmutableMap;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
 import java.util.Comparator;
@@ -23,8 +24,9 @@ public record ReferenceGraph(
   public static final ReferenceGraph EMPTY = new ReferenceGraph(Map.of(), Map.of());
 
   public ReferenceGraph {
-    resources = Map.copyOf(resources);
-    versions = Map.copyOf(versions);
+    // Map.copyOf is slow for thousands of numbered names, whose hash codes are adjacent.
+    resources = ImmutableMap.copyOf(resources);
+    versions = ImmutableMap.copyOf(versions);
   }
 
   /** A resource that uses another one, and the place in its definition. */

@@ -96,11 +96,14 @@ public final class UnknownReferenceFinder {
           .formatted(reference.version().orElseThrow(), target.describe());
     }
     String fault =
-        !target.kind().equals(ResourceId.ROLE)
-            ? "which does not exist"
-            : reference.relation() == Relation.HOLDS
-                ? "which is not defined and is not named as an approver"
-                : "which is not defined and which no key holds";
+        switch (target.kind()) {
+          case ResourceId.PROVIDER -> "which is not connected";
+          case ResourceId.ROLE ->
+              reference.relation() == Relation.HOLDS
+                  ? "which is not defined and is not named as an approver"
+                  : "which is not defined and which no key holds";
+          default -> "which does not exist";
+        };
     String remedy =
         suggest(reference)
             .map(it -> "did you mean '" + it + "'?")

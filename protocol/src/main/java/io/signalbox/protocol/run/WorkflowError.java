@@ -45,10 +45,24 @@ public record WorkflowError(
     return new WorkflowError(type, status, title, detail, instance, delay, rule, code);
   }
 
-  /** Returns a copy with a more specific code. */
+  /** The title of a budget's refusal, whose type is that of a communication error. */
+  public static final String BUDGET_TITLE = "Budget exceeded";
+
+  /** The title of other communication errors. Stored budget refusals may have it too. */
+  public static final String COMMUNICATION_TITLE = "Communication error";
+
+  /** Returns a copy with a more specific code. A budget's refusal also gets its own title. */
   public WorkflowError withCode(ErrorCode specific) {
+    boolean isBudget = specific == ErrorCode.BUDGET_EXCEEDED && title.equals(COMMUNICATION_TITLE);
     return new WorkflowError(
-        type, status, title, detail, instance, retryAfter, rule, specific.asField());
+        type,
+        status,
+        isBudget ? BUDGET_TITLE : title,
+        detail,
+        instance,
+        retryAfter,
+        rule,
+        specific.asField());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.RunRow;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads pages of the list of runs. */
 final class RunListQuery {
@@ -34,6 +37,9 @@ final class RunListQuery {
         where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
       """;
 
+  private static final int RUN_NUMBER_LENGTH = 8;
+  private static final Pattern RESPONSE_ID = Pattern.compile("(?:chatcmpl-|msg_|resp_)(.+)");
+
   private RunListQuery() {}
 
   static Reply page(Connection connection, ListRuns query) throws SQLException {
@@ -42,11 +48,15 @@ final class RunListQuery {
     query.namespace().ifPresent(namespace -> page.where("namespace = ?", namespace));
     query.workflow().ifPresent(workflow -> page.where("workflow = ?", workflow));
     query.label().ifPresent(label -> page.where("labels @> cast(? as jsonb)", parseLabel(label)));
-    query
-        .text()
-        .map(text -> text.strip().toLowerCase(Locale.ROOT))
-        .filter(text -> !text.isEmpty())
-        .ifPresent(text -> page.where("search like ?", likePattern(text)));
+    Optional<String> text =
+        query.text().map(it -> it.strip().toLowerCase(Locale.ROOT)).filter(it -> !it.isEmpty());
+    List<String> calls =
+        text.isPresent() ? findRunsOfCall(connection, query.tenant(), text.get()) : List.of();
+    if (!calls.isEmpty()) {
+      page.where("id = ?", calls.getFirst());
+    } else {
+      text.ifPresent(it -> page.where("search like ?", likePattern(it)));
+    }
     query.from().ifPresent(from -> page.where("started_at >= ?", from));
     query.to().ifPresent(to -> page.where("started_at < ?", to));
     query
@@ -57,11 +67,32 @@ final class RunListQuery {
                     "ended_at is null and exists (select from"
                         + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))",
                     kind + " "));
-    if (!query.hidden()) {
-      page.where("not hidden");
+    if (!query.hidden() && calls.isEmpty()) {
+      // The end of its id, which the console shows as its number, finds a hidden run too.
+      text.filter(it -> it.length() >= RUN_NUMBER_LENGTH)
+          .ifPresentOrElse(
+              it -> page.where("(not hidden or right(id, ?) = ?)", it.length(), it),
+              () -> page.where("not hidden"));
     }
     return page.read(
         connection, COLUMNS, query.limit(), query.cursor(), RunListQuery::readRow, Reply.Runs::new);
+  }
+
+  /** Finds the run of a model call by its id in the call log or in the client's response. */
+  private static List<String> findRunsOfCall(Connection connection, String tenant, String id)
+      throws SQLException {
+    Matcher response = RESPONSE_ID.matcher(id);
+    return Sql.query(
+        connection,
+        """
+        select run from model_call where tenant = ? and id = ? and run is not null
+        union all select id from run_view where tenant = ? and id = ? and hidden
+        """,
+        row -> row.getString(1),
+        tenant,
+        id,
+        tenant,
+        response.matches() ? response.group(1) : "");
   }
 
   /**

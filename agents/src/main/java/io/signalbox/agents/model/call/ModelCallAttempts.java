@@ -277,7 +277,8 @@ final class ModelCallAttempts {
     // is not at fault.
     int status = STATUSES_FOR_CALLER.contains(it.status()) ? it.status() : 502;
     WorkflowError error =
-        WorkflowError.standard("communication", status, "Communication error", it.detail(), "")
+        WorkflowError.standard(
+                "communication", status, WorkflowError.COMMUNICATION_TITLE, it.detail(), "")
             .withRetryAfter(it.retryAfter());
     WorkflowError withRule = it.limited().map(limit -> error.withRule(limit.rule())).orElse(error);
     return new Outcome.Failed(

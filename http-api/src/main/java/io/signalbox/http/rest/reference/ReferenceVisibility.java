@@ -34,7 +34,11 @@ public record ReferenceVisibility(Set<String> sharedKinds) {
     return switch (id.kind()) {
       case ResourceId.WORKFLOW, ResourceId.CREW -> "workflow:read";
       case ResourceId.KNOWLEDGE -> "memory:" + MemoryScope.KNOWLEDGE + id.name() + ":read";
-      case ResourceId.AGENT, ResourceId.TOOL, StandingGrant.KIND, ResourceId.MCP_SERVER ->
+      case ResourceId.AGENT,
+          ResourceId.TOOL,
+          StandingGrant.KIND,
+          ResourceId.MCP_SERVER,
+          ResourceId.OPENAPI_SERVICE ->
           id.kind() + ":read";
       default -> (sharedKinds.contains(id.kind()) ? "" : "admin:") + id.kind() + ":read";
     };

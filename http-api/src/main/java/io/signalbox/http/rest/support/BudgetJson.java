@@ -2,6 +2,7 @@ package io.signalbox.http.rest.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ExactDecimalNodes;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.Budget.Rate;
@@ -241,6 +242,7 @@ public final class BudgetJson {
   }
 
   public static BigDecimal dollars(long micros) {
-    return BigDecimal.valueOf(micros).divide(MILLION, 6, RoundingMode.HALF_UP).stripTrailingZeros();
+    return ExactDecimalNodes.withoutExponent(
+        BigDecimal.valueOf(micros).divide(MILLION, 6, RoundingMode.HALF_UP).stripTrailingZeros());
   }
 }

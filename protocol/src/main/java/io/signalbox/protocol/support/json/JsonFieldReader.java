@@ -1,6 +1,7 @@
 package io.signalbox.protocol.support.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ExactDecimalNodes;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
@@ -248,7 +249,7 @@ public final class JsonFieldReader {
                     value.isNumber() && value.doubleValue() >= min && value.doubleValue() <= max,
                     name,
                     "must be a number from " + (long) min + " to " + (long) max))
-        .map(value -> BigDecimal.valueOf(value.doubleValue()));
+        .map(value -> ExactDecimalNodes.withoutExponent(BigDecimal.valueOf(value.doubleValue())));
   }
 
   public Optional<Instant> time(String name) {

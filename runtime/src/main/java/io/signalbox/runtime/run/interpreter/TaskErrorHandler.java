@@ -259,6 +259,12 @@ final class TaskErrorHandler {
     if (name.equals("type")) {
       return normalizeType(expected.asText()).equals(normalizeType(actual.asText()));
     }
+    // Deployed workflows catch a budget's refusal by the title of its type.
+    if (name.equals("title")
+        && expected.asText().equals(WorkflowError.COMMUNICATION_TITLE)
+        && actual.asText().equals(WorkflowError.BUDGET_TITLE)) {
+      return true;
+    }
     if (expected.isNumber() && actual.isNumber()) {
       return expected.decimalValue().compareTo(actual.decimalValue()) == 0;
     }

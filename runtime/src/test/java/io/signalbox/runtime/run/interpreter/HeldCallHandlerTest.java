@@ -69,6 +69,21 @@ class HeldCallHandlerTest {
     var error = play.view().error().orElseThrow();
     assertThat(error.status()).isEqualTo(429);
     assertThat(error.retryAfter()).contains(Duration.ofSeconds(20));
+    assertThat(error.title()).isEqualTo("Budget exceeded");
+    assertThat(error.type()).endsWith("/communication");
+  }
+
+  @Test
+  void aRefusalIsCaughtByItsOwnTitleAndByThatOfItsType() {
+    for (String title : List.of("Budget exceeded", "Communication error", "Timeout")) {
+      String task =
+          "- guard: {try: [{%s}], catch: {errors: {with: {title: %s}}}}"
+              .formatted(TASK.substring(2), title);
+      RunSimulator play = RunSimulator.of(task).tool("pay", OnUnknownOutcome.ASK).start("{}");
+      play.give(noRoom(play.lastSent().key(), 1, OnLimit.FAIL));
+      assertThat(play.status())
+          .isEqualTo(title.equals("Timeout") ? RunStatus.FAULTED : RunStatus.COMPLETED);
+    }
   }
 
   @Test
