@@ -24,7 +24,7 @@ final class AffectedRunsCommand extends ServerCommand {
   private Optional<String> cursor = Optional.empty();
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     QueryString query =
         QueryString.empty()
             .with("status", Optional.of(all ? "all" : "open"))

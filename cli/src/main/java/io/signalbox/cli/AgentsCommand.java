@@ -58,7 +58,7 @@ final class AgentsCommand implements Runnable {
     private Optional<String> cursor = Optional.empty();
 
     @Override
-    int execute(GatewayClient client) throws CliException {
+    protected int execute(GatewayClient client) throws CliException {
       String selection =
           version
               .map(it -> "/" + CliPathEncoder.encode(it))
@@ -108,7 +108,7 @@ final class AgentsCommand implements Runnable {
     private Optional<String> to = Optional.empty();
 
     @Override
-    int execute(GatewayClient client) throws CliException {
+    protected int execute(GatewayClient client) throws CliException {
       String first = CliPathEncoder.encode(from.isPresent() ? from.get() : previous(client));
       String query = QueryString.empty().with("to", to).text();
       JsonNode diff = client.get(path(agent) + "/versions/" + first + "/diff" + query);
@@ -170,7 +170,7 @@ final class AgentsCommand implements Runnable {
     private String version = "";
 
     @Override
-    int execute(GatewayClient client) throws CliException {
+    protected int execute(GatewayClient client) throws CliException {
       JsonNode saved =
           client.post(path(agent) + "/rollback", CliJson.object().put("version", version));
       if (isJsonOutput()) {

@@ -36,7 +36,7 @@ final class ApprovalsCommand extends ServerCommand {
   private Optional<String> cursor = Optional.empty();
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     if (id.isPresent()) {
       JsonNode approval =
           client.get(

@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,10 +16,22 @@ public final class CliException extends Exception {
   private final List<String> locations;
   private final List<String> output;
   private final String hint;
+  private final transient JsonNode problem;
 
   private CliException(
       int status, String summary, List<String> locations, List<String> output, String hint) {
+    this(status, summary, locations, output, hint, MissingNode.getInstance());
+  }
+
+  private CliException(
+      int status,
+      String summary,
+      List<String> locations,
+      List<String> output,
+      String hint,
+      JsonNode problem) {
     super(summary);
+    this.problem = problem;
     this.status = status;
     this.locations = List.copyOf(locations);
     this.output = List.copyOf(output);
@@ -28,6 +41,11 @@ public final class CliException extends Exception {
   /** Creates an exception for a failure that did not come from a server response. */
   public static CliException local(String summary, String hint) {
     return new CliException(0, summary, List.of(), List.of(), hint);
+  }
+
+  /** Creates an exception for errors in several places, each of which starts with its place. */
+  public static CliException atLocations(String summary, List<String> errors, String hint) {
+    return new CliException(0, summary, errors, List.of(), hint);
   }
 
   /** Creates an exception for a child process that failed. Its output is shown line by line. */
@@ -57,12 +75,32 @@ public final class CliException extends Exception {
         summary + " (" + statusAndCode + ", " + requestLine + ")",
         locations,
         List.of(),
-        hint(status, code));
+        hint(status, code),
+        body);
   }
 
   /** Returns a copy whose message names the file that caused the failure. */
-  CliException inFile(String file) {
-    return new CliException(status, file + ": " + summary(), locations, output, hint);
+  public CliException inFile(String file) {
+    return new CliException(status, file + ": " + summary(), locations, output, hint, problem);
+  }
+
+  /** Returns a copy with another remedy. */
+  public CliException withHint(String other) {
+    return new CliException(status, summary(), locations, output, other, problem);
+  }
+
+  /** Returns the server's problem document, or a missing node if there was no response. */
+  public JsonNode problem() {
+    return problem;
+  }
+
+  /** Prints the error, its locations and the remedy to standard error. */
+  public void print() {
+    TerminalWriter err = TerminalWriter.standardError();
+    err.println(AnsiStyle.RED.apply("signalbox: "), summary());
+    locations.forEach(location -> err.println("  at " + location));
+    output.forEach(line -> err.println("  | " + line.replace("\t", "    ")));
+    err.println("  hint: " + hint);
   }
 
   /** Returns the HTTP status, or 0 if there was no response. */
@@ -70,7 +108,7 @@ public final class CliException extends Exception {
     return status;
   }
 
-  String summary() {
+  public String summary() {
     return String.valueOf(getMessage());
   }
 
@@ -82,7 +120,8 @@ public final class CliException extends Exception {
     return output;
   }
 
-  String hint() {
+  /** Returns the remedy. */
+  public String hint() {
     return hint;
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.cli;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Reads and writes JSON for the CLI with one shared mapper. */
@@ -36,7 +38,11 @@ public final class CliJson {
   /** Parses the text. {@code source} names the origin of the text in the error message. */
   public static JsonNode parse(String text, String source) throws CliException {
     try {
-      return MAPPER.readTree(text);
+      return MAPPER
+          .reader()
+          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          .readTree(text);
     } catch (JsonProcessingException e) {
       var location = e.getLocation();
       String position =
@@ -47,6 +53,11 @@ public final class CliJson {
           source + " is not JSON" + position + ": " + e.getOriginalMessage(),
           "Fix the JSON and try again.");
     }
+  }
+
+  /** Returns a parser that refuses an object with the same key twice. */
+  public static JsonParser strictParser(String text) throws IOException {
+    return MAPPER.createParser(text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
   }
 
   static String pretty(JsonNode node) {

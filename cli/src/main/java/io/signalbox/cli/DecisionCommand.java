@@ -40,7 +40,7 @@ abstract class DecisionCommand extends ServerCommand {
   abstract String decision();
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     ObjectNode body = CliJson.object().put("decision", decision());
     reason.ifPresent(text -> body.put("reason", text));
     String wholeId = new ShortIdResolver(client).approval(id);

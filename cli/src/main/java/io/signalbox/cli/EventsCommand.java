@@ -17,7 +17,7 @@ final class EventsCommand extends ServerCommand {
   private String file = "";
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     JsonNode events = CliJson.parse(InputReader.readFile(file), file);
     String type =
         events.isArray() ? "application/cloudevents-batch+json" : "application/cloudevents+json";

@@ -61,6 +61,19 @@ public final class GatewayClient implements AutoCloseable {
         "PUT " + path);
   }
 
+  /** Sends a POST request that changes nothing, so the gateway need not store its response. */
+  public JsonNode query(String path, JsonNode body) throws CliException {
+    return send(
+        newRequest(path)
+            .header("Content-Type", JSON)
+            .POST(BodyPublishers.ofString(body.toString())),
+        "POST " + path);
+  }
+
+  public JsonNode delete(String path) throws CliException {
+    return send(newRequest(path).DELETE(), "DELETE " + path);
+  }
+
   /** Returns the lines of a Server-Sent Events stream, starting after the given sequence number. */
   Stream<String> stream(String path, long after) throws CliException, IOException {
     HttpRequest request =

@@ -66,7 +66,7 @@ final class ImportOpenApiCommand extends ServerCommand {
   private boolean dryRun;
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     if (guarded.isEmpty() && !approvers.isEmpty()) {
       throw CliException.local(
           "--approvers has no effect without --require-approval.",

@@ -16,22 +16,25 @@ public final class Main {
   }
 
   static int run(String... args) {
+    try {
+      for (int i = 0; i < args.length; i++) {
+        InputReader.requireDecoded(args[i], "Argument " + (i + 1));
+      }
+    } catch (CliException unreadable) {
+      unreadable.print();
+      return CommandLine.ExitCode.USAGE;
+    }
     return new CommandLine(new SignalboxCommand())
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
         .setParameterExceptionHandler((failure, _) -> handleUsageError(failure))
-        .setExecutionExceptionHandler((failure, _, _) -> handleFailure(failure))
+        .setExecutionExceptionHandler(
+            (failure, command, _) -> {
+              printFailure(failure);
+              return command.getCommandSpec().exitCodeOnExecutionException();
+            })
         .execute(args);
-  }
-
-  /** Prints the error, its locations and the remedy to standard error. */
-  static void printError(CliException cliError) {
-    TerminalWriter err = TerminalWriter.standardError();
-    err.println(AnsiStyle.RED.apply("signalbox: "), cliError.summary());
-    cliError.locations().forEach(location -> err.println("  at " + location));
-    cliError.output().forEach(line -> err.println("  | " + line.replace("\t", "    ")));
-    err.println("  hint: " + cliError.hint());
   }
 
   /** Replaces picocli's own handler, which repeats the offending argument without escaping it. */
@@ -45,10 +48,10 @@ public final class Main {
     return CommandLine.ExitCode.USAGE;
   }
 
-  private static int handleFailure(Exception failure) {
+  private static void printFailure(Exception failure) {
     TerminalWriter err = TerminalWriter.standardError();
     if (failure instanceof CliException cliError) {
-      printError(cliError);
+      cliError.print();
     } else {
       err.println(
           AnsiStyle.RED.apply("signalbox: "),
@@ -56,7 +59,6 @@ public final class Main {
           failure);
       printStackTrace(failure, err);
     }
-    return 1;
   }
 
   private static void printStackTrace(Throwable failure, TerminalWriter err) {

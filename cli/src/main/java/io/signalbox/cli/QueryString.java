@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** An immutable URL query string that is built one parameter at a time. */
-record QueryString(String text) {
-  static QueryString empty() {
+public record QueryString(String text) {
+  public static QueryString empty() {
     return new QueryString("");
   }
 
-  QueryString with(String name, Optional<String> value) {
+  public QueryString with(String name, Optional<String> value) {
     if (value.isEmpty()) {
       return this;
     }

@@ -45,7 +45,7 @@ final class ResolveCommand extends ServerCommand {
   private Optional<String> result = Optional.empty();
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     String path = "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run));
     JsonNode pendingCall = findPendingCall(client.get(path));
     ObjectNode body =

@@ -35,7 +35,7 @@ final class RunsCommand extends ServerCommand {
   private Optional<String> cursor = Optional.empty();
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     if (run.isPresent()) {
       JsonNode details =
           client.get(

@@ -11,19 +11,19 @@ import picocli.CommandLine.Option;
  * choice between text and JSON output.
  */
 @CommandLine.Command(mixinStandardHelpOptions = true, version = SignalboxCommand.VERSION)
-abstract class ServerCommand implements Callable<Integer> {
+public abstract class ServerCommand implements Callable<Integer> {
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
   @Option(names = "--json", description = "Print JSON instead of text.")
   private boolean json;
 
-  final TerminalWriter out = TerminalWriter.standardOutput();
+  protected final TerminalWriter out = TerminalWriter.standardOutput();
 
   /**
    * Executes the command and returns the exit code. An expected failure is thrown as a {@link
    * CliException}.
    */
-  abstract int execute(GatewayClient client) throws CliException;
+  protected abstract int execute(GatewayClient client) throws CliException;
 
   @Override
   public final Integer call() throws CliException {
@@ -36,11 +36,11 @@ abstract class ServerCommand implements Callable<Integer> {
     return connection;
   }
 
-  final boolean isJsonOutput() {
+  protected final boolean isJsonOutput() {
     return json;
   }
 
-  final void printJson(JsonNode node) {
+  protected final void printJson(JsonNode node) {
     out.printJson("", node);
   }
 }

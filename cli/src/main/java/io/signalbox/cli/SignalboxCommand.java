@@ -1,6 +1,13 @@
 package io.signalbox.cli;
 
 import io.signalbox.cli.demo.DemoCommand;
+import io.signalbox.cli.resource.ApplyCommand;
+import io.signalbox.cli.resource.DeleteResourceCommand;
+import io.signalbox.cli.resource.DeployCommand;
+import io.signalbox.cli.resource.DiffCommand;
+import io.signalbox.cli.resource.ExportCommand;
+import io.signalbox.cli.resource.GetResourceCommand;
+import io.signalbox.cli.resource.ListResourcesCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -15,6 +22,12 @@ import picocli.CommandLine.Spec;
     subcommands = {
       DeployCommand.class,
       ImportOpenApiCommand.class,
+      ExportCommand.class,
+      DiffCommand.class,
+      ApplyCommand.class,
+      GetResourceCommand.class,
+      ListResourcesCommand.class,
+      DeleteResourceCommand.class,
       StartRunCliCommand.class,
       RunsCommand.class,
       WatchCommand.class,

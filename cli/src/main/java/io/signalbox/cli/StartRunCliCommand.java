@@ -49,7 +49,7 @@ final class StartRunCliCommand extends ServerCommand {
   private boolean watch;
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     ObjectNode request = CliJson.object();
     request.set("workflow", parseWorkflowReference(name));
     if (input.isPresent()) {

@@ -17,7 +17,7 @@ import picocli.CommandLine;
     description = "Show the processes and health of the local server.")
 final class StatusCommand extends ServerCommand {
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     List<Long> runningPids = runningPids(connection().dataDirectory());
     boolean ready = client.isReady();
     ObjectNode status = CliJson.object().put("url", connection().address());

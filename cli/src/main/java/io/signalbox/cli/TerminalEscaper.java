@@ -6,12 +6,12 @@ import java.util.HexFormat;
  * Replaces characters that a terminal would obey or hide with visible escapes. The escapes are
  * those of JSON, so a line of JSON keeps its values. Escaping a text twice changes nothing more.
  */
-final class TerminalEscaper {
+public final class TerminalEscaper {
   private static final int KEYCAP = 0x20e3;
 
   private TerminalEscaper() {}
 
-  static String escape(String text) {
+  public static String escape(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
     int[] characters = text.codePoints().toArray();
     int previous = ' ';

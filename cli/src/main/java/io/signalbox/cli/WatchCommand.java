@@ -16,7 +16,7 @@ final class WatchCommand extends ServerCommand {
   private String run = "";
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     return follow(client, new ShortIdResolver(client).run(run), isJsonOutput(), out);
   }
 

@@ -13,7 +13,7 @@ final class WhyCommand extends ServerCommand {
   private String run = "";
 
   @Override
-  int execute(GatewayClient client) throws CliException {
+  protected int execute(GatewayClient client) throws CliException {
     String id = new ShortIdResolver(client).run(run);
     JsonNode diagnosis = client.get("/v1/runs/" + CliPathEncoder.encode(id) + "/diagnosis");
     if (isJsonOutput()) {

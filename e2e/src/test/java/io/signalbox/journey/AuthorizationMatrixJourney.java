@@ -47,6 +47,7 @@ class AuthorizationMatrixJourney {
   private static final Set<String> SHARED =
       Set.of(
           "POST /v1/workflows/check",
+          "POST /v1/resources/check",
           "POST /v1/expressions",
           "GET /v1/searches",
           "PUT /v1/searches/{name}",
@@ -86,6 +87,8 @@ class AuthorizationMatrixJourney {
   private static final Set<String> EVERYBODYS =
       Set.of(
           "GET /v1/me",
+          "GET /v1/resources/kinds",
+          "POST /v1/resources/check",
           "GET /v1/summary",
           "GET /v1/changes",
           "GET /v1/memory",

@@ -179,6 +179,7 @@ final class TenantSeedData {
         Map.ofEntries(
             Map.entry("workflows/namespace", ns),
             Map.entry("workflows/name", "asks"),
+            Map.entry("resources/kind", "policy"),
             Map.entry("workflows/version", "1.0.0"),
             Map.entry("runs/id", id),
             Map.entry("threads/id", thread),
@@ -300,6 +301,7 @@ final class TenantSeedData {
           case "POST /v1/workflows/try" ->
               "{definition: \"document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}"
                   + "\\ndo: [{a: {set: {b: 1}}}]\"}";
+          case "POST /v1/resources/check" -> "{resources: [{kind: role, name: own, spec: {}}]}";
           case "POST /v1/expressions" -> "{expression: '1'}";
           case "POST /v1/workflows", "POST /v1/workflows/check" ->
               "document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}\n"

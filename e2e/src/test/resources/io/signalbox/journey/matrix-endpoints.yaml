@@ -33,6 +33,10 @@ unrelated:
     /v1/expressions: POST
     /v1/workflows/try: POST
     /v1/workflows/check: POST
+    /v1/resources/check: POST
+    /v1/resources/schema: GET
+    /v1/resources/kinds: GET
+    /v1/resources/kinds/{kind}: GET
     /v1/policies/replay: POST
     /v1/policies/simulate: POST
   They list what can be called, or keep a connection:

@@ -1961,6 +1961,77 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
     get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/resources/schema:
+    get:
+      operationId: getResourceSchema
+      summary: Get the JSON Schema of resource files
+      description: Returns the schema of the files that `signalbox export` writes and `signalbox apply` reads. It is derived from the request bodies in this document.
+      tags: [operations]
+      security: []
+      responses:
+        "200": {description: A JSON Schema of draft 2020-12., content: {application/json: {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/resources/kinds:
+    get:
+      operationId: listResourceKinds
+      summary: List the kinds of resource
+      description: Lists the kinds in the order in which they are written, and says which of them files can hold. Any authenticated caller may read it.
+      tags: [operations]
+      responses:
+        "200":
+          description: The kinds.
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ResourceKindDescription"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/resources/kinds/{kind}:
+    parameters: [{name: kind, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: exportResources
+      summary: Export the resources of a kind
+      description: Lists resources in the form that files have, without versions, times or usage. It needs the permission that the kind's own GET routes need.
+      tags: [operations]
+      parameters:
+        - {name: name, in: query, description: "Returns only this resource, with the requests that delete it.", schema: {type: string}}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200":
+          description: One page. It may be empty although more pages follow.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      allOf: [{$ref: "#/components/schemas/ResourceDocument"}]
+                      properties:
+                        leftOut: {type: string, description: "The reason why files do not hold this resource, such as `built in`."}
+                        deleteRequests: {type: array, items: {$ref: "#/components/schemas/ResourceRequest"}}
+                  nextCursor: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/resources/check:
+    post:
+      operationId: checkResources
+      summary: Validate a set of resources
+      description: Runs the checks and permission checks of the real writes and stores nothing. Resources of the set may refer to each other. The response lists the changes in the order in which to make them.
+      tags: [operations]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                resources: {type: array, maxItems: 5000, description: A secret's spec may also have the `value` to check. It is never returned., items: {$ref: "#/components/schemas/ResourceDocument"}}
+                prune: {type: array, description: The kinds whose stored resources are to be deleted if the set lacks them., items: {type: string}}
+      responses:
+        "200":
+          description: The changes. A refused change has a `problem`, and `valid` is then false.
+          content: {application/json: {schema: {type: object, required: [valid, changes], properties: {valid: {type: boolean}, changes: {type: array, items: {$ref: "#/components/schemas/ResourceChange"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/references:
     get:
       operationId: listReferences
@@ -3046,6 +3117,49 @@ components:
       oneOf:
         - {type: string}
         - {type: object, required: [permission], properties: {namespace: {type: string, default: "*"}, permission: {type: string}}}
+    ResourceKindDescription:
+      type: object
+      required: [kind, path, plural, management]
+      properties:
+        kind: {type: string}
+        path: {type: string, description: The path of the collection.}
+        plural: {type: string, description: The name of the kind's folder in an export.}
+        management:
+          enum: [full, protected, single, none]
+          description: "A `protected` kind holds data that no file restores, a `single` kind exists once with the name `default`, and `none` is not configuration."
+        note: {type: string, description: "The part that files do not hold, and the reason."}
+    ResourceDocument:
+      type: object
+      required: [kind, name, spec]
+      properties:
+        kind: {type: string}
+        name: {type: string, description: "For a workflow, `NAMESPACE/NAME`, or `NAMESPACE/NAME@VERSION` for an earlier version."}
+        spec: {type: object, description: The body of the kind's own PUT or POST request.}
+    ResourceRequest:
+      type: object
+      required: [method, path]
+      properties: {method: {type: string}, path: {type: string}}
+    ResourceChange:
+      type: object
+      required: [kind, name, action]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        action: {enum: [create, update, unchanged, delete]}
+        before: {type: object, description: The stored spec.}
+        after: {type: object, description: The spec with its defaults.}
+        requests: {type: array, description: The requests that make the change. The body of a write is the spec as it was sent., items: {$ref: "#/components/schemas/ResourceRequest"}}
+        warnings: {type: array, items: {type: object, properties: {pointer: {type: string}, message: {type: string}}}}
+        problem: {$ref: "#/components/schemas/Problem"}
+    SecretSource:
+      type: object
+      description: The spec of a secret in a resource file. `signalbox apply` reads the value only if the gateway lacks the secret.
+      additionalProperties: false
+      minProperties: 1
+      maxProperties: 1
+      properties:
+        fromEnv: {type: string, description: The environment variable that holds the value.}
+        fromFile: {type: string, description: "The file that holds the value, relative to the resource file."}
     AccessSettings:
       type: object
       additionalProperties: false

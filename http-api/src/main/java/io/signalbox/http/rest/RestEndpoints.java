@@ -17,6 +17,7 @@ import io.signalbox.http.rest.agent.McpServerRoutes;
 import io.signalbox.http.rest.agent.MemoryRoutes;
 import io.signalbox.http.rest.agent.OpenApiServiceRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
+import io.signalbox.http.rest.apply.ResourceFileRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
 import io.signalbox.http.rest.approval.SlackDecisionHandler;
@@ -71,6 +72,7 @@ import io.signalbox.protocol.tool.ToolSources;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -99,14 +101,8 @@ public record RestEndpoints(
       ModelRunAuthorizer modelRuns,
       ApprovalDecisionService decisions,
       LongLivedConnectionLimiter streamLimiter) {
-    SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
-    AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
-    SlackDecisionHandler slack = new SlackDecisionHandler(modules, decisions);
-    QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
     ModelContentInliner modelContent =
         new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
-    RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
-    FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     ReferenceChecker references =
         new ReferenceChecker(
             modules,
@@ -114,6 +110,40 @@ public record RestEndpoints(
             externalResources,
             ReferenceVisibility.of(resourceKinds.kinds()),
             clock);
+    Function<ModuleClients, List<HttpEndpoint>> build =
+        clients ->
+            featureEndpoints(clients, starter, modelRuns, decisions, streamLimiter, modelContent);
+    List<HttpEndpoint> features =
+        Stream.concat(
+                build.apply(modules).stream(), new ReferenceRoutes(references).endpoints().stream())
+            .map(new ReferenceFilter(references)::wrap)
+            .map(modelContent::wrap)
+            .toList();
+    // Knowledge bases are not stored in the catalog, so a trial needs another route for them.
+    HttpEndpoint knowledgeTrial = new KnowledgeRoutes(sharedServices.knowledge()).trialEndpoint();
+    ResourceFileRoutes files =
+        new ResourceFileRoutes(
+            references,
+            resourceKinds.kinds(),
+            features,
+            trial ->
+                Stream.concat(Stream.of(knowledgeTrial), build.apply(trial).stream()).toList());
+    return Stream.concat(features.stream(), files.endpoints().stream()).toList();
+  }
+
+  private List<HttpEndpoint> featureEndpoints(
+      ModuleClients modules,
+      RunStarter starter,
+      ModelRunAuthorizer modelRuns,
+      ApprovalDecisionService decisions,
+      LongLivedConnectionLimiter streamLimiter,
+      ModelContentInliner modelContent) {
+    SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
+    AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
+    SlackDecisionHandler slack = new SlackDecisionHandler(modules, decisions);
+    QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
+    RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
+    FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
             new CurrentCallerRoutes(modules).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
@@ -160,7 +190,6 @@ public record RestEndpoints(
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
-            new ReferenceRoutes(references).endpoints(),
             new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),
@@ -172,8 +201,6 @@ public record RestEndpoints(
             new JournalDeletionRoutes(modules, audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
-        .map(new ReferenceFilter(references)::wrap)
-        .map(modelContent::wrap)
         .toList();
   }
 

@@ -16,4 +16,9 @@ public record ModuleClients(
     ModuleClient<AccessCommand, AccessCommand.Reply> access,
     ModuleClient<ApprovalLinkCommand, ApprovalLinkCommand.Reply> links,
     RunEntityClient runs,
-    BlobInliner blobInliner) {}
+    BlobInliner blobInliner) {
+  /** Returns the same clients with another one for the catalog. */
+  public ModuleClients withCatalog(ModuleClient<CatalogCommand, CatalogReply> other) {
+    return new ModuleClients(other, events, views, access, links, runs, blobInliner);
+  }
+}

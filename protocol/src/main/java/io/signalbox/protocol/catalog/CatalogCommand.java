@@ -193,6 +193,23 @@ public sealed interface CatalogCommand {
   record PutSecret(String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
+  /**
+   * Executes a command with all of its checks and stores nothing. The reply is that of the command.
+   *
+   * @param staged resources that are not stored yet, and that the command may refer to
+   */
+  record Trial(CatalogCommand command, java.util.List<CatalogResource> staged)
+      implements CatalogCommand {
+    public Trial {
+      staged = java.util.List.copyOf(staged);
+    }
+
+    @Override
+    public ActorRef<CatalogReply> replyTo() {
+      return command.replyTo();
+    }
+  }
+
   /** Stores a guardrail, which the catalog validates. */
   record PutGuardrail(
       String tenant, Guardrail guardrail, JsonNode body, ActorRef<CatalogReply> replyTo)

@@ -57,6 +57,9 @@ public interface KnowledgeService {
   /** Lists the tenant's collections by name. */
   List<Overview> list(String tenant);
 
+  /** Refuses the sources that {@link #put} would refuse. */
+  void validate(String tenant, Sources sources);
+
   /** Creates or updates a collection. Its sources are then read in the background. */
   KnowledgeCollection put(String tenant, String name, Sources sources);
 

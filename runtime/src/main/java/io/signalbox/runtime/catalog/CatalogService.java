@@ -107,7 +107,8 @@ record CatalogService(
           database.call(
               connection -> OpenApiServiceRepository.find(connection, it.tenant(), it.name()));
       case CatalogCommand.PutCrew it ->
-          new CrewDeployer(database, builtinTools, this::deploy).put(it);
+          new CrewDeployer(database, builtinTools, this::deploy, _ -> false).put(it);
+      case CatalogCommand.Trial it -> CatalogTrial.run(this, it);
       case CatalogCommand.PutMcpServer it ->
           validate(
               "server",
@@ -277,7 +278,7 @@ record CatalogService(
         .call(work)
         .thenCompose(
             reply ->
-                reply instanceof Refused
+                reply instanceof Refused || !database.commits()
                     ? completed(reply)
                     // If this read fails, the change is still stored and the next refresh finds it.
                     : catalogs

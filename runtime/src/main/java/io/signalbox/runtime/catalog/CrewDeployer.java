@@ -27,16 +27,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Checks a crew against the catalog, compiles it and deploys the resulting workflow.
  *
  * @param deploy validates and stores a workflow
+ * @param isStaged accepts the dependencies that count as present although they are not stored
  */
 record CrewDeployer(
     Database database,
     Set<String> builtinTools,
-    Function<DeployWorkflow, CompletionStage<CatalogReply>> deploy) {
+    Function<DeployWorkflow, CompletionStage<CatalogReply>> deploy,
+    Predicate<CrewDependency> isStaged) {
   private static final YAMLMapper YAML =
       YAMLMapper.builder()
           .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER, YAMLGenerator.Feature.SPLIT_LINES)
@@ -66,7 +69,7 @@ record CrewDeployer(
       throws SQLException {
     List<CrewDependency> missing = new ArrayList<>();
     for (CrewDependency dependency : crew.dependencies()) {
-      if (!exists(connection, command.tenant(), dependency)) {
+      if (!isStaged.test(dependency) && !exists(connection, command.tenant(), dependency)) {
         missing.add(dependency);
       }
     }

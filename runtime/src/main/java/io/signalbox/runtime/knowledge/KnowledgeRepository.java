@@ -52,8 +52,13 @@ public final class KnowledgeRepository implements KnowledgeService {
   }
 
   @Override
-  public KnowledgeCollection put(String tenant, String name, Sources sources) {
+  public void validate(String tenant, Sources sources) {
     sources.folders().forEach(it -> findAllowedRoot(tenant, it));
+  }
+
+  @Override
+  public KnowledgeCollection put(String tenant, String name, Sources sources) {
+    validate(tenant, sources);
     var createScope = memories.prepareReplace(new Id(tenant, name).scope(), "", List.of());
     database.callOrRefuse(
         connection -> {

@@ -15,10 +15,21 @@ import org.slf4j.LoggerFactory;
  * Runs blocking database work on virtual threads, each unit in one transaction. The pool limits
  * concurrency and the wait for a connection.
  */
-public record Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
+public record Database(
+    DataSource pool, Executor threads, ServerChanges serverChanges, boolean commits) {
+  /** Creates a database that commits its transactions. */
+  public Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
+    this(pool, threads, serverChanges, true);
+  }
+
   /** Creates a database whose server never changes. */
   public Database(DataSource pool, Executor threads) {
     this(pool, threads, new ServerChanges());
+  }
+
+  /** Returns the same database with every transaction rolled back at its end. */
+  public Database withoutCommits() {
+    return new Database(pool, threads, serverChanges, false);
   }
 
   /** A unit of work on one connection, inside one transaction. */
@@ -49,7 +60,11 @@ public record Database(DataSource pool, Executor threads, ServerChanges serverCh
       connection.setAutoCommit(false);
       try {
         T result = work.execute(connection);
-        connection.commit();
+        if (commits) {
+          connection.commit();
+        } else {
+          connection.rollback();
+        }
         return result;
       } catch (SQLException | RuntimeException e) {
         connection.rollback();

@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +16,9 @@ final class PermissionParser {
   private static final Pattern PERMISSION = Pattern.compile("[A-Za-z0-9._:*@/+=~-]{1,300}");
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9.*-]{0,127}");
   private static final int MAX_PERMISSIONS = 500;
+
+  /** Responses also have {@code particular}, which is derived and is ignored here. */
+  private static final Set<String> FIELDS = Set.of("namespace", "permission", "particular");
 
   private PermissionParser() {}
 
@@ -29,7 +33,9 @@ final class PermissionParser {
       String permission = entry.isTextual() ? entry.textValue() : entry.path("permission").asText();
       String namespace = namespaceOf(entry);
       // A misspelled field "namespace" would otherwise grant the permission in every namespace.
-      boolean hasOtherFields = entry.size() > (entry.has("namespace") ? 2 : 1);
+      boolean hasOtherFields =
+          entry.isArray()
+              || !entry.propertyStream().map(Map.Entry::getKey).allMatch(FIELDS::contains);
       if (hasOtherFields || !PERMISSION.matcher(permission).matches() || !isNamespace(namespace)) {
         fields.addError(
             name,

@@ -1,13 +1,16 @@
 package io.signalbox.http.rest.access;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogResource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +28,29 @@ final class RoleJson {
     List<String> sentences = PermissionActions.describeUnmatchable(role.grants());
     ObjectNode json = NamedResourceHandler.toJson(resource);
     return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
+  }
+
+  /** Returns the role as people write it. The permissions are sorted, because they are a set. */
+  static ObjectNode toSpec(ObjectNode response) {
+    ObjectNode spec = response.deepCopy().retain("description", "members");
+    ArrayNode permissions = spec.putArray("permissions");
+    response
+        .path("grants")
+        .valueStream()
+        .map(it -> new Grant(it.path("namespace").asText(), it.path("permission").asText()))
+        .sorted(Comparator.comparing(Grant::namespace).thenComparing(Grant::permission))
+        .forEach(
+            it -> {
+              if (it.namespace().equals("*")) {
+                permissions.add(it.permission());
+              } else {
+                permissions
+                    .addObject()
+                    .put("namespace", it.namespace())
+                    .put("permission", it.permission());
+              }
+            });
+    return spec;
   }
 
   static ObjectNode toJson(CatalogResource resource, TenantRoles roles) {

@@ -31,6 +31,11 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
   }
 
   @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    return RoleJson.toSpec(response);
+  }
+
+  @Override
   public ResourceAccess access() {
     return ResourceAccess.ADMIN_ONLY;
   }
@@ -53,7 +58,7 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
 
   @Override
   public Role parse(String name, JsonFieldReader fields) {
-    fields.ignore("implied", "notice", "memberDefault");
+    fields.ignore("exclusive", "implied", "notice", "memberDefault");
     if (name.equals(Role.ADMIN)) {
       fields.addError(
           "name", "must not be admin, because that role has all permissions and cannot be changed");

@@ -112,6 +112,24 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
   }
 
   private ApiResponse put(ApiCall call) {
+    return masked(knowledge.put(call.tenant(), knowledgeName(call), parseSources(call)));
+  }
+
+  /** Returns a replacement for the PUT route that runs its checks and stores nothing. */
+  public HttpEndpoint trialEndpoint() {
+    return HttpEndpoint.put(KNOWLEDGE_PATH, HttpEndpoint.blocking(this::tryPut))
+        .requiresPermission(WRITE_PERMISSION);
+  }
+
+  private ApiResponse tryPut(ApiCall call) {
+    KnowledgeService.Sources sources = parseSources(call);
+    knowledge.validate(call.tenant(), sources);
+    return masked(
+        new KnowledgeService.KnowledgeCollection(
+            knowledgeName(call), sources, Optional.empty(), List.of()));
+  }
+
+  private KnowledgeService.Sources parseSources(ApiCall call) {
     JsonFieldReader fields = JsonFieldReader.of(readSources(call));
     fields.ignore("name");
     var sources =
@@ -134,7 +152,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
       fields.addError("every", "must be from a second to a year");
     }
     fields.validate();
-    return masked(knowledge.put(call.tenant(), knowledgeName(call), sources));
+    return sources;
   }
 
   private static boolean isHttpUrl(String text) {

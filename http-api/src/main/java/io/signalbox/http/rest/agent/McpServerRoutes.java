@@ -212,7 +212,14 @@ public final class McpServerRoutes {
         onUnknownOutcome,
         fields.duration("timeout"),
         fields.texts("approvers"),
-        fields.any("hidden").map(JsonNode::asBoolean).orElse(false));
+        isHidden(fields));
+  }
+
+  /** Text such as {@code yes} is refused, because reading it as false would offer the tool. */
+  private static boolean isHidden(JsonFieldReader fields) {
+    JsonNode value = fields.any("hidden").orElseGet(Json::object);
+    boolean isSpelledOut = value.isNumber() || value.asText().matches("true|false");
+    return isSpelledOut ? value.asBoolean() : fields.flag("hidden", false);
   }
 
   private static ToolRisk parseRisk(String text) {

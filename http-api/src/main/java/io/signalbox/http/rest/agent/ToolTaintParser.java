@@ -24,6 +24,11 @@ final class ToolTaintParser {
     }
     JsonFieldReader taint = tool.nestedObject("taint");
     String results = taint.choice("results", RESULTS);
+    // Responses have the flag trusted in place of results.
+    boolean isTrusted = taint.flag("trusted", results.equals("trusted"));
+    if (taint.text("results").isPresent() && isTrusted != results.equals("trusted")) {
+      taint.addError("trusted", "contradicts results; remove one of them");
+    }
     List<String> fields = taint.texts("trustedFields");
     boolean sensitive = flag(taint, "sensitive");
     boolean outside = flag(taint, "outside");
@@ -36,8 +41,7 @@ final class ToolTaintParser {
         });
     Optional<String> action = taint.text("onTainted");
     taint.choice("onTainted", ACTIONS);
-    return Optional.of(
-        new ToolTaint(results.equals("trusted"), fields, sensitive, outside, arguments, action));
+    return Optional.of(new ToolTaint(isTrusted, fields, sensitive, outside, arguments, action));
   }
 
   private static boolean flag(JsonFieldReader fields, String name) {

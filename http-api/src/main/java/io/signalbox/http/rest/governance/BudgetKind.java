@@ -15,6 +15,7 @@ import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,11 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
   @Override
   public String path() {
     return "/v1/budgets";
+  }
+
+  @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    return response.remove(List.of("usage", "unpricedModels"));
   }
 
   @Override

@@ -33,9 +33,18 @@ final class GuardrailCheckParser {
       return parsed;
     }
     for (int i = 0; i < checks.size(); i++) {
-      parsed.add(parseCheck(checks.get(i), "checks/" + i, specs, fields));
+      parsed.add(parseCheck(flatten(checks.get(i)), "checks/" + i, specs, fields));
     }
     return parsed;
+  }
+
+  /** Moves the options of a check out of the field {@code options}, where responses have them. */
+  static JsonNode flatten(JsonNode check) {
+    if (!(check.path("options") instanceof ObjectNode options)
+        || options.propertyStream().anyMatch(it -> check.has(it.getKey()))) {
+      return check;
+    }
+    return check.<ObjectNode>deepCopy().remove(List.of("options")).setAll(options);
   }
 
   private static GuardrailCheck parseCheck(
@@ -50,6 +59,9 @@ final class GuardrailCheckParser {
     }
     Set<String> options = spec.map(DetectorSpec::optionNames).orElse(Set.of());
     List<GuardrailStage> stages = new ArrayList<>();
+    if (node.hasNonNull("on") && !node.path("on").isArray()) {
+      addError(fields, pointer + "/on", "must be an array, such as [input]");
+    }
     for (JsonNode stage : node.path("on")) {
       if (STAGES.contains(stage.asText())) {
         stages.add(GuardrailStage.valueOf(stage.asText().toUpperCase(Locale.ROOT)));

@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
@@ -38,6 +39,14 @@ public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<G
   public CatalogCommand storeCommand(
       String tenant, String name, Guardrail guardrail, ActorRef<CatalogReply> replyTo) {
     return new CatalogCommand.PutGuardrail(tenant, guardrail, Json.tree(guardrail), replyTo);
+  }
+
+  @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    List<JsonNode> checks =
+        response.path("checks").valueStream().map(GuardrailCheckParser::flatten).toList();
+    response.putArray("checks").addAll(checks);
+    return response;
   }
 
   @Override

@@ -98,6 +98,14 @@ public interface ResourceKind<T> {
     return NamedResourceHandler.toJson(stored);
   }
 
+  /**
+   * Converts a response to the form that {@code signalbox export} writes and {@link #parse} reads.
+   * The name, version, digest, creation time, warnings and notice are already removed.
+   */
+  default ObjectNode toSpec(ObjectNode response) {
+    return response;
+  }
+
   /** Returns the body of a GET response. Override it to add data that is not stored. */
   default CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
     return renderer(context).thenApply(render -> render.apply(stored));

@@ -1,0 +1,148 @@
+package io.signalbox.cli.resource;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.GatewayClient;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The {@code apply} command, which has all files validated and then writes what differs. */
+@CommandLine.Command(
+    name = "apply",
+    description = "Validate resource files, and then make the gateway match them.")
+public final class ApplyCommand extends ResourceFilesCommand {
+  @Option(names = "--prune", description = "Delete the resources that the folder does not define.")
+  private boolean prune;
+
+  @Option(
+      names = "--also-prune",
+      paramLabel = "KIND",
+      split = ",",
+      description = "Prune a kind that holds data which no file restores: secret or knowledge.")
+  private List<String> alsoPrune = new ArrayList<>();
+
+  @Option(names = "--dry-run", description = "Validate and list the changes without making them.")
+  private boolean dryRun;
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    if ((prune && folders().isEmpty()) || (!prune && !alsoPrune.isEmpty())) {
+      throw CliException.local(
+          prune ? "--prune needs a folder, not only files." : "--also-prune needs --prune.",
+          "Run `signalbox apply DIR --prune` with the folder that holds the whole configuration.");
+    }
+    GatewayKinds kinds = GatewayKinds.load(client);
+    Set<String> keptKinds = keptKinds(kinds);
+    ChangePlan checked =
+        ChangePlan.check(client, readFiles(kinds), prune ? kinds.configuration() : List.of());
+    Predicate<PlannedChange> isKept = it -> it.is("delete") && keptKinds.contains(it.id().kind());
+    List<PlannedChange> kept = checked.changes().stream().filter(isKept).toList();
+    ChangePlan plan =
+        new ChangePlan(
+            checked.files(), checked.changes().stream().filter(isKept.negate()).toList());
+    PruneGuard.check(plan, kinds, folders());
+    PlanExecutor executor = new PlanExecutor(client, plan, System.getenv());
+    if (!executor.errors().isEmpty()) {
+      throw refuse(executor.errors());
+    }
+    PlanExecutor.Outcome outcome;
+    if (dryRun) {
+      plan.differences().forEach(this::printChange);
+      outcome = new PlanExecutor.Outcome(plan.differences(), List.of(), Optional.empty());
+    } else {
+      outcome = executor.execute(this::printChange);
+    }
+    if (isJsonOutput()) {
+      printJson(toJson(plan, outcome, kept));
+    } else {
+      printSummary(plan, outcome, kept);
+    }
+    if (outcome.failure().isPresent()) {
+      throw outcome.failure().get().inFile(outcome.notDone().getFirst().id().toString());
+    }
+    return 0;
+  }
+
+  private Set<String> keptKinds(GatewayKinds kinds) throws CliException {
+    Set<String> kept = new HashSet<>();
+    kinds.all().stream().filter(GatewayKinds.Kind::isProtected).forEach(it -> kept.add(it.name()));
+    for (String word : alsoPrune) {
+      kept.remove(kinds.require(word).name());
+    }
+    return kept;
+  }
+
+  private void printChange(PlannedChange change) {
+    if (!isJsonOutput()) {
+      AnsiStyle style = change.is("delete") ? AnsiStyle.RED : AnsiStyle.GREEN;
+      String verb = dryRun ? "would " + change.action() : change.action() + "d";
+      out.println(style.apply(verb), " ", change.id());
+    }
+  }
+
+  private void printSummary(
+      ChangePlan plan, PlanExecutor.Outcome outcome, List<PlannedChange> kept) {
+    List<PlannedChange> notDone = outcome.notDone();
+    for (int i = 0; i < notDone.size(); i++) {
+      String state = i > 0 ? "not attempted" : isInDoubt(outcome) ? "outcome unknown" : "failed";
+      out.println(
+          AnsiStyle.RED.apply(state), ": ", notDone.get(i).action(), " ", notDone.get(i).id());
+    }
+    for (PlannedChange change : kept) {
+      out.println(
+          AnsiStyle.YELLOW.apply("kept"),
+          " %s, which has no file; --also-prune %s deletes it"
+              .formatted(change.id(), change.id().kind()));
+    }
+    plan.warnings().forEach(it -> out.println(AnsiStyle.YELLOW.apply("warning"), " ", it));
+    String counts =
+        Stream.of("create", "update", "delete")
+            .map(
+                action ->
+                    outcome.done().stream().filter(it -> it.is(action)).count()
+                        + (dryRun ? " to " + action : " " + action + "d"))
+            .collect(Collectors.joining(", "));
+    out.println(
+        counts + ", " + (plan.changes().size() - plan.differences().size()) + " unchanged.",
+        dryRun ? " This was a dry run, so nothing was changed." : "",
+        notDone.isEmpty()
+            ? ""
+            : " " + notDone.size() + " remain; run the command again to finish.");
+  }
+
+  /** Without a response, or after a server error, the write may have been stored. */
+  private static boolean isInDoubt(PlanExecutor.Outcome outcome) {
+    return outcome.failure().filter(it -> it.status() == 0 || it.status() >= 500).isPresent();
+  }
+
+  private JsonNode toJson(ChangePlan plan, PlanExecutor.Outcome outcome, List<PlannedChange> kept) {
+    ObjectNode json = CliJson.object().put("dryRun", dryRun);
+    BiConsumer<String, List<PlannedChange>> add =
+        (field, changes) ->
+            json.putArray(field)
+                .addAll(
+                    changes.stream()
+                        .map(it -> toJson(plan, it).retain("kind", "name", "action", "file"))
+                        .toList());
+    add.accept("changes", outcome.done());
+    add.accept("notDone", outcome.notDone());
+    add.accept("kept", kept);
+    plan.warnings().forEach(json.putArray("warnings")::add);
+    outcome
+        .failure()
+        .ifPresent(it -> json.put("error", it.summary()).put("inDoubt", isInDoubt(outcome)));
+    return json.put("unchanged", plan.changes().size() - plan.differences().size());
+  }
+}

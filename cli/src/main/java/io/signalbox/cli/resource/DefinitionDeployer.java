@@ -1,0 +1,133 @@
+package io.signalbox.cli.resource;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Sends the definitions of one file to the routes of their kinds. */
+record DefinitionDeployer(GatewayClient client, String file) {
+  private static final Pattern WORKFLOW = Pattern.compile("(?m)^(document|do):");
+  private static final Pattern SEPARATOR = Pattern.compile("(?m)^---");
+
+  /** Deploys each definition, and passes on the gateway's response to it. */
+  void deploy(String text, Consumer<JsonNode> onDeployed) throws CliException {
+    Matcher workflow = WORKFLOW.matcher(text);
+    if (workflow.find()
+        && !SEPARATOR.matcher(text).find(workflow.end())
+        && isFirst(text, workflow)) {
+      // The gateway keeps the text of a workflow with its comments, and reports its errors.
+      onDeployed.accept(client.post("/v1/workflows", "application/yaml", text));
+      return;
+    }
+    List<SourceDocument> documents = DocumentParser.parse(text, file);
+    if (documents.isEmpty()) {
+      throw CliException.local(file + " is empty.", "Check the path.");
+    }
+    if (documents.stream().anyMatch(it -> it.value().has("kind") && it.value().has("spec"))) {
+      apply(documents, onDeployed);
+      return;
+    }
+    for (SourceDocument document : documents) {
+      JsonNode items = document.value().path("items");
+      for (JsonNode definition : items.isArray() ? items : List.of(document.value())) {
+        onDeployed.accept(deployDefinition(definition));
+      }
+    }
+  }
+
+  /** Returns whether no other document comes before the workflow. */
+  private static boolean isFirst(String text, Matcher workflow) {
+    return !Pattern.compile("(?ms)^[^#%\\s-].*^---")
+        .matcher(text.substring(0, workflow.start()))
+        .find();
+  }
+
+  private void apply(List<SourceDocument> documents, Consumer<JsonNode> onDeployed)
+      throws CliException {
+    ResourceFiles files = ResourceFiles.of(documents, GatewayKinds.load(client));
+    ChangePlan plan = ChangePlan.check(client, files, List.of());
+    PlanExecutor.Outcome outcome = new PlanExecutor(client, plan, System.getenv()).execute(_ -> {});
+    for (PlannedChange change : plan.changes()) {
+      if (!outcome.notDone().contains(change)) {
+        onDeployed.accept(
+            change.json().<ObjectNode>deepCopy().retain("kind", "name", "action", "warnings"));
+      }
+    }
+    if (outcome.failure().isPresent()) {
+      throw outcome.failure().get();
+    }
+  }
+
+  private JsonNode deployDefinition(JsonNode body) throws CliException {
+    if (body.has("document") && !body.has("name")) {
+      return client.post("/v1/workflows", body);
+    }
+    if (body.at("/definition/document").isObject()) {
+      return client.post("/v1/workflows", body.path("definition"));
+    }
+    if (body.path("sources").isObject()) {
+      return client.put("/v1/knowledge/" + name(body), body.path("sources"));
+    }
+    Optional<String> known = knownPath(body);
+    if (known.isPresent()) {
+      return client.put(known.get() + "/" + name(body), body);
+    }
+    GatewayKinds.Kind kind = guess(body);
+    return client.put(kind.isSingle() ? kind.path() : kind.path() + "/" + name(body), body);
+  }
+
+  /** Recognizes the kinds that need no request, so that older gateways can still take them. */
+  private static Optional<String> knownPath(JsonNode body) {
+    if (body.has("model")) {
+      return Optional.of("/v1/agents");
+    }
+    if (body.has("members") && !isRole(body)) {
+      return Optional.of("/v1/crews");
+    }
+    if (body.has("folders") || body.has("urls")) {
+      return Optional.of("/v1/knowledge");
+    }
+    return Optional.of("/v1/tools").filter(_ -> body.path("kind").asText().matches("http|sql|a2a"));
+  }
+
+  /** The members of a role are principals such as {@code user:ada}; those of a crew are agents. */
+  private static boolean isRole(JsonNode body) {
+    return Stream.of("permissions", "grants", "bindings").anyMatch(body::has)
+        || body.path("members").path(0).asText().contains(":");
+  }
+
+  private GatewayKinds.Kind guess(JsonNode body) throws CliException {
+    CliException unknown =
+        CliException.local(
+            file + " is neither a workflow nor a definition whose fields show its kind.",
+            "Give it the fields kind, name and spec, as the files of `signalbox export` have.");
+    JsonNode schema;
+    try {
+      schema = client.get("/v1/resources/schema");
+    } catch (CliException failure) {
+      throw failure.status() == 404 ? unknown : failure;
+    }
+    Path parent = Path.of(file).toAbsolutePath().getParent();
+    String folder = parent == null ? "" : Objects.toString(parent.getFileName(), "");
+    GatewayKinds kinds = GatewayKinds.load(client);
+    Optional<GatewayKinds.Kind> kind = new KindGuesser(kinds, schema).guess(body, folder);
+    return (body.has("members") ? kinds.find("role") : kind).orElseThrow(() -> unknown);
+  }
+
+  private String name(JsonNode body) throws CliException {
+    if (body.path("name").asText().isEmpty()) {
+      throw CliException.local(file + " has a definition without a name.", "Add the field name.");
+    }
+    return CliPathEncoder.encode(body.path("name").asText());
+  }
+}

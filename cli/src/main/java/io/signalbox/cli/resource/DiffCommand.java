@@ -1,0 +1,68 @@
+package io.signalbox.cli.resource;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.GatewayClient;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The {@code diff} command. As with diff(1), 1 means a difference and 2 means an error. */
+@CommandLine.Command(
+    name = "diff",
+    exitCodeOnExecutionException = 2,
+    description = "Compare resource files with the gateway. Exits with 1 if they differ.")
+public final class DiffCommand extends ResourceFilesCommand {
+  @Option(names = "--ignore-extra", description = "Ignore resources that only the gateway has.")
+  private boolean ignoreExtra;
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    GatewayKinds kinds = GatewayKinds.load(client);
+    boolean showsExtra = !ignoreExtra && !folders().isEmpty();
+    ChangePlan plan =
+        ChangePlan.check(client, readFiles(kinds), showsExtra ? kinds.configuration() : List.of());
+    List<String> errors = plan.errors(it -> !it.isBlocked());
+    if (!errors.isEmpty()) {
+      throw refuse(errors);
+    }
+    List<PlannedChange> differences = plan.differences();
+    if (isJsonOutput()) {
+      ObjectNode json = CliJson.object();
+      json.putArray("changes").addAll(differences.stream().map(it -> toJson(plan, it)).toList());
+      printJson(json);
+    } else {
+      differences.forEach(it -> print(plan, it));
+    }
+    return differences.isEmpty() ? 0 : 1;
+  }
+
+  private void print(ChangePlan plan, PlannedChange change) {
+    String file = plan.fileOf(change).orElse("");
+    String state =
+        switch (change.action()) {
+          case "create" -> "is only in " + file;
+          case "delete" -> "is only on the gateway";
+          default -> "differs: - gateway, + " + file;
+        };
+    out.println(AnsiStyle.BOLD.apply(change.id() + " " + state));
+    for (String line : change.diff()) {
+      AnsiStyle style =
+          switch (line.charAt(0)) {
+            case '+' -> AnsiStyle.GREEN;
+            case '-' -> AnsiStyle.RED;
+            case '@' -> AnsiStyle.CYAN;
+            default -> AnsiStyle.PLAIN;
+          };
+      out.println(style.apply(line));
+    }
+    if (change.isBlocked()) {
+      out.println(
+          AnsiStyle.YELLOW.apply("apply would refuse this: "),
+          change.problem().path("detail").asText());
+    }
+    out.println();
+  }
+}

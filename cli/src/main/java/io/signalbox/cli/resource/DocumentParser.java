@@ -1,0 +1,135 @@
+package io.signalbox.cli.resource;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+
+/** Parses the documents of a YAML or JSON text, and keeps the line of each value. */
+public final class DocumentParser {
+  static final int MAX_DEPTH = 200;
+  static final String REMEDY = "Fix the file and try again.";
+
+  private DocumentParser() {}
+
+  /** Returns the documents that are not empty. The items of a top-level list are documents. */
+  public static List<SourceDocument> parse(String text, String file) throws CliException {
+    // Files that were concatenated have a byte order mark at the start of each part.
+    String joined = text.replace("\n\uFEFF", "\n");
+    boolean isJson =
+        file.toLowerCase(Locale.ROOT).endsWith(".json")
+            ? Pattern.compile("\\s*[\\[{]").matcher(joined).lookingAt()
+            : Pattern.compile("[\\s\\[]*\\{\\s*\"").matcher(joined).lookingAt()
+                && !Pattern.compile("(?m)^---").matcher(joined).find();
+    return (isJson ? parseJson(joined, file) : parseYaml(joined, file))
+        .stream().filter(it -> !it.value().isNull()).flatMap(DocumentParser::splitList).toList();
+  }
+
+  private static Stream<SourceDocument> splitList(SourceDocument document) {
+    if (!document.value().isArray()) {
+      return Stream.of(document);
+    }
+    Map<String, Map<String, Integer>> lines = new HashMap<>();
+    document
+        .lines()
+        .forEach(
+            (pointer, line) -> {
+              if (!pointer.isEmpty()) {
+                String index = pointer.split("/", 3)[1];
+                lines
+                    .computeIfAbsent(index, _ -> new HashMap<>())
+                    .put(pointer.substring(index.length() + 1), line);
+              }
+            });
+    return IntStream.range(0, document.value().size())
+        .mapToObj(
+            it ->
+                new SourceDocument(
+                    document.file(),
+                    document.value().get(it),
+                    lines.getOrDefault(Integer.toString(it), Map.of())));
+  }
+
+  private static List<SourceDocument> parseJson(String text, String file) throws CliException {
+    List<SourceDocument> documents = new ArrayList<>();
+    try (JsonParser values = CliJson.strictParser(text);
+        JsonParser positions = CliJson.strictParser(text)) {
+      while (values.nextToken() != null) {
+        JsonNode value = values.readValueAsTree();
+        Map<String, Integer> lines = new HashMap<>();
+        do {
+          positions.nextToken();
+          lines.putIfAbsent(
+              positions.getParsingContext().pathAsPointer().toString(),
+              positions.currentTokenLocation().getLineNr());
+        } while (!positions.getParsingContext().inRoot());
+        documents.add(new SourceDocument(file, value, lines));
+      }
+      return documents;
+    } catch (JsonProcessingException e) {
+      int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+      throw error(file, line, "This is not valid JSON: " + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static List<SourceDocument> parseYaml(String text, String file) throws CliException {
+    LoaderOptions options = new LoaderOptions();
+    options.setNestingDepthLimit(MAX_DEPTH);
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE); // The converter limits the expansion.
+    List<SourceDocument> documents = new ArrayList<>();
+    try {
+      Composer composer =
+          new Composer(
+              new ParserImpl(new StreamReader(text), options), YamlConverter.UNTYPED, options);
+      YamlConverter converter = new YamlConverter(file);
+      while (composer.checkNode()) {
+        documents.add(converter.convert(composer.getNode()));
+      }
+      return documents;
+    } catch (MarkedYAMLException e) {
+      int line = e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1;
+      throw error(file, line, describe(text, line, e.getProblem()));
+    } catch (ReaderException e) {
+      int line = (int) text.substring(0, text.indexOf(e.getCodePoint()) + 1).lines().count();
+      throw error(
+          file, line, "YAML does not allow the character U+%04X.".formatted(e.getCodePoint()));
+    } catch (YAMLException e) {
+      throw error(file, 1, "This is not valid YAML: " + e.getMessage());
+    }
+  }
+
+  private static String describe(String text, int line, String problem) {
+    String content = text.lines().skip(line - 1L).findFirst().orElse("");
+    if (content.matches(" *\t.*")) {
+      return "The line is indented with a tab. YAML allows only spaces.";
+    }
+    return content.matches("(<{7}|={7}|>{7}).*") || text.contains("\n<<<<<<< ")
+        ? "The file has the markers of a merge conflict. Resolve the conflict."
+        : "This is not valid YAML: " + problem;
+  }
+
+  static CliException error(String file, int line, String message) {
+    return CliException.local(file + ":" + line + ": " + message, REMEDY);
+  }
+}

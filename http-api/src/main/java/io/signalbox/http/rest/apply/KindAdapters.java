@@ -1,0 +1,133 @@
+package io.signalbox.http.rest.apply;
+
+import static io.signalbox.http.rest.apply.KindDescription.Management.FULL;
+import static io.signalbox.http.rest.apply.KindDescription.Management.NONE;
+import static io.signalbox.http.rest.apply.KindDescription.Management.PROTECTED;
+import static io.signalbox.http.rest.apply.KindDescription.Management.SINGLE;
+import static io.signalbox.http.rest.apply.KindDescription.managed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.openapi.OpenApiService;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * All kinds that the CLI can address, in the order in which they are written. A kind comes after
+ * the kinds that it cannot be stored without, and rules come before the tools that they restrict.
+ */
+record KindAdapters(List<KindAdapter> all) {
+  /** The fields that the responses of any kind may have and that are not configuration. */
+  private static final List<String> RESPONSE_FIELDS =
+      List.of("name", "version", "digest", "createdAt", "warnings", "notice", "source", "shadowed");
+
+  private static final List<String> FIRST =
+      List.of(SecretKindAdapter.KIND, "provider", "role", "channel", "model-route");
+
+  KindAdapters {
+    all = List.copyOf(all);
+  }
+
+  static KindAdapters of(List<ResourceKind<?>> registered) {
+    Stream<KindAdapter> simple = registered.stream().map(KindAdapters::adapt);
+    List<KindAdapter> all = new ArrayList<>(Stream.concat(simple, withOwnRoutes()).toList());
+    all.sort(Comparator.comparingInt(KindAdapters::rank));
+    return new KindAdapters(all);
+  }
+
+  Optional<KindAdapter> find(String kind) {
+    return all.stream().filter(it -> it.description().kind().equals(kind)).findFirst();
+  }
+
+  List<KindAdapter> configuration() {
+    return all.stream().filter(it -> it.description().isConfiguration()).toList();
+  }
+
+  private static KindAdapter adapt(ResourceKind<?> kind) {
+    KindDescription description = managed(kind.name(), kind.path());
+    return kind.name().equals(SecretKindAdapter.KIND)
+        ? new SecretKindAdapter(
+            named(
+                description.with(
+                    PROTECTED, "A value cannot be read, so a file only names its source."),
+                List.of()))
+        : new NamedKindAdapter(
+            description, it -> kind.toSpec(it.remove(RESPONSE_FIELDS)), KindAdapters::fileOrigin);
+  }
+
+  private static int rank(KindAdapter adapter) {
+    int index = FIRST.indexOf(adapter.description().kind());
+    return index < 0 ? FIRST.size() : index;
+  }
+
+  private static Stream<KindAdapter> withOwnRoutes() {
+    return Stream.of(
+        new NamedKindAdapter(
+            managed("knowledge", "/v1/knowledge")
+                .with(PROTECTED, "Uploaded documents are data, so only the sources are exported."),
+            it -> it.withObjectProperty("sources"),
+            _ -> Optional.empty()),
+        named(
+            managed("mcp-server", "/v1/mcp-servers"),
+            List.of("health", "trouble", "since", "seenAt", "offered", "changes", "leftOut")),
+        named(managed("openapi-service", "/v1/openapi-services"), List.of()),
+        new NamedKindAdapter(
+            managed("tool", "/v1/tools"), KindAdapters::toolSpec, KindAdapters::toolOrigin),
+        named(managed("agent", "/v1/agents"), List.of()),
+        named(managed("crew", "/v1/crews"), List.of()),
+        new WorkflowKindAdapter(
+            managed(WorkflowKindAdapter.KIND, "/v1/workflows")
+                .with(FULL, "An earlier version is exported only if another workflow runs it.")),
+        named(
+            new KindDescription("access-settings", "/v1/access-settings", SINGLE, Optional.empty()),
+            List.of()),
+        state("key", "/v1/keys", "The gateway generates each API key and stores only its hash."),
+        state("grant", "/v1/grants", "A standing grant is a person's decision, and it expires."),
+        state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
+        state("hold", "/v1/audit/holds", "A legal hold protects runs that only this gateway has."),
+        state("search", "/v1/searches", "A saved search is private to its owner."));
+  }
+
+  private static NamedKindAdapter named(KindDescription kind, List<String> responseFields) {
+    return new NamedKindAdapter(kind, without(responseFields), KindAdapters::fileOrigin);
+  }
+
+  private static KindAdapter state(String kind, String path, String reason) {
+    return new NamedKindAdapter(
+        managed(kind, path).with(NONE, reason), it -> it, _ -> Optional.empty());
+  }
+
+  private static UnaryOperator<ObjectNode> without(List<String> fields) {
+    return response -> response.remove(RESPONSE_FIELDS).remove(fields);
+  }
+
+  private static Optional<String> fileOrigin(JsonNode item) {
+    return Optional.of("defined in the gateway's settings")
+        .filter(_ -> item.path("source").asText().equals("file"));
+  }
+
+  private static ObjectNode toolSpec(ObjectNode response) {
+    if (response.path("taint") instanceof ObjectNode taint) {
+      taint
+          .put("results", taint.path("trusted").asBoolean() ? "trusted" : "untrusted")
+          .remove("trusted");
+    }
+    return without(List.of("health")).apply(response);
+  }
+
+  private static Optional<String> toolOrigin(JsonNode tool) {
+    if (tool.path("version").asText().equals("builtin")) {
+      return Optional.of("built in");
+    }
+    return switch (tool.path("kind").asText()) {
+      case "mcp" -> Optional.of("offered by an MCP server");
+      case OpenApiService.TOOL_KIND -> Optional.of("imported from an OpenAPI service");
+      default -> Optional.empty();
+    };
+  }
+}

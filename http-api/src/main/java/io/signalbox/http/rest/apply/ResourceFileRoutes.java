@@ -1,0 +1,196 @@
+package io.signalbox.http.rest.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.rest.reference.ReferenceChecker;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * The routes that export resources as documents and check documents without storing them. They need
+ * no permission of their own: each resource needs the permissions of its kind's routes.
+ */
+public final class ResourceFileRoutes {
+  static final String CHECK = "/v1/resources/check";
+  private static final int MAX_RESOURCES = 5000;
+  private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)\\P{Cntrl}{1,400}");
+
+  private final ReferenceChecker references;
+  private final ModuleClients modules;
+  private final KindAdapters kinds;
+  private final List<HttpEndpoint> endpoints;
+  private final Function<ModuleClients, List<HttpEndpoint>> trialEndpoints;
+  private final AtomicReference<Optional<JsonNode>> schema =
+      new AtomicReference<>(Optional.empty());
+
+  /**
+   * @param endpoints the routes of all kinds
+   * @param trialEndpoints builds the same routes on other clients; a route that stores a resource
+   *     must then change nothing except through the catalog client
+   */
+  public ResourceFileRoutes(
+      ReferenceChecker references,
+      List<ResourceKind<?>> registered,
+      List<HttpEndpoint> endpoints,
+      Function<ModuleClients, List<HttpEndpoint>> trialEndpoints) {
+    this.references = references;
+    this.modules = references.modules();
+    this.kinds = KindAdapters.of(registered);
+    this.endpoints = List.copyOf(endpoints);
+    this.trialEndpoints = trialEndpoints;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/resources/schema", HttpEndpoint.blocking(_ -> schema()))
+            .unauthenticated(),
+        HttpEndpoint.get("/v1/resources/kinds", HttpEndpoint.blocking(_ -> describeKinds()))
+            .anyAuthenticated(),
+        HttpEndpoint.get("/v1/resources/kinds/{kind}", HttpEndpoint.blocking(this::list))
+            .anyAuthenticated(),
+        HttpEndpoint.post(CHECK, HttpEndpoint.blocking(this::check)).anyAuthenticated());
+  }
+
+  /**
+   * Builds the schema at the first request, because parsing the OpenAPI document delays startup.
+   */
+  private ApiResponse schema() {
+    JsonNode built = schema.get().orElseGet(() -> ResourceFileSchema.of(kinds.configuration()));
+    schema.set(Optional.of(built));
+    return ApiResponse.ok(built);
+  }
+
+  private ApiResponse describeKinds() {
+    return QueryParameters.pageResponse(
+        kinds.all().stream().map(it -> it.description().toJson()).toList(), Optional.empty());
+  }
+
+  private ApiResponse list(ApiCall call) {
+    KindAdapter kind =
+        kinds
+            .find(call.path("kind"))
+            .orElseThrow(
+                () ->
+                    ProblemException.notFound(
+                        "There is no such kind. GET /v1/resources/kinds lists the kinds."));
+    InternalApi api = api(call, endpoints);
+    Optional<String> name = call.query("name");
+    if (name.isEmpty()) {
+      KindAdapter.DocumentPage page = kind.list(api, QueryParameters.cursor(call));
+      return QueryParameters.pageResponse(
+          page.items().stream().map(ResourceDocument::toJson).toList(), page.nextCursor());
+    }
+    Optional<ObjectNode> found = kind.find(api, name.get()).map(ResourceDocument::toJson);
+    if (found.isPresent() && kind.description().management() != KindDescription.Management.SINGLE) {
+      ArrayNode requests = found.get().putArray("deleteRequests");
+      kind.deleteRequests(api, name.get()).forEach(it -> requests.add(it.toJson()));
+    }
+    return QueryParameters.pageResponse(found.stream().toList(), Optional.empty());
+  }
+
+  private ApiResponse check(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    List<ResourceDocument> documents = parseDocuments(fields);
+    List<String> pruned = fields.texts("prune");
+    if (!configurationKinds().containsAll(pruned)) {
+      fields.addError("prune", "must name only kinds from " + configurationKinds());
+    }
+    fields.validate();
+
+    List<CatalogResource> staged = new CopyOnWriteArrayList<>();
+    ModuleClients trialModules =
+        modules.withCatalog(
+            modules.catalog().wrapping(command -> new CatalogCommand.Trial(command, staged)));
+    InternalApi stored = api(call, endpoints);
+    InternalApi trial = api(call, trialEndpoints.apply(trialModules));
+    WritePlanner writes = new WritePlanner(stored, trial, it -> staged.add(toResource(it)));
+    List<ResourceChange> changes = new ArrayList<>();
+    for (KindAdapter kind : kinds.configuration()) {
+      String name = kind.description().kind();
+      changes.addAll(
+          writes.plan(kind, documents.stream().filter(it -> it.kind().equals(name)).toList()));
+    }
+    List<KindAdapter> prunedKinds =
+        kinds.all().stream().filter(it -> pruned.contains(it.description().kind())).toList();
+    changes.addAll(new DeletionPlanner(stored, trial).plan(prunedKinds, changes));
+
+    Map<ResourceId, List<ValidationError>> warnings = findUnknownReferences(call, changes);
+    ObjectNode response = Json.object();
+    response.put("valid", changes.stream().allMatch(it -> it.problem().isEmpty()));
+    ArrayNode items = response.putArray("changes");
+    changes.forEach(it -> items.add(it.toJson(warnings.getOrDefault(it.id(), List.of()))));
+    return ApiResponse.ok(response);
+  }
+
+  private Map<ResourceId, List<ValidationError>> findUnknownReferences(
+      ApiCall call, List<ResourceChange> changes) {
+    Map<ResourceId, JsonNode> written = new HashMap<>();
+    changes.stream()
+        .filter(it -> it.problem().isEmpty() && it.action() != ResourceChange.Action.UNCHANGED)
+        .forEach(change -> change.after().ifPresent(it -> written.put(change.id(), it)));
+    return written.isEmpty() ? Map.of() : references.check(call, written);
+  }
+
+  private List<ResourceDocument> parseDocuments(JsonFieldReader fields) {
+    List<JsonFieldReader> items = fields.list("resources");
+    if (items.size() > MAX_RESOURCES) {
+      fields.addError("resources", "must have at most " + MAX_RESOURCES + " resources");
+    }
+    List<String> known = configurationKinds();
+    Set<List<String>> seen = new HashSet<>();
+    List<ResourceDocument> documents = new ArrayList<>();
+    for (JsonFieldReader item : items) {
+      item.requiredText("kind");
+      String kind = item.choice("kind", known);
+      String name = item.requiredText("name");
+      item.matching("name", NAME, "is not a valid name");
+      if (!seen.add(List.of(kind, name))) {
+        item.addError("name", "is the name of an earlier resource of the same kind");
+      }
+      item.openObject("spec");
+      documents.add(
+          new ResourceDocument(
+              kind, name, (ObjectNode) item.object("spec").orElseGet(Json::object)));
+    }
+    return documents;
+  }
+
+  private List<String> configurationKinds() {
+    return kinds.configuration().stream().map(it -> it.description().kind()).toList();
+  }
+
+  private InternalApi api(ApiCall call, List<HttpEndpoint> routes) {
+    return new InternalApi(call, routes, new NamespaceScopeGuard(modules.runs()));
+  }
+
+  private static CatalogResource toResource(ResourceDocument document) {
+    ObjectNode body = Json.object().put("name", document.name()).setAll(document.spec());
+    return new CatalogResource(
+        document.kind(), "", document.name(), "staged", "", body, "", Instant.EPOCH);
+  }
+}
