@@ -27,7 +27,7 @@ export default function ProvidersPage() {
     setSaved(provider)
     test.mutate({ name: provider.name! })
   }
-  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/providers/{name}', { params: { path: { name }, query: { confirm } as never } }))
+  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/providers/{name}', { params: { path: { name }, query: { confirm } } }))
   return (
     <Page title="Providers" lead="A provider serves models. Changes apply at once, without a restart."
       actions={may('admin:provider:write') && <DialogButton button="Connect a provider …" look="main"><ProviderForm done={done} /></DialogButton>}>

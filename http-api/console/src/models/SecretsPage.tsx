@@ -25,7 +25,7 @@ export default function SecretsPage() {
   const mayWrite = usePermissions()('admin:secret:write')
   const [saved, setSaved] = useState<Secret>()
   const [shown, show] = useState(ROWS_PER_PAGE)
-  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } as never } }))
+  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } } }))
   return (
     <Page title="Secrets" lead="Providers, tools and MCP servers refer to credentials by name. A value is encrypted and is never shown again."
       actions={mayWrite && <DialogButton button="New secret …" look="main"><SecretForm done={setSaved} /></DialogButton>}>

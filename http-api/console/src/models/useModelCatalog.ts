@@ -8,6 +8,13 @@ import type { ModelCatalog } from './modelCatalog'
 export const testProvider = (name: string, model?: string) =>
   unwrap(gateway.POST('/v1/providers/{name}/test', { params: { path: { name } }, body: { model } }))
 
+/** A failed test throws, so that it is not cached and the next picker asks again. */
+async function listModels(provider: string): Promise<string[]> {
+  const { ok, message, models } = await testProvider(provider)
+  if (!ok) throw new Error(message)
+  return models.map((model) => `${provider}/${model}`)
+}
+
 /** Loads the models for a picker. An administrator also gets those that the providers list, which may have no price. */
 export function useModelCatalog(): ModelCatalog {
   const may = usePermissions()
@@ -17,7 +24,7 @@ export function useModelCatalog(): ModelCatalog {
   const tests = useQueries({
     queries: providers.map(({ name, version }) => ({
       queryKey: ['provider-models', name, version],
-      queryFn: async () => (await testProvider(name!)).models.map((model) => `${name}/${model}`),
+      queryFn: () => listModels(name!),
       enabled: may('admin:provider:test'),
       staleTime: 'static' as const,
       retry: false,
