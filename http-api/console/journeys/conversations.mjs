@@ -44,7 +44,7 @@ export const conversationJourneys = {
   async 'a conversation shows sanitised Markdown and the true outcome of each tool call'({ env, user, open, name }) {
     const page = await open(`/calls?model=${name}/small`)
     await page.getByText('No calls match these filters.').waitFor()
-    const { id } = await withProvider(env, name, ANSWER, (send) => send([{ role: 'user', content: 'Can I return my kettle?' }]))
+    const { id, run } = await withProvider(env, name, ANSWER, (send) => send([{ role: 'user', content: 'Can I return my kettle?' }], `/jobs/${name}`))
     await page.getByRole('row', { name: /1,200 80 \$0\.0032/ }).getByRole('link').click()
     const turn = page.locator('li[aria-current]')
     await turn.getByRole('cell', { name: 'Kettle' }).waitFor()
@@ -53,14 +53,20 @@ export const conversationJourneys = {
     assert.equal(await turn.locator('img').count(), 0)
     await turn.getByText('<img src="x"').waitFor()
     assert.equal(await page.evaluate(() => window.injected), undefined)
+    await user.press(page, 'link', 'List calls')
+    await page.getByRole('button', { name: 'Clear filters' }).waitFor()
+    await page.goto(`${env.url}/runs?q=${run}`)
+    await page.getByRole('listitem').filter({ hasText: /admin.*\$0\.0032/ }).getByRole('link').click()
+    await page.getByRole('cell', { name: 'Kettle' }).waitFor()
+    await env.request('DELETE', `/jobs/${name}`)
 
     const tool = `${name}.refund`
-    await env.request('PUT', `/v1/tools/${tool}`, { kind: 'http', description: 'Refunds', approvers: ['user:carol'], config: { method: 'get', url: `${env.url}/health/live` } })
+    await env.request('PUT', `/v1/tools/${tool}`, { kind: 'http', description: 'Refunds', risk: 'write', approvers: ['user:carol'], config: { method: 'get', url: `${env.url}/health/live` } })
     await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', tools: [tool], script: [{ tool, arguments: {} }, { reply: 'Finished.' }] })
     const outcomes = (...expected) => until(`the calls are shown as ${expected}`, async () =>
       String(await page.locator('[data-outcome]').evaluateAll((all) => all.map(({ dataset }) => dataset.outcome))) === String(expected), 30_000)
     const ask = async () => (await env.request('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'signalbox', name: 'ask-agent' }, input: { agent: name, session: 'desk', message: 'Refund it.' } }))
-    const decide = (run, decision) => env.request('POST', `/v1/approvals/${run.waitingFor[0].id}/decisions`, { decision, reason: 'Checked.' }, env.carol)
+    const decide = ({ waitingFor }, decision) => env.request('POST', `/v1/approvals/${waitingFor[0].id}/decisions`, { decision, reason: 'Checked.' }, env.carol)
     const first = await ask()
     await decide(first, 'approve')
     await env.ended(first.id)
@@ -75,5 +81,7 @@ export const conversationJourneys = {
     await user.write(page, /^Message$/, 'Once more.')
     await user.press(page, 'button', 'Send')
     await outcomes('succeeded', 'rejected', 'approval')
+    const third = (await page.getByRole('link', { name: 'Review this call' }).getAttribute('href')).split('/').at(-1)
+    await decide({ waitingFor: [{ id: third }] }, 'reject')
   },
 }

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type ReactNode, type RefObject } from 'react'
+import { memo, useEffect, useRef, useState, type ReactNode, type RefObject } from 'react'
 import { Link } from 'react-aria-components'
 import { timestamp } from '../ui/time'
 import css from './ConversationView.module.css'
@@ -20,13 +20,13 @@ interface ConversationProps {
  * Shows a thread, a job, an agent's session or a crew's conversation.
  * Every entry is in the page, so searching and screen readers reach it, but only those near the viewport are formatted and laid out.
  */
-export function ConversationView({ entries, focus, live, gutter }: ConversationProps) {
+export const ConversationView = memo(function ConversationView({ entries, focus, live, gutter }: ConversationProps) {
   return (
     <ol className={css.entries} aria-label="Messages" aria-live={live ? 'polite' : undefined}>
       {entries.map((entry) => <EntryView key={entry.id} entry={entry} focused={entry.id === focus} gutter={gutter?.(entry)} />)}
     </ol>
   )
-}
+})
 
 function EntryView({ entry, focused, gutter }: { entry: Entry; focused: boolean; gutter: ReactNode }) {
   const { role, speaker, detail, at, parts, usage, link } = entry

@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'react-aria-components'
+import { read } from '../api/gateway'
 import { Down } from '../ui/icons'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Value } from '../ui/Value'
@@ -36,12 +38,18 @@ function PartView({ part, formatted }: { part: Part; formatted: boolean }): Reac
   switch (part.type) {
     case 'text': return <Text text={part.text} formatted={formatted} />
     case 'reasoning': return <Disclosure summary="Reasoning"><Text text={part.text} formatted /></Disclosure>
-    case 'error': return <div className={css.error}><Text text={part.text} formatted={false} /></div>
+    case 'error': return <div className={css.error}><Text text={part.text} formatted={false} />{formatted && part.run && <RunError id={part.run} />}</div>
     case 'note': return <p className="quiet">{part.text}</p>
     case 'image': return <div><MessageImage url={part.url} /></div>
     case 'data': return part.label ? <Disclosure summary={part.label}><Value value={part.value} /></Disclosure> : <div><Value value={part.value} /></div>
     case 'tool': return <ToolCallView call={part} />
   }
+}
+
+/** The call log has no error messages, because they may quote the request. The run has them. */
+function RunError({ id }: { id: string }) {
+  const detail = useQuery({ ...read('/v1/runs/{id}', { path: { id } }), retry: false }).data?.error?.detail
+  return detail ? <Text text={`Its run ended with this error: ${detail}`} formatted={false} /> : null
 }
 
 function Text({ text, formatted }: { text: string; formatted: boolean }) {

@@ -35,7 +35,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
   return (
     <Page title={thread.name ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
       lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
-      <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} focus={call} /></section>
+      <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} /></section>
     </Page>
   )
 }

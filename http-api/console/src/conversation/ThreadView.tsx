@@ -9,8 +9,8 @@ import { count } from './usage'
 import type { useThread } from './useThread'
 
 /** Shows the loaded calls of a thread. `events` is the history of the job that made them, if there is one. */
-export function ThreadView({ loaded, events, focus }: { loaded: ReturnType<typeof useThread>; events: HistoryEvent[]; focus?: string }) {
-  const { thread, error, earlier, later, showEarlier, showLater } = loaded
+export function ThreadView({ loaded, events }: { loaded: ReturnType<typeof useThread>; events: HistoryEvent[] }) {
+  const { thread, error, earlier, later, focus, showEarlier, showLater } = loaded
   const entries = useMemo(() => {
     const calls = thread?.items ?? []
     const period = { from: earlier > 0 ? calls[0]?.startedAt : undefined, to: later > 0 ? calls.at(-1)?.startedAt : undefined }

@@ -45,6 +45,12 @@ it('shows the text and the calls of one response together, and its usage once', 
   expect(entries[0]!.usage).toMatchObject({ inputTokens: 10, outputTokens: 2, costMicros: 7 })
 })
 
+it('shows a queued message after the answer to the previous one', () => {
+  const text = (role: string, key: string, content: string) => ({ ...turn(role, key), tool: undefined, content })
+  const entries = fromSession('Support', [text('user', 'r-2', 'One'), text('user', 'r-9', 'Two'), text('agent', 'r-2', 'First answer')])
+  expect(entries).toMatchObject(['One', 'First answer', 'Two'].map((said) => ({ parts: [{ text: said }] })))
+})
+
 it('restores a truncated result from the event of the same message', () => {
   const settled = (key: string, result: string) => ({ key, at: AT, callId: 'm0001t001', outcome: { result } })
   const [restored] = restoreContent([turn('tool', 'r-9', { truncated: true })], [settled('r-2', 'earlier'), settled('r-9', 'whole')])

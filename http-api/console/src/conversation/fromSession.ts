@@ -15,7 +15,8 @@ interface Metadata {
 const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 
 /** Converts the transcript of an agent's session. The journal tells what a call without a result is waiting for. */
-export function fromSession(agent: string, turns: Turn[], journal: JournalCall[] = []): Entry[] {
+export function fromSession(agent: string, transcript: Turn[], journal: JournalCall[] = []): Entry[] {
+  const turns = groupByMessage(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
     const { key, from, editedBy, failed, thoughts, model, run } = metadata(turn)
@@ -37,6 +38,12 @@ export function fromSession(agent: string, turns: Turn[], journal: JournalCall[]
     })
   })
   return entries
+}
+
+/** A message that was queued is recorded in the middle of the previous one's turns, although it was answered after them. */
+function groupByMessage(turns: Turn[]): Turn[] {
+  const keys = turns.map((turn) => metadata(turn).key)
+  return [...new Set(keys)].flatMap((key) => turns.filter((_, i) => keys[i] === key))
 }
 
 /** Returns the run whose history explains the calls that have no result yet. */

@@ -122,13 +122,13 @@ function report({ id, name, parts, isError }: ToolResult, open: OpenCall[]): Too
 function answer(call: TranscriptCall, response: Part[]): Entry {
   const { id, model, startedAt, run, status, content, inputTokens, outputTokens, cachedInputTokens, costMicros, latencyMs, cacheMiss } = call
   const parts = [...response]
-  if (status !== 200) parts.push({ type: 'error', text: describeFailure(call) })
+  if (status !== 200) parts.push({ type: 'error', text: describeFailure(call), run })
   if (content !== 'kept') parts.push({ type: 'note', text: MISSING_CONTENT[content] })
   else if (parts.length === 0) parts.push({ type: 'note', text: call.response ? 'The response is empty.' : 'The response is not available. A guardrail may be holding it.' })
   return {
     id, role: 'assistant', speaker: model, at: startedAt, parts, call: id,
     link: { label: 'Details', href: `/calls/${encodeURIComponent(id)}?details=true` },
     usage: { inputTokens, outputTokens, cachedInputTokens, costMicros, latencyMs, cacheMiss },
-    ...(status !== 200 && run && { link: { label: 'See why it failed', href: `/runs/${encodeURIComponent(run)}` } }),
+    ...(status !== 200 && run && { link: { label: 'Run', href: `/runs/${encodeURIComponent(run)}` } }),
   }
 }

@@ -19,7 +19,9 @@ export interface ToolCall {
 }
 
 export type Part =
-  | { type: 'text' | 'reasoning' | 'error' | 'note'; text: string }
+  | { type: 'text' | 'reasoning' | 'note'; text: string }
+  /** `run` names a run whose error has the details. */
+  | { type: 'error'; text: string; run?: string }
   | { type: 'image'; url: string }
   /** Structured content. With a label, it is collapsed. */
   | { type: 'data'; value: unknown; label?: string }

@@ -37,5 +37,5 @@ export function useThread(id: string, around?: string) {
     setOffset(Math.max(0, earlier - CALLS_AT_ONCE))
     setLimit(limit + CALLS_AT_ONCE)
   }
-  return { thread: data, error, earlier, later, showEarlier, showLater: isFull ? () => setLimit(limit + CALLS_AT_ONCE) : undefined }
+  return { thread: data, error, earlier, later, focus: offset === undefined ? around : undefined, showEarlier, showLater: isFull ? () => setLimit(limit + CALLS_AT_ONCE) : undefined }
 }

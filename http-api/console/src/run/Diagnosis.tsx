@@ -19,14 +19,14 @@ export function Diagnosis({ id, status, compensated, find }: { id: string; statu
   const found = useQuery({ ...diagnosis(id), enabled: wanted }).data
   const [first, ...others] = found?.causes ?? []
   if (!wanted || !found || found.state === 'well' || !first) return null
-  const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>{stepHeading(task)}</button> : null)
+  const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>Show “{stepHeading(task)}”</button> : null)
   return (
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>
-      <p className={css.cause}>{place(first.task)} {formatMessage(first.why)}</p>
+      <p className={css.cause}>{formatMessage(first.why)} {place(first.task)}</p>
       {found.next && <p><b>Suggested action:</b> <Advice text={compensated && status === 'faulted' ? AFTER_COMPENSATION : found.next} /></p>}
-      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ul></details>}
-      {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{place(task)} {formatMessage(why)}</li>)}</ol></details>}
+      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ul></details>}
+      {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
       {found.alike.count > 0 && <p className="quiet">{found.alike.count === 1 ? 'One other run' : `${found.alike.count} other runs`} ended the same way{found.alike.runs[0] && <>, such as <Link to="/runs/$id" params={{ id: found.alike.runs[0] }}>{found.alike.runs[0]}</Link></>}.</p>}
     </section>

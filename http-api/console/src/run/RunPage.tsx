@@ -89,10 +89,13 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
         {isBuiltIn && modelCalls}
       </Suspense>
       <div className={css.layout}>
-        <section className={css.board} aria-label="Steps" data-theme="dark">
-          {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
-            selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
-        </section>
+        <div className={css.side}>
+          <section className={css.board} aria-label="Steps" data-theme="dark">
+            {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
+              selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
+          </section>
+          <Suspense>{!isBuiltIn && modelCalls}</Suspense>
+        </div>
         <div className={css.side}>
           <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
@@ -102,7 +105,6 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <RunDetails run={run} />
         </div>
       </div>
-      <Suspense>{!isBuiltIn && modelCalls}</Suspense>
     </Page>
   )
 }
