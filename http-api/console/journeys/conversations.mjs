@@ -77,7 +77,7 @@ export const conversationJourneys = {
     await outcomes('succeeded', 'rejected')
     await page.reload()
     await outcomes('succeeded', 'rejected')
-    assert.equal(await page.getByRole('list', { name: 'Messages' }).locator('[data-state=done]').count(), 1)
+    assert.equal(await page.getByRole('list', { name: 'Transcript' }).locator('[data-state=done]').count(), 1)
     await user.write(page, /^Message$/, 'Once more.')
     await user.press(page, 'button', 'Send')
     await outcomes('succeeded', 'rejected', 'approval')

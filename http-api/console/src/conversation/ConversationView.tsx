@@ -22,7 +22,7 @@ interface ConversationProps {
  */
 export const ConversationView = memo(function ConversationView({ entries, focus, live, gutter }: ConversationProps) {
   return (
-    <ol className={css.entries} aria-label="Messages" aria-live={live ? 'polite' : undefined}>
+    <ol className={css.entries} aria-label="Transcript" aria-live={live ? 'polite' : undefined}>
       {entries.map((entry) => <EntryView key={entry.id} entry={entry} focused={entry.id === focus} gutter={gutter?.(entry)} />)}
     </ol>
   )

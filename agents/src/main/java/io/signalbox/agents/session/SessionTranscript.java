@@ -1,12 +1,15 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionView.Entry;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,9 +96,19 @@ final class SessionTranscript {
 
   /** All entries of one model call have its number and its usage. */
   private static ObjectNode withUsage(ObjectNode context, SessionEvent.ModelReplied replied) {
-    return context
+    Usage usage = replied.answer().usage();
+    context
         .put("modelCall", replied.call())
-        .set("usage", Json.tree(replied.answer().usage()));
+        .putObject("usage")
+        .<ObjectNode>set("inputTokens", number(usage.inputTokens()))
+        .<ObjectNode>set("outputTokens", number(usage.outputTokens()))
+        .set("costMicros", number(usage.costMicros()));
+    return context;
+  }
+
+  /** Returns the node that parsing yields, so that a state equals its snapshot. */
+  private static JsonNode number(long value) {
+    return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
   }
 
   private static List<Entry> modelEntries(ModelAnswer answer, Instant at, ObjectNode context) {

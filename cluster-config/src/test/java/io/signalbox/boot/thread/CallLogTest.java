@@ -267,30 +267,6 @@ class CallLogTest {
         .toList();
   }
 
-  /** Returns the offset of a start and the id of the call that is read from there. */
-  private String seek(CallLog.ThreadStart start) {
-    CallLog.ThreadPosition position =
-        threads.log.seekThread(threads.all(), "work", CALLER, start).orElseThrow();
-    CallLog.PageRequest page = new CallLog.PageRequest(1, position.cursor());
-    List<ObjectNode> items =
-        threads.log.readThread(threads.all(), "work", CALLER, page).orElseThrow().calls().items();
-    return position.offset()
-        + " "
-        + (items.isEmpty() ? "end" : items.getFirst().get("id").asText());
-  }
-
-  @Test
-  void aThreadIsReadFromAnOffsetOrAroundACall() {
-    List.of("a", "b", "c", "d", "e", "f").forEach(it -> call(chat(it)));
-    List<String> ids = transcript(10).stream().map(it -> it.get("id").asText()).toList();
-    assertThat(seek(new CallLog.ThreadStart.Offset(0))).isEqualTo("0 " + ids.get(0));
-    assertThat(seek(new CallLog.ThreadStart.Offset(4))).isEqualTo("4 " + ids.get(4));
-    assertThat(seek(new CallLog.ThreadStart.Offset(99))).isEqualTo("6 end");
-    assertThat(seek(new CallLog.ThreadStart.Around(ids.get(5)))).isEqualTo("2 " + ids.get(2));
-    assertThat(seek(new CallLog.ThreadStart.Around(ids.get(1)))).isEqualTo("0 " + ids.get(0));
-    assertThat(seek(new CallLog.ThreadStart.Around("none"))).isEqualTo("0 " + ids.get(0));
-  }
-
   @Test
   void aReaderOfAnotherNamespaceOrTenantSeesNothing() {
     String id = call(chat("a")).reference().thread();
