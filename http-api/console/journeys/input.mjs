@@ -65,6 +65,8 @@ export const keyboard = {
     await this.reach(page, label)
     await page.keyboard.press('ControlOrMeta+A')
     await page.keyboard.type(text)
+    // A picker's open list hides the rest of the page from assistive technology. Leaving the field accepts the text.
+    if (await page.evaluate(() => document.activeElement.role === 'combobox')) await page.keyboard.press('Tab')
   },
   async choose(page, label, option) {
     await page.getByLabel(label).waitFor()
