@@ -2,7 +2,7 @@ import { useState } from 'react'
 import { Button } from 'react-aria-components'
 import { Add, Close, Formula } from '../ui/icons'
 import { COMPARISONS, expression, rows, formatPath, type Comparison, type Condition as Rows } from '../workflow/condition'
-import { brief } from '../workflow/sample'
+import type { Suggestion } from '../workflow/suggestions'
 import { Field } from './Field'
 import css from './Form.module.css'
 import type { RunSample } from './useSample'
@@ -25,9 +25,11 @@ export function Condition({ label, when, seen, save }: Props) {
   const paths = (seen?.known ?? []).filter(({ path, value }) => rows(`${path} == true`) && !Array.isArray(value))
   const change = (i: number, part: Partial<Rows['rows'][number]>) => write({ ...found, rows: found.rows.map((row, k) => (k === i ? { ...row, ...part } : row)) })
   const sample = (path: string) => paths.find((one) => one.path === path)?.value
+  const choices = (path: string) => paths.find((one) => one.path === path)?.choices
   const typed = (value: unknown) => (['string', 'number', 'boolean'].includes(typeof value) ? (value as string | number | boolean) : true)
   const more = () => {
-    const path = paths.find((one) => !found.rows.some(({ left }) => left === one.path))?.path ?? '.value'
+    const path = paths.find((one) => !found.rows.some(({ left }) => left === one.path))?.path
+    if (!path) return setAsFormula(true)
     write({ ...found, rows: [...found.rows, { left: path, is: '==', right: typed(sample(path)) }] })
   }
   return (
@@ -39,7 +41,9 @@ export function Condition({ label, when, seen, save }: Props) {
           <select aria-label={`Comparison for ${formatPath(left)}`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
             {Object.entries(COMPARISONS).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
           </select>
-          {typeof right === 'boolean'
+          {typeof right === 'string' && choices(left)
+            ? <select aria-label="Value" value={right} onChange={(event) => change(i, { right: event.target.value })}>{[...new Set([...choices(left)!, right])].map((choice) => <option key={choice}>{choice}</option>)}</select>
+            : typeof right === 'boolean'
             ? <select aria-label="Value" value={String(right)} onChange={(event) => change(i, { right: event.target.value === 'true' ? true : event.target.value === 'false' ? false : '' })}><option value="true">yes</option><option value="false">no</option><option value="">text or number …</option></select>
             : <input aria-label="Value" defaultValue={right === null ? 'nothing' : String(right)} key={String(right)} onBlur={({ target }) => target.value !== (right === null ? 'nothing' : String(right)) && change(i, { right: parseOperand(target.value, sample(left) ?? right) })} />}
           <Button className={css.small!} aria-label={`Remove condition: ${formatPath(left)}`} onPress={() => write({ ...found, rows: found.rows.filter((_, k) => k !== i) })}><Close size={13} /></Button>
@@ -56,8 +60,8 @@ export function Condition({ label, when, seen, save }: Props) {
   )
 }
 
-/** Selects the field to compare, either from the values of a recent run or by its path. */
-function Left({ left, label, paths, save }: { left: string; label: string; paths: { path: string; value: unknown }[]; save: (path: string) => void }) {
+/** Selects the field to compare, either from the suggestions or by its path. */
+function Left({ left, label, paths, save }: { left: string; label: string; paths: Suggestion[]; save: (path: string) => void }) {
   const [typing, setTyping] = useState(false)
   if (typing) {
     return <input className={css.left} data-code aria-label={`${label} path`} defaultValue={left} key={left} ref={(field) => field?.focus()} onBlur={({ target }) => { setTyping(false); if (target.value.trim() !== left && rows(`${target.value.trim()} == true`)) save(target.value.trim()) }} />
@@ -65,7 +69,7 @@ function Left({ left, label, paths, save }: { left: string; label: string; paths
   return (
     <select className={css.left} aria-label={label} value={left} onChange={({ target }) => (target.value === '' ? setTyping(true) : save(target.value))}>
       {!paths.some(({ path }) => path === left) && <option value={left}>{formatPath(left)}</option>}
-      {paths.map(({ path, value }) => <option key={path} value={path}>{formatPath(path)} ({brief(value, 24)})</option>)}
+      {paths.map(({ path, detail }) => <option key={path} value={path}>{formatPath(path)} ({detail})</option>)}
       <option value="">other field …</option>
     </select>
   )

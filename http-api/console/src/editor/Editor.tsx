@@ -4,24 +4,29 @@ import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { Blocks, key } from '../blocks/Blocks'
 import { states } from '../run/states'
 import { Button, ButtonLink } from '../ui/Button'
-import { Check, Redo, Undo, Warning } from '../ui/icons'
+import { Redo, Undo, Warning } from '../ui/icons'
 import { Page } from '../ui/Shell'
 import { changes as differences } from '../workflow/changes'
 import { check } from '../workflow/check'
+import { dataFlow } from '../workflow/dataFlow'
 import { put, EditError, rename, unset } from '../workflow/edit'
+import { fieldWarnings } from '../workflow/fieldWarnings'
 import { begin, record, redo, TYPING, undo, whole, type History } from '../workflow/history'
-import { addStep, beside, deleteStep, inLane, moveStep, thenOf, type Spot } from '../workflow/lanes'
+import { beside, deleteStep, inLane, moveStep, thenOf, type Spot } from '../workflow/lanes'
 import { heading } from '../workflow/names'
 import type { Changes } from '../workflow/text'
 import { every, listAt, read, type Block, type Path, type Workflow } from '../workflow/tree'
 import { describeTrigger } from '../workflow/describe'
 import { agents, runsOf, tools, versions } from './calls'
 import { saveDraft } from './draft'
+import { FindingList, Verdict } from './Findings'
 import css from './EditorPage.module.css'
 import { Form } from './Form'
+import { InputsForm } from './InputsForm'
 import { Merge, Publish } from './Publish'
 import { Handle, Slot } from './Slot'
-import { newStep } from './steps'
+import { addNewStep, newStepName } from './steps'
+import { TriggerForm } from './TriggerForm'
 import { useTestRun } from './useTestRun'
 import { useSample } from './useSample'
 import { useValidation } from './useValidation'
@@ -62,8 +67,11 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
 
   const runs = useQuery({ ...runsOf(namespace, name), enabled: base !== null }).data?.items
   const underWay = runs?.filter(({ endedAt }) => !endedAt).length ?? 0
-  const sample = useSample(runs, good, block)
-  const ready = { tool: useQuery(tools).data?.items ?? [], agent: useQuery(agents).data?.items ?? [] }
+  const [toolPage, agentPage] = [useQuery(tools).data, useQuery(agents).data]
+  const catalog = useMemo(() => ({ tools: toolPage?.items ?? [], agents: agentPage?.items ?? [] }), [toolPage, agentPage])
+  const flow = useMemo(() => dataFlow(good, catalog), [good, catalog])
+  const warnings = useMemo(() => fieldWarnings(flow), [flow])
+  const sample = useSample(runs, good, flow, block)
 
   const [side, setSide] = useState(new URLSearchParams(location.search).get('side') ?? 'step')
   const trial = useTestRun(text, good)
@@ -79,6 +87,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   /** Applies an edit from the diagram or the form as one entry in the shared undo history. */
   function edit(label: string, changes: (workflow: Workflow) => Changes): boolean {
     try {
+      if (now.faults.length > 0) throw new EditError('The YAML is invalid. Correct it in the YAML tab first.')
       act({ label, changes: changes(good) })
       setSaid(label)
       return true
@@ -109,6 +118,12 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
     return () => removeEventListener('keydown', listen)
   }, [])
   const focus = (name?: string) => name && setTimeout(() => document.querySelector<HTMLElement>(`[data-step="${CSS.escape(name)}"]`)?.focus())
+  const show = (path: Path | null) => {
+    if (!path) return
+    setSelected(key(path))
+    setSide('step')
+    focus(String(path.at(-1)))
+  }
   function nudge(by: -1 | 1) {
     if (!block) return
     const { path } = block
@@ -130,6 +145,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const movedOn = base && newest && newest !== base.version
   const use = base ? `Version ${newest ?? base.version} is published${underWay > 0 ? `; ${underWay}${underWay === 50 ? ' or more' : ''} ${underWay === 1 ? 'run is' : 'runs are'} in progress` : ''}.` : 'Not published yet.'
   const state = !kept ? 'Browser storage is full, so your draft is not saved. Publish it before you leave.' : base?.text === text ? 'No changes.' : base ? `Your draft has ${made || 'some'} unpublished ${made === 1 ? 'change' : 'changes'}.` : 'Your draft is saved in this browser.'
+  const problems = <FindingList errors={findings} warnings={warnings} show={show} />
 
   return (
     <Page wide title={title} lead={`${use} ${state}`}
@@ -147,13 +163,14 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         <section className={css.board} aria-label="Steps" data-theme={lit && 'dark'}>
           {now.faults.length > 0 && <p className={css.stale}><Warning size={16} />The YAML is invalid. The diagram shows the last valid version.</p>}
           {good.main && (
-            <Blocks list={good.main} start={describeTrigger(good)} end="End" selected={block && key(block.path)} select={({ path }) => setSelected(key(path))} faulty={({ path }) => faulty.has(key(path))}
+            <Blocks list={good.main} start={describeTrigger(good)} end="End" selected={block && key(block.path)} select={({ path }) => (side === 'inputs' || side === 'trigger' ? show(path) : setSelected(key(path)))} faulty={({ path }) => faulty.has(key(path))}
               state={lit} grip={lit ? undefined : (one) => <Handle block={one} />}
               slot={lit ? undefined : (spot, label) => <Slot spot={spot} label={label}
                 add={(step, place) => {
-                  const { name, text } = newStep(step, listAt(good, place.list)!, { tool: ready.tool[0]?.name ?? 'name-of-a-tool', agent: ready.agent[0]?.name ?? 'name-of-an-agent' })
-                  if (!edit(`Added ${heading(name)}`, (workflow) => addStep(workflow, place, text, name))) return
+                  const name = newStepName(good, place, step)
+                  if (!edit(`Added ${heading(name)}`, (workflow) => addNewStep(workflow, place, step, catalog))) return
                   setSelected(key([...place.list, place.index, name]))
+                  if (side === 'inputs' || side === 'trigger') setSide('step')
                   focus(name)
                 }}
                 drop={(path: Path, place: Spot) => void edit(`Moved ${heading(String(path.at(-1)))}`, (workflow) => moveStep(workflow, path, place))} />} />
@@ -161,12 +178,12 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         </section>
         <Tabs className={css.side!} selectedKey={side} onSelectionChange={(next) => setSide(String(next))}>
           <div className={css.tabs}>
-            <TabList aria-label="Editor views"><Tab id="step">Step</Tab><Tab id="text">YAML</Tab><Tab id="try">Test</Tab></TabList>
-            <span className={css.verdict} data-bad={findings.length > 0 || undefined}>{findings.length === 0 ? <><Check size={15} />No errors</> : <><Warning size={15} />{findings.length} {findings.length === 1 ? 'error' : 'errors'}</>}</span>
+            <TabList aria-label="Editor views"><Tab id="step">Step</Tab><Tab id="inputs">Inputs</Tab><Tab id="trigger">Trigger</Tab><Tab id="text">YAML</Tab><Tab id="try">Test</Tab></TabList>
+            <Verdict errors={findings.length} warnings={warnings.length} />
           </div>
           <TabPanel id="step" className={css.panel!}>
-            {findings.length > 0 && <ul className={css.findings}>{findings.map(({ message, path }, i) => <li key={i}><button type="button" onClick={() => { if (path) { setSelected(key(path)); focus(String(path.at(-1))) } }}>{message}</button></li>)}</ul>}
-            {block ? <Form key={key(block.path)} workflow={good} block={block} sample={sample} tools={ready.tool} agents={ready.agent} onward={onward(good, block, edit)} edit={edit}
+            {problems}
+            {block ? <Form key={key(block.path)} workflow={good} block={block} sample={sample.input} result={sample.result} tools={catalog.tools} agents={catalog.agents} onward={onward(good, block, edit)} edit={edit}
               rename={(name) => { if (edit(`Renamed ${heading(block.name)}`, (workflow) => rename(workflow, block.path, name))) setSelected(key([...block.path.slice(0, -1), name])) }}
               remove={() => {
                 const [index, { blocks }] = [block.path.at(-2) as number, listAt(good, block.path.slice(0, -2))!]
@@ -177,6 +194,8 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
               }} />
               : <p className="quiet">Select a step to edit it. Use the plus button between two steps to add one.</p>}
           </TabPanel>
+          <TabPanel id="inputs" className={css.panel!}>{problems}<InputsForm workflow={good} edit={edit} /></TabPanel>
+          <TabPanel id="trigger" className={css.panel!}>{problems}<TriggerForm workflow={good} edit={edit} /></TabPanel>
           <TabPanel id="text" className={css.panel!} data-text>
             <Suspense fallback={<p className="quiet">Loading …</p>}>
               <TextView text={text} step={now.faults.length === 0 ? (block?.body ?? null) : null} change={(changes) => act({ label: TYPING, changes })} undo={() => back('undo')} redo={() => back('redo')} />

@@ -2,7 +2,6 @@ import { useRef, useState } from 'react'
 import { Button, Input, Label, Menu, MenuItem, MenuTrigger, Popover, Text, TextArea, TextField } from 'react-aria-components'
 import { Add, Close, Formula } from '../ui/icons'
 import { bare, formatPath } from '../workflow/condition'
-import { brief } from '../workflow/sample'
 import css from './Form.module.css'
 import slot from './Slot.module.css'
 import type { RunSample } from './useSample'
@@ -15,7 +14,7 @@ interface Props {
   /** Uses a monospace font, for names and YAML. */
   code?: boolean
   long?: boolean
-  /** Values from a recent run that can be inserted. */
+  /** The values that can be inserted. */
   seen?: RunSample | null
   save: (value: string) => void
   remove?: () => void
@@ -29,7 +28,7 @@ export function Field({ label, value, hint, code, long, seen = null, save, remov
   if (last !== value) { setLast(value); setDraft(value) }
   const input = useRef<HTMLInputElement & HTMLTextAreaElement>(null)
   const formula = draft.trim().startsWith('${')
-  const outcome = useEvaluation(here && formula ? bare(draft) : null, seen)
+  const outcome = useEvaluation(here && formula ? bare(draft) : null, seen?.values ?? null)
   const done = (now = draft) => { if (now !== value) save(now) }
   const insert = (path: string) => {
     const at = input.current?.selectionStart ?? draft.length
@@ -48,8 +47,8 @@ export function Field({ label, value, hint, code, long, seen = null, save, remov
           <MenuTrigger>
             <Button className={css.small!} aria-label={`Insert a value into ${label}`}><Add size={13} />value</Button>
             <Popover className={slot.popover!} placement="bottom end">
-              <Menu aria-label="Values from a recent run" className={slot.menu!} onAction={(path) => insert(String(path))}>
-                {seen.known.map(({ path, value }) => <MenuItem key={path} id={path} textValue={formatPath(path)} className={slot.item!}><span className={css.known}><b>{formatPath(path)}</b><span>{brief(value)}</span></span></MenuItem>)}
+              <Menu aria-label="Available values" className={slot.menu!} onAction={(path) => insert(String(path))}>
+                {seen.known.map(({ path, detail }) => <MenuItem key={path} id={path} textValue={formatPath(path)} className={slot.item!}><span className={css.known}><b>{formatPath(path)}</b><span>{detail}</span></span></MenuItem>)}
               </Menu>
             </Popover>
           </MenuTrigger>

@@ -1,10 +1,10 @@
 import { isMap, isScalar, isSeq, type Node, type Scalar } from 'yaml'
-import { useState, type ReactNode } from 'react'
+import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { Add, Delete } from '../ui/icons'
 import { toWords } from '../workflow/condition'
-import { iso, time, UNITS, type Unit } from '../workflow/duration'
+import { iso, time } from '../workflow/duration'
 import { addCase, removeCase, renameCase } from '../workflow/cases'
 import { clear, flow, partsSource, put, rewrite, type Keys } from '../workflow/edit'
 import { fieldsOf, nodeAt, type Field as Known } from '../workflow/fields'
@@ -14,6 +14,8 @@ import { source, type Plain } from '../workflow/scalar'
 import type { Changes } from '../workflow/text'
 import { listAt, retried, type Block, type Path, type Workflow } from '../workflow/tree'
 import { describeStep } from '../workflow/describe'
+import { defaultBranch } from '../workflow/suggestions'
+import { Choice, Time } from './Choice'
 import { Condition } from './Condition'
 import { Field } from './Field'
 import css from './Form.module.css'
@@ -26,6 +28,8 @@ interface Props {
   workflow: Workflow
   block: Block
   sample: RunSample | null
+  /** The fields of the step's own result. */
+  result: RunSample | null
   tools: Schemas['Tool'][]
   agents: { name: string }[]
   onward: Onward | null
@@ -34,7 +38,7 @@ interface Props {
   remove: () => void
 }
 
-export function Form({ workflow, block, sample, tools, agents, onward, edit, rename, remove }: Props) {
+export function Form({ workflow, block, sample, result, tools, agents, onward, edit, rename, remove }: Props) {
   const [opened, setOpened] = useState<string[]>([])
   const change = (changes: (now: Workflow) => Changes) => void edit(`Changed ${heading(block.name)}`, changes)
   const inner = retried(block)
@@ -42,13 +46,15 @@ export function Form({ workflow, block, sample, tools, agents, onward, edit, ren
   const id = (of: Block, { keys }: Known) => `${of.name} ${keys.join('.')}`
   const shown = ({ field, of }: (typeof fields)[number]) => field.wanted || nodeAt(of, field.keys) !== undefined || opened.includes(id(of, field))
   const rest = fields.filter((one) => !shown(one) && (one.of === block || !['input.from', 'output.as', 'export.as', 'timeout.after', 'metadata.signalbox.labels', 'if'].includes(one.field.keys.join('.'))))
-  const shared = { text: workflow.text, seen: sample, tools, agents, change }
+  const shared = { text: workflow.text, tools, agents, change }
+  // These transforms see the step's result, so the fields of its input would be wrong there.
+  const seenBy = ({ keys }: Known) => (keys[0] === 'output' || keys[0] === 'export' ? result : sample)
   return (
     <form className={css.form} onSubmit={(event) => event.preventDefault()}>
       <header><h2>{heading(block.name)}</h2><p className="quiet">{describeStep(block)}</p></header>
       <Field label="Name" value={block.name} save={rename} code />
       {block.kind === 'switch' && <SwitchCases workflow={workflow} block={block} seen={sample} change={change} />}
-      {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} {...shared} />)}
+      {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} seen={seenBy(field)} {...shared} />)}
       {onward && (
         <Choice label="Next step" value={onward.value} save={onward.set} choices={{ continue: 'continue with the next step', end: 'end the workflow', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />
       )}
@@ -137,29 +143,6 @@ function Values({ label, keys, of, node, text, seen, schema, change }: ValuesPro
 
 const truth = (next: string, at: Node | null) => (isScalar(at) && typeof at.value === 'boolean' && (next === 'true' || next === 'false') ? next === 'true' : next)
 
-function Choice({ label, value, choices, hint, save }: { label: string; value: string; choices: Record<string, ReactNode>; hint?: string; save: (value: string) => void }) {
-  return (
-    <label className={css.field}>
-      <span>{label}</span>
-      <select value={value} onChange={({ target }) => save(target.value)}>{Object.entries(choices).map(([key, words]) => <option key={key} value={key}>{words}</option>)}</select>
-      {hint && <small>{hint}</small>}
-    </label>
-  )
-}
-
-/** Edits a duration as an amount and a unit. Clearing the amount removes the field. */
-function Time({ label, value, save }: { label: string; value: { amount: number; unit: Unit } | null; save: (value: { amount: number; unit: Unit } | null) => void }) {
-  const [unit, setUnit] = useState<Unit>(value?.unit ?? 'hours')
-  const leave = (word: string) => { if (word === '' ? value !== null : Number(word) > 0 && Number(word) !== value?.amount) save(word === '' ? null : { amount: Number(word), unit }) }
-  return (
-    <fieldset className={css.time}>
-      <legend>{label}</legend>
-      <input type="number" min={1} aria-label="Amount" defaultValue={value?.amount ?? ''} key={value?.amount} onBlur={({ target }) => leave(target.value)} />
-      <select aria-label="Unit" value={value?.unit ?? unit} onChange={({ target }) => { setUnit(target.value as Unit); if (value) save({ amount: value.amount, unit: target.value as Unit }) }}>{Object.keys(UNITS).map((unit) => <option key={unit} value={unit}>{unit}</option>)}</select>
-    </fieldset>
-  )
-}
-
 /** Edits the cases of a switch: the condition of each, and its target unless the diagram draws it as a branch. */
 function SwitchCases({ workflow, block, seen, change }: { workflow: Workflow; block: Block; seen: RunSample | null; change: StepFieldProps['change'] }) {
   const list = listAt(workflow, block.path.slice(0, -2) as Path)!
@@ -171,7 +154,7 @@ function SwitchCases({ workflow, block, seen, change }: { workflow: Workflow; bl
     let name = 'newBranch'
     for (let i = 2; cases.some(({ key }) => key === name); i++) name = `newBranch${i}`
     const then = !lanes || lanes.meet === at + 1 ? 'continue' : (list.blocks[lanes.meet]?.name ?? 'exit')
-    change((now) => addCase(now, block.path, name, `\${ ${seen?.known.find(({ value }) => typeof value === 'boolean')?.path ?? '.value'} == true }`, then))
+    change((now) => addCase(now, block.path, name, defaultBranch(seen?.known ?? []).when, then))
   }
   return (
     <>

@@ -1,5 +1,11 @@
 import * as icons from '../ui/icons'
-import type { List } from '../workflow/tree'
+import { dataFlow } from '../workflow/dataFlow'
+import { addStep, type Spot } from '../workflow/lanes'
+import type { Catalog } from '../workflow/outputs'
+import { write } from '../workflow/scalar'
+import { defaultBranch, defaultList, suggestions, type Suggestion } from '../workflow/suggestions'
+import { apply, type Changes } from '../workflow/text'
+import { listAt, read, type Workflow } from '../workflow/tree'
 
 /** The step types in the add menu, each with its initial YAML. */
 export const STEPS = [
@@ -8,8 +14,8 @@ export const STEPS = [
   { name: 'callAgent', label: 'Call an agent', icon: icons.Agent, text: 'call: agent\nwith:\n  agent: AGENT\n  message: What do you think?' },
   { name: 'request', label: 'Send an HTTP request', icon: icons.Send, text: 'call: http\nwith:\n  method: get\n  endpoint: https://example.com/' },
   { name: 'setValues', label: 'Set values', icon: icons.Note, text: 'set:\n  note: to be filled in' },
-  { name: 'chooseBranch', label: 'Branch on a condition', icon: icons.Points, text: "switch:\n  - agreed: { when: '${ .answer == true }', then: continue }\n  - otherwise: { then: continue }" },
-  { name: 'eachItem', label: 'For each …', icon: icons.Again, text: "for: { each: item, in: '${ .items }' }\ndo:\n  - noteItem:\n      set: { seen: true }" },
+  { name: 'chooseBranch', label: 'Branch on a condition', icon: icons.Points, text: "switch:\n  - BRANCH: { when: CONDITION, then: continue }\n  - otherwise: { then: continue }" },
+  { name: 'eachItem', label: 'For each …', icon: icons.Again, text: "for: { each: item, in: LIST }\ndo:\n  - noteItem:\n      set: { seen: true }" },
   { name: 'parallel', label: 'Run in parallel', icon: icons.Parallel, text: 'fork:\n  branches:\n    - firstBranch:\n        set: { one: true }\n    - secondBranch:\n        set: { other: true }' },
   { name: 'pause', label: 'Wait for a duration', icon: icons.Clock, text: 'wait:\n  hours: 1' },
   { name: 'waitForEvent', label: 'Wait for an event', icon: icons.Ear, text: 'listen:\n  to:\n    one:\n      with: { type: order.paid }' },
@@ -20,13 +26,36 @@ export const STEPS = [
   { name: 'fail', label: 'Raise an error', icon: icons.Stop, text: 'raise:\n  error:\n    type: https://example.com/errors/not-possible\n    status: 400\n    title: This is not possible' },
 ] as const
 
-export interface Names { tool: string; agent: string }
+export type StepType = (typeof STEPS)[number]
 
-/** Returns the YAML of a new step, with a name that is unique in its list and an existing tool or agent. */
-export function newStep(step: (typeof STEPS)[number], list: List, names: Names): { name: string; text: string } {
-  const taken = new Set(list.blocks.map(({ name }) => name))
+/** Returns a name for a new step that is unique in its list. */
+export function newStepName(workflow: Workflow, spot: Spot, step: StepType): string {
+  const taken = new Set(listAt(workflow, spot.list)?.blocks.map(({ name }) => name))
   let name: string = step.name
   for (let i = 2; taken.has(name); i++) name = `${step.name}${i}`
-  const text = step.text.replace('TOOL', names.tool).replace('AGENT', names.agent)
-  return { name, text: `- ${name}:\n${text.split('\n').map((line) => `    ${line}`).join('\n')}` }
+  return name
+}
+
+/** Adds a step that refers to an existing tool or agent and reads only fields that it receives. */
+export function addNewStep(workflow: Workflow, spot: Spot, step: StepType, catalog: Catalog): Changes {
+  const name = newStepName(workflow, spot, step)
+  const add = (offered: Suggestion[]) => addStep(workflow, spot, stepText(step, name, catalog, offered), name)
+  // The step's input depends on the branches around it, so it is found by adding the step on trial.
+  const trial = read(apply(workflow.text, add([])))
+  const added = listAt(trial, spot.list)?.blocks.find((block) => block.name === name)
+  const { steps, workflowInput } = dataFlow(trial, catalog)
+  return add(suggestions((added && steps.get(added)?.input) ?? [], workflowInput))
+}
+
+function stepText(step: StepType, name: string, { tools, agents }: Catalog, offered: Suggestion[]): string {
+  const branch = defaultBranch(offered)
+  const values: Record<string, string> = {
+    TOOL: tools[0]?.name ?? 'name-of-a-tool',
+    AGENT: agents[0]?.name ?? 'name-of-an-agent',
+    BRANCH: branch.name,
+    CONDITION: branch.when,
+    LIST: defaultList(offered),
+  }
+  const text = step.text.replace(/TOOL|AGENT|BRANCH|CONDITION|LIST/g, (placeholder) => write(values[placeholder]!, true))
+  return `- ${name}:\n${text.split('\n').map((line) => `    ${line}`).join('\n')}`
 }

@@ -31,6 +31,9 @@ export function sampleAt(events: readonly Event[], path: Path, above: Path | nul
   return handed ?? (events.length > 0 && !above ? { ...now, input: now.begin, context: null } : null)
 }
 
+/** Returns the jq path of a field. */
+export const childPath = (path: string, key: string) => (/^[A-Za-z_]\w*$/.test(key) ? `${path === '.' ? '' : path}.${key}` : `${path}[${JSON.stringify(key)}]`)
+
 /** Lists the paths in a sample that an expression can refer to, with their values. */
 export function known({ input, context }: Sample, most = 80): Known[] {
   const found: Known[] = []
@@ -38,7 +41,7 @@ export function known({ input, context }: Sample, most = 80): Known[] {
     if (found.length >= most) return
     const inner = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : []
     if (inner.length === 0 || depth > 4) { if (value !== null && value !== undefined && (inner.length > 0 || JSON.stringify(value) !== '{}')) found.push({ path, value }); return }
-    for (const [key, one] of inner) walk(/^[A-Za-z_]\w*$/.test(key) ? `${path === '.' ? '' : path}.${key}` : `${path}[${JSON.stringify(key)}]`, one, depth + 1)
+    for (const [key, one] of inner) walk(childPath(path, key), one, depth + 1)
   }
   walk('.', input, 0)
   walk('$context', context, 0)

@@ -22,7 +22,7 @@ do:
       with:
         agent: assistant
         message: '${ "Write a short and friendly answer to this question:\n\n\(.question)" }'
-      export: { as: '${ { answer: .content } }' }
+      export: { as: '${ { answer: .message } }' }
 
   - reviewAnswer:
       call: approval

@@ -1,0 +1,28 @@
+import { Check, Warning } from '../ui/icons'
+import type { Finding } from '../workflow/check'
+import { count } from '../workflow/names'
+import type { Path } from '../workflow/tree'
+import css from './EditorPage.module.css'
+
+/** Summarises the checks of a draft. Errors prevent publishing, and warnings do not. */
+export function Verdict({ errors, warnings }: { errors: number; warnings: number }) {
+  if (errors > 0) return <span className={css.verdict} data-bad><Warning size={15} />{count(errors, 'error')}</span>
+  if (warnings > 0) return <span className={css.verdict} data-warning><Warning size={15} />{count(warnings, 'warning')}</span>
+  return <span className={css.verdict}><Check size={15} />No errors</span>
+}
+
+interface Props { errors: Finding[]; warnings: Finding[]; show: (path: Path | null) => void }
+
+/** Lists the errors and warnings of a draft. Each leads to its step. */
+export function FindingList({ errors, warnings, show }: Props) {
+  if (errors.length + warnings.length === 0) return null
+  return (
+    <ul className={css.findings}>
+      {[...errors, ...warnings].map(({ message, path }, index) => (
+        <li key={index}>
+          <button type="button" data-warning={index >= errors.length || undefined} onClick={() => show(path)}>{message}</button>
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,101 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { addNewStep, STEPS } from '../editor/steps'
+import { TEMPLATES } from '../workflows/templates'
+import { dataFlow } from './dataFlow'
+import { templateReads } from './fieldReads'
+import { fieldWarnings } from './fieldWarnings'
+import type { Catalog } from './outputs'
+import { suggestions } from './suggestions'
+import { apply } from './text'
+import { read } from './tree'
+
+const catalog: Catalog = {
+  tools: [{ name: 'shop.order', result: { properties: { paid: { type: 'boolean' } } } }],
+  agents: [{ name: 'critic', outputSchema: { properties: { verdict: { enum: ['good', 'bad'] } } } }],
+}
+const APPROVAL = "ask: { call: approval, with: { title: Pay, approvers: ['role:boss'] } }"
+const INPUT = 'input: { schema: { document: { type: object, properties: { order: { type: string } } } } }\n'
+
+const definition = (...steps: string[]) => `do:\n${steps.map((step) => `  - ${step}\n`).join('')}`
+const warnings = (text: string) => fieldWarnings(dataFlow(read(text), catalog)).map(({ message }) => message)
+
+function append(text: string, type: string): string {
+  const workflow = read(text)
+  const spot = { list: ['do'], index: workflow.main!.blocks.length }
+  return apply(text, addNewStep(workflow, spot, STEPS.find(({ name }) => name === type)!, catalog))
+}
+
+describe('a new step', () => {
+  it.each([
+    [APPROVAL, '.decision == "approve"'],
+    ['ask: { call: agent, with: { agent: critic } }', '.data.verdict == "good"'],
+    ['ask: { call: agent, with: { agent: writer } }', '.message != ""'],
+    ['look: { call: tool, with: { tool: shop.order } }', '.paid == true'],
+    ['get: { call: http, with: { output: response } }', '.statusCode == 200'],
+    ['get: { call: http }', '. != null'],
+    ['hear: { listen: { to: {} } }', 'length > 0'],
+  ])('after %s branches on %s', (step, condition) => {
+    expect(append(definition(step), 'chooseBranch')).toContain(`\${ ${condition} }`)
+  })
+
+  it('reads no missing field, whichever step is before it', () => {
+    for (const first of STEPS) for (const second of ['chooseBranch', 'eachItem']) {
+      expect(warnings(append(append(definition('note: { set: { a: 1 } }'), first.name), second)), first.name).toEqual([])
+    }
+  })
+})
+
+describe('the warnings', () => {
+  it('name a field that the previous step does not return', () => {
+    expect(warnings(definition(APPROVAL, 'pause: { wait: PT1S }', "way: { switch: [{ agreed: { when: '.answer == true' } }] }")))
+      .toEqual(['“Way” reads .answer, but the output of “Ask” has no such field. It has .decision, .by, .reason, .at, .decisions.'])
+  })
+
+  it('name a value that a field never has', () => {
+    expect(warnings(definition(APPROVAL, `pay: { if: '.decision == "approved"', set: { a: 1 } }`)))
+      .toEqual(['“Pay” compares .decision with "approved", but its value is "approve", "reject" or "expire".'])
+  })
+
+  it('check a transform against the result of its own step, and inputs against their schema', () => {
+    const step = "ask: { call: agent, with: { message: 'See ${ $workflow.input.ordr }' }, export: { as: '{ text: .content }' } }"
+    expect(warnings(INPUT + definition(step))).toEqual([expect.stringContaining('$workflow.input.ordr'), expect.stringContaining('.content')])
+  })
+
+  it('accept a field that arrives by a skipped step, a jump or a loop', () => {
+    const [first, last] = ['first: { set: { a: 1 } }', "last: { set: { c: '${ .a }' } }"]
+    expect(warnings(definition(first, 'second: { set: { b: 1 } }', last))).toHaveLength(1)
+    expect(warnings(definition(first, 'second: { if: .a, set: { b: 1 } }', last))).toEqual([])
+    expect(warnings(definition('first: { set: { a: 1 }, then: last }', 'second: { set: { b: 1 } }', last))).toEqual([])
+    expect(warnings(definition('second: { set: { b: 1 } }', last, 'first: { set: { a: 1 }, then: last }'))).toEqual([])
+  })
+
+  it('are absent from the templates and the examples', () => {
+    const folder = new URL('../../../../examples/', import.meta.url)
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'))
+    expect(files.length).toBeGreaterThan(0)
+    const texts = [...TEMPLATES.map(({ text }) => text), ...files.map((file) => readFileSync(new URL(file, folder), 'utf8'))]
+    expect(texts.flatMap(warnings)).toEqual([])
+  })
+})
+
+it.each([
+  ['${ .a.b + (.c) } and ${ .d }', ['a.b', 'c', 'd']],
+  ['${ "x.y \\(.a) }" }', ['a']],
+  ['${ [.a[] | .b] + [.c] }', ['a', 'c']],
+  ['${ map(.a) + $item.b + .[0].c + 1.5 }', []],
+  ['${ .a // .b? }', []],
+  ['${ if (.a) then { k: .b } else . end }', ['a', 'b']],
+  ['${ reduce .[] as $x (0; .a) }', []],
+  ['${HOME}/.profile', []],
+])('%s reads %j from its input', (text, paths) => {
+  expect(templateReads(text).map(({ keys }) => keys.join('.'))).toEqual(paths)
+})
+
+it('suggests returned fields and inputs, and drops the values of an older version', () => {
+  const workflow = read(INPUT + definition('note: { set: { size: 1 } }', 'next: { set: {} }'))
+  const { steps, workflowInput } = dataFlow(workflow, catalog)
+  const sampled = [{ path: '.removed', value: 1 }, { path: '$context.owner', value: 'Ann' }]
+  expect(suggestions(steps.get(workflow.main!.blocks[1]!)!.input, workflowInput, sampled).map(({ path }) => path))
+    .toEqual(['.size', '$workflow.input.order', '$context.owner'])
+})
