@@ -26,7 +26,7 @@ export const administrationJourneys = {
   async 'an agent is created, messaged and edited, and its reply is rendered as plain text'({ env, user, open, name }) {
     const page = await open('/agents')
     const script = [{ tool: 'echo', arguments: {} }, { reply: '<b>Done</b>' }]
-    await user.fill(page, 'New agent …', [[/^Name/, name], [/^Model/, 'scripted/x'], [/^Tools/, 'echo'], [/^Limits/, JSON.stringify({ script })]], 'Save')
+    await user.fill(page, 'New agent …', [[/^Name/, name], [/^Model/, 'scripted/x'], [/^Tools/, 'echo'], [/^Script/, JSON.stringify({ script })]], 'Save')
     await page.goto(`${env.url}/agents/${name}`)
     await user.write(page, 'Message', 'Go')
     await user.press(page, 'button', 'Send')
@@ -35,6 +35,11 @@ export const administrationJourneys = {
     await user.fill(page, 'Edit …', [[/^Role/, 'Clerk']], 'Save')
     const kept = await env.request('GET', `/v1/agents/${name}`)
     assert.deepEqual([kept.role, kept.script], ['Clerk', script])
+    await user.press(page, 'link', 'Versions')
+    await page.getByRole('region', { name: 'Changes' }).getByText('role: Clerk').waitFor()
+    await user.press(page, 'link', /^Version 1/)
+    await user.fill(page, 'Roll back …', [], /^Roll back$/)
+    assert.equal((await env.request('GET', `/v1/agents/${name}`)).role, undefined)
   },
 
   async 'a tool is frozen and unfrozen, and gets a budget'({ env, user, open, name }) {

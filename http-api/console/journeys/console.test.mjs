@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { editorJourneys } from './editor.mjs'
+import { formJourneys } from './forms.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { pageJourneys } from './pages.mjs'
@@ -46,4 +47,5 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   if (long) return
 
   for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys, ...conversationJourneys })) go(title, journey, keyboard)
+  for (const [title, journey] of Object.entries(formJourneys)) go(title, journey, mouse)
 })

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { parse, stringify } from 'yaml'
 import { conversationPages } from './conversations.mjs'
 import { crewPages } from './crews.mjs'
+import { formPages } from './forms.mjs'
 import { bills } from './runs.mjs'
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
@@ -30,6 +31,7 @@ export const pageJourneys = {
       workflow: review, text: `${review}?side=text`, try: `${review}?side=try`, versions: `${review}/versions`, start: `${review}/start`, new: '/workflows/new',
       ...await crewPages(env),
       ...await conversationPages(env),
+      ...await formPages(env),
       ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
     }
     const page = await open('/')

@@ -1,18 +1,77 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { editable, FormDialog, json, splitList, type FormValues } from '../ui/Form'
+import { definitionOf, type Draft } from '../forms/draft'
+import { Checkbox, FieldRow, JsonInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
+import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { useModelChoices, useNameChoices, useUserChoices } from '../forms/useChoices'
 
-/** Creates or edits an agent. Settings without a field of their own are edited as JSON. */
-export function AgentForm({ agent }: { agent?: Schemas['Agent'] }) {
-  const { role, goal, model, instructions, tools = [], ...rest }: Partial<Schemas['Agent']> = agent ?? {}
-  const send = async ({ name = agent!.name, tools: names, more, ...texts }: FormValues) => unwrap(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: { ...(json(more!) as Schemas['AgentDefinition']), ...texts, tools: splitList(names!) } }))
+const EFFORTS = { '': 'The provider’s default', none: 'None', minimal: 'Minimal', low: 'Low', medium: 'Medium', high: 'High', xhigh: 'Very high', max: 'Maximum' }
+const WHEN_BUSY = { '': 'Default (wait)', queue: 'Wait', reject: 'Reject the new message', interrupt: 'Interrupt the current message' }
+const MEMORY_SCOPES = [
+  { value: 'agent', description: 'Shared by all sessions of this agent' },
+  { value: 'person', description: 'Private to the person who sends the message' },
+  { value: 'session', description: 'Limited to one session' },
+  { value: 'namespace', description: 'Shared within the run’s namespace' },
+  { value: 'crew', description: 'Shared within the crew' },
+]
+
+const load = async (name: string) => definitionOf(await unwrap(gateway.GET('/v1/agents/{name}', { params: { path: { name } } })))
+const save = (name: string, draft: Draft) =>
+  unwrap(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: draft as Schemas['AgentDefinition'] }))
+
+/** Creates or edits an agent. `done` receives the response, which may have warnings. */
+export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (saved: unknown) => void }) {
   return (
-    <FormDialog button={agent ? 'Edit …' : 'New agent …'} title={agent ? `Edit ${agent.name}` : 'New agent'} act="Save" look={agent ? 'plain' : 'main'} send={send} fields={[
-      ...(agent ? [] : [{ name: 'name', needed: true }]),
-      { name: 'model', needed: true, value: model, hint: 'For example, openai/gpt-5-mini or ollama/llama3.2' },
-      { name: 'role', value: role }, { name: 'goal', value: goal },
-      { name: 'instructions', value: instructions, lines: 4, prose: true },
-      { name: 'tools', value: tools.join(', '), hint: 'Separate the names with commas' },
-      { name: 'more', label: 'Limits, output schema and script', lines: 3, hint: 'JSON', value: agent && editable(rest) },
-    ]} />
+    <ResourceDialog noun="agent" name={agent?.name} look={agent ? 'plain' : 'main'} initial={definitionOf(agent ?? {})} load={load} save={save} done={done}>
+      <AgentFields />
+    </ResourceDialog>
+  )
+}
+
+function AgentFields() {
+  const [draft] = useDraft()
+  const models = useModelChoices()
+  const agents = useNameChoices('/v1/agents')
+  const isScripted = String(draft.model).startsWith('scripted/') || draft.script !== undefined
+  return (
+    <>
+      <PickerInput at="/model" label="Model" required options={models} hint="Choose one, or type a provider and its model, such as openai/gpt-5-mini."
+        empty="No models are listed. Connect a provider on the Providers page." />
+      <FieldRow>
+        <TextInput at="/role" label="Role" placeholder="a support agent" />
+        <TextInput at="/goal" label="Goal" />
+      </FieldRow>
+      <TextInput at="/instructions" label="Instructions" rows={6} />
+      <MultiPickerInput at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="A pattern such as jira.* includes all matching tools." />
+      <MultiPickerInput at="/knowledge" label="Knowledge bases" options={useNameChoices('/v1/knowledge')} empty="There are none yet. Create one on the Knowledge page." />
+      {isScripted && <JsonInput at="/script" label="Script" hint="The replies that a scripted model plays, as JSON." />}
+      <MoreFields title="Limits and safety">
+        <MultiPickerInput at="/guardrails" label="Additional guardrails" options={useNameChoices('/v1/guardrails')} />
+        <FieldRow>
+          <NumberInput at="/limits/modelCalls" label="Model calls per message" min={1} max={100} />
+          <NumberInput at="/limits/maxOutputTokens" label="Output tokens per call" min={1} />
+          <NumberInput at="/limits/tokens" label="Tokens per message" />
+          <NumberInput at="/limits/money" label="Dollars per message" fraction />
+        </FieldRow>
+        <PickerInput at="/owner" label="Owner" options={useUserChoices()} hint="A tool can exclude the owner from approving this agent’s calls." />
+        <Checkbox at="/stopLoops" label="Stop the agent when it repeats itself" />
+      </MoreFields>
+      <MoreFields title="Model options">
+        <MultiPickerInput at="/fallbacks" label="Fallback models" options={models} hint="They are tried in order when the model fails." />
+        <FieldRow>
+          <SelectInput at="/modelOptions/reasoningEffort" label="Reasoning effort" options={EFFORTS} />
+          <NumberInput at="/modelOptions/temperature" label="Temperature" max={2} fraction />
+        </FieldRow>
+        <Checkbox at="/planning" label="Make a plan before acting" />
+        <Checkbox at="/stream" label="Stream the reply as it arrives" />
+        <JsonInput at="/outputSchema" label="Output schema" hint="A JSON Schema for the data of each reply." />
+      </MoreFields>
+      <MoreFields title="Memory and other agents">
+        <MultiPickerInput at="/memory" label="Memory scopes" options={MEMORY_SCOPES} />
+        <PickerInput at="/record" label="Record conversations in" options={MEMORY_SCOPES} />
+        <MultiPickerInput at="/messages" label="May send messages to" options={agents} />
+        <MultiPickerInput at="/handoffs" label="May hand off to" options={agents} />
+        <SelectInput at="/whenBusy" label="If a message arrives while it is busy" options={WHEN_BUSY} />
+      </MoreFields>
+    </>
   )
 }

@@ -1,11 +1,14 @@
 import { useQueries, useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
+import { useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { me, summary } from '../api/reads'
 import { usePages } from '../operate/usePages'
 import { StatusBadge, type State } from '../ui/StatusBadge'
-import { Button } from '../ui/Button'
+import { Button, ButtonLink } from '../ui/Button'
+import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
+import { SaveWarnings } from '../ui/Notice'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
@@ -24,11 +27,17 @@ export default function AgentPage() {
   const agent = useSuspenseQuery(read('/v1/agents/{name}', { path: { name } })).data
   const sessions = usePages(['/v1/agents/{name}/sessions', name], (cursor, signal) => unwrap(gateway.GET('/v1/agents/{name}/sessions', { params: { path: { name }, query: { limit: 10, cursor } }, signal })), 5_000)
   const go = useNavigate()
+  const [saved, setSaved] = useState<unknown>()
   const open = (next: string) => void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
   // Start a new session by default, because the latest one may belong to a workflow or to another user.
   const now = String(session ?? '')
   return (
-    <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={<AgentForm agent={agent} />}>
+    <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={<>
+      <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} remove={() => unwrap(gateway.DELETE('/v1/agents/{name}', { params: { path: { name } } }))} />
+      <ButtonLink look="quiet" href={`/agents/${name}/versions`}>Versions</ButtonLink>
+      <AgentForm agent={agent} done={setSaved} />
+    </>}>
+      <SaveWarnings saved={saved} />
       <div className={css.pair}>
         <Chat key={now} agent={name} session={now} open={open} />
         <div>

@@ -1,6 +1,8 @@
 import { Link } from '@tanstack/react-router'
+import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { usePages } from '../operate/usePages'
+import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { heading, joinWords } from '../workflow/names'
@@ -8,8 +10,10 @@ import { AgentForm } from './AgentForm'
 
 export default function AgentsPage() {
   const { rows, ready, more } = usePages(['/v1/agents'], (cursor, signal) => unwrap(gateway.GET('/v1/agents', { params: { query: { cursor } }, signal })))
+  const [saved, setSaved] = useState<unknown>()
   return (
-    <Page title="Agents" lead="Each agent combines a model, instructions and the tools that it can call." actions={<AgentForm />}>
+    <Page title="Agents" lead="Each agent combines a model, instructions and the tools that it can call." actions={<AgentForm done={setSaved} />}>
+      <SaveWarnings saved={saved} />
       <Card title="All agents">
         <Table label="Agents" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No agents yet. Select “New agent” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/agents/$name" params={{ name }}>{heading(name)}</Link> },

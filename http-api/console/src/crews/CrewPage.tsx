@@ -5,6 +5,7 @@ import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { workflowYaml } from '../api/reads'
 import { Blocks } from '../blocks/Blocks'
 import { ButtonLink } from '../ui/Button'
+import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { heading } from '../workflow/names'
@@ -26,6 +27,9 @@ function SavedCrew({ name }: { name: string }) {
   const editor = `/workflows/crews/${name}`
   return (
     <Page wide title={heading(name)} lead={crew.description} actions={<>
+      <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} remove={() => unwrap(gateway.DELETE('/v1/crews/{name}', { params: { path: { name } } }))}>
+        <p>Its agents are kept.</p>
+      </DeleteDialog>
       <ButtonLink look="quiet" href={editor}>Open workflow</ButtonLink>
       <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
         send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />

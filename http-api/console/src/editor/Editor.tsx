@@ -17,6 +17,7 @@ import { heading } from '../workflow/names'
 import type { Changes } from '../workflow/text'
 import { every, listAt, read, type Block, type Path, type Workflow } from '../workflow/tree'
 import { describeTrigger } from '../workflow/describe'
+import { DeleteWorkflow } from '../workflows/DeleteWorkflow'
 import { agents, runsOf, tools, versions } from './calls'
 import { saveDraft } from './draft'
 import { FindingList, Verdict } from './Findings'
@@ -152,6 +153,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
       actions={<>
         <Button look="quiet" icon aria-label={history.past.length > 0 ? `Undo: ${history.past.at(-1)!.label}` : 'Undo'} isDisabled={history.past.length === 0} onPress={() => back('undo')}><Undo size={18} /></Button>
         <Button look="quiet" icon aria-label="Redo" isDisabled={history.future.length === 0} onPress={() => back('redo')}><Redo size={18} /></Button>
+        <DeleteWorkflow namespace={namespace} name={name} />
         {base && <ButtonLink look="quiet" href={`/workflows/${namespace}/${name}/versions`}>Versions</ButtonLink>}
         {base && <ButtonLink href={`/workflows/${namespace}/${name}/start`}>Start …</ButtonLink>}
         <Button look="main" isDisabled={base?.text === text || findings.length > 0} onPress={() => setDialog(movedOn ? 'merge' : 'publish')}>Publish …</Button>

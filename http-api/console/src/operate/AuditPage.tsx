@@ -26,7 +26,7 @@ export default function AuditPage() {
   return (
     <Page title="Audit log" lead="All decisions and changes, newest first. Each entry contains the hash of the previous one."
       actions={<Button onPress={() => verify.mutate()} isDisabled={verify.isPending}>{verify.isPending ? 'Verifying …' : 'Verify integrity'}</Button>}>
-      {verdict && <p role="status">{verdict.valid ? <StatusBadge state="done" word={`All ${verdict.entries.toLocaleString('en')} rows are intact`} /> : <><StatusBadge state="failed" word="Verification failed" /> {verdict.firstBroken?.id}, row {verdict.firstBroken?.row}: {verdict.firstBroken?.why}</>}</p>}
+      {verdict && <p role="status">{verdict.valid ? <StatusBadge state="done" word={verdict.entries === 1 ? 'The only row is intact' : `All ${verdict.entries.toLocaleString('en')} rows are intact`} /> : <><StatusBadge state="failed" word="Verification failed" /> {verdict.firstBroken?.id}, row {verdict.firstBroken?.row}: {verdict.firstBroken?.why}</>}</p>}
       {verify.error && <p role="alert">{verify.error.message}</p>}
       <Card title="Entries">
         <form onSubmit={(event) => { event.preventDefault(); void go({ to: '/audit', search: Object.fromEntries(Object.entries(typed).filter(([, value]) => value)) as never }) }}>

@@ -4,31 +4,35 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { FormDialog } from '../ui/Form'
+import { SaveWarnings } from '../ui/Notice'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
-import { formatApprovers, joinWords } from '../workflow/names'
-import { EFFECTS, savePolicy, ruleFields, ruleOf, type Policy } from './rules'
+import { count, formatApprovers, joinWords } from '../workflow/names'
+import { EFFECTS, savePolicy, ruleOf, useRuleFields, type Policy } from './rules'
 
 const INITIAL_ROWS = 10
 
 /** Shows the rules of a policy and, in shadow mode, the past calls that it would have changed. */
 export function PolicyCard({ policy }: { policy: Policy }) {
   const { name = '', rules } = policy
+  const ruleFields = useRuleFields()
+  const [saved, setSaved] = useState<unknown>()
   const shadow = policy.mode === 'shadow'
   return (
     <Card title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
       <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
-      <FormDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
+      <FormDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
       <FormDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" fields={[]} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
     </>}>
+      <SaveWarnings saved={saved} />
       <Table label={`Rules of ${name}`} rows={rules} of={({ id, tools }) => id ?? tools.join()} empty="This policy has no rules." columns={[
         { name: 'Tools', show: ({ tools }) => joinWords(tools) },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
         { name: 'Actions', acts: true, show: (rule) => <>
-          <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? ruleOf(filled, rule.id) : each)) })} />
+          <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? { ...rule, ...ruleOf(filled, rule.id) } : each)) })} />
           {rules.length > 1 && <FormDialog button="Remove …" title="Remove this rule?" act="Remove" stop fields={[]} send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
         </> },
       ]} />
@@ -49,7 +53,7 @@ function Shadow({ policy: { name, rules } }: { policy: Policy }) {
   const decided = (decision = '') => (decision in EFFECTS ? <StatusBadge small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
   return (
     <>
-      <h3>This policy would have changed {own.length || 'none'} of {data.calls.toLocaleString('en')} calls {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>
+      <h3>This policy would have changed {own.length || 'none'} of {count(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>
       {own.length > 0 && <Table label={`Calls that ${name} would have changed`} rows={own.slice(0, shown)} of={(call) => own.indexOf(call)} empty="" more={own.length > shown ? () => show(shown * 5) : undefined} columns={[
         { name: 'Call', show: ({ run, tool, at }) => <><Link to="/runs/$id" params={{ id: run }}>{tool}</Link><p className="quiet">{moment(at)}</p></> },
         { name: 'Arguments', show: (call) => <Value value={call.arguments} depth={2} /> },

@@ -1,4 +1,5 @@
 import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { useApproverChoices, useNameChoices } from '../forms/useChoices'
 import { splitList, type Field, type FormValues } from '../ui/Form'
 
 export type Policy = Schemas['Policy']
@@ -8,13 +9,20 @@ export const EFFECTS = { allow: { state: 'done', word: 'Allowed' }, ask: { state
 
 export const savePolicy = ({ name, description, mode, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { description, mode, rules } }))
 
-export const ruleFields = (rule?: Rule): Field[] => [
-  { name: 'tools', needed: true, value: rule?.tools.join(', '), hint: 'For example, shop.refund or jira.*, separated by commas' },
-  { name: 'when', value: rule?.when, hint: 'For example, arguments.amount > 100. Leave empty to match every call.' },
-  { name: 'effect', options: Object.keys(EFFECTS), value: rule?.effect ?? 'ask' },
-  { name: 'approvers', label: 'Approvers', value: rule?.approvers?.join(', '), hint: 'For example, role:treasurer' },
-  { name: 'reason', value: rule?.reason },
-]
+/** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. */
+export function useRuleFields(): (rule?: Rule) => Field[] {
+  const tools = useNameChoices('/v1/tools')
+  const approvers = useApproverChoices()
+  const effects = Object.entries(EFFECTS).map(([value, { word }]) => ({ value, label: word }))
+  const picker = { multiple: true, allowCustom: true }
+  return (rule) => [
+    { name: 'tools', needed: true, ...picker, choices: tools, value: rule?.tools.join('\n'), hint: 'A pattern such as jira.* includes all matching tools.' },
+    { name: 'when', value: rule?.when, hint: 'For example, arguments.amount > 100. Leave empty to match every call.' },
+    { name: 'effect', needed: true, choices: effects, value: rule?.effect ?? 'ask' },
+    { name: 'approvers', ...picker, choices: approvers, value: rule?.approvers?.join('\n'), hint: 'They decide the calls that require approval.' },
+    { name: 'reason', value: rule?.reason },
+  ]
+}
 
 /** An edited rule keeps its ID, because run histories and the audit log refer to it. */
 export const ruleOf = ({ tools, when, effect, approvers, reason }: FormValues, id = `${effect}-${randomId().slice(0, 4)}`): Rule =>

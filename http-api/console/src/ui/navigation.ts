@@ -25,6 +25,7 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/workflows', label: 'Workflows', icon: icons.Workflows, needs: 'workflow:read' },
     { to: '/agents', label: 'Agents', icon: icons.Agent, needs: 'agent:read' },
     { to: '/crews', label: 'Crews', icon: icons.Crew, needs: 'workflow:read' },
+    { to: '/knowledge', label: 'Knowledge', icon: icons.Knowledge },
     { to: '/memory', label: 'Memory', icon: icons.Memory },
   ],
   Connect: [
@@ -32,11 +33,13 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/routes', label: 'Routes', icon: icons.Route, needs: 'model-route:read' },
     { to: '/secrets', label: 'Secrets', icon: icons.Secret, needs: 'admin:secret:read' },
     { to: '/tools', label: 'Tools', icon: icons.Tool, needs: 'tool:read' },
+    { to: '/channels', label: 'Channels', icon: icons.Channel, needs: 'admin:channel:read' },
   ],
   Govern: [
     { to: '/access', label: 'Keys and roles', icon: icons.Key, needs: 'admin:key:read' },
     { to: '/limits', label: 'Limits', icon: icons.Limits, needs: 'admin:budget:read' },
     { to: '/policies', label: 'Policies', icon: icons.Policies, needs: 'admin:policy:read' },
+    { to: '/guardrails', label: 'Guardrails', icon: icons.Guardrail, needs: 'guardrail:read' },
     { to: '/audit', label: 'Audit log', icon: icons.Seal, needs: 'admin:audit:read' },
   ],
   Operate: [

@@ -1,0 +1,82 @@
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { definitionOf, valueAt, type Draft } from '../forms/draft'
+import { FieldRow, ListInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
+import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { useNameChoices, useRoleChoices, useUserChoices } from '../forms/useChoices'
+import { KIND_LABELS, withKind, type ChannelKind } from './kinds'
+
+const SECURITY = { '': 'Default (STARTTLS)', starttls: 'STARTTLS', tls: 'TLS', none: 'None' }
+
+const load = async (name: string) => definitionOf(await unwrap(gateway.GET('/v1/channels/{name}', { params: { path: { name } } })))
+const save = (name: string, draft: Draft) =>
+  unwrap(gateway.PUT('/v1/channels/{name}', { params: { path: { name } }, body: { config: {}, ...draft } as Schemas['ChannelDefinition'] }))
+
+/** Creates or edits a notification channel. */
+export function ChannelForm({ channel, done }: { channel?: Schemas['Channel']; done: (saved: unknown) => void }) {
+  const initial = channel ? definitionOf(channel) : withKind({}, 'slack')
+  return <ResourceDialog noun="channel" name={channel?.name} initial={initial} load={load} save={save} done={done}><ChannelFields /></ResourceDialog>
+}
+
+function ChannelFields() {
+  const [draft, setDraft] = useDraft()
+  const kind = draft.kind as ChannelKind
+  const users = useUserChoices()
+  const roles = useRoleChoices()
+  const addressLabel = kind === 'slack' ? 'Slack user ID' : kind === 'email' ? 'Email address' : null
+  return (
+    <>
+      <SelectInput at="/kind" label="Type" options={KIND_LABELS} onChange={(next) => setDraft(withKind(draft, next))} />
+      <Settings key={kind} kind={kind} hasLogin={valueAt(draft, '/config/username') !== undefined} />
+      <h3>People who can decide</h3>
+      <p className="quiet">
+        {addressLabel ? 'Each person decides as the user and with the roles that you choose here.' : 'Everybody who sees a message gets the same link, so it decides as one user.'}
+      </p>
+      <ListInput at="/people" noun="person" initial={{}} min={kind === 'email' ? 1 : 0} max={addressLabel ? 100 : 1}>
+        {(at) => <>
+          <FieldRow>
+            {addressLabel && <TextInput at={`${at}/address`} label={addressLabel} required placeholder={kind === 'slack' ? 'U012AB3CD' : undefined} />}
+            <PickerInput at={`${at}/principal`} label="Decides as" required options={users} hint="A user, such as user:ada." />
+          </FieldRow>
+          <MultiPickerInput at={`${at}/roles`} label="Roles" options={roles} />
+        </>}
+      </ListInput>
+    </>
+  )
+}
+
+function Settings({ kind, hasLogin }: { kind: ChannelKind; hasLogin: boolean }) {
+  switch (kind) {
+    case 'slack': return <>
+      <TextInput at="/config/channel" label="Slack channel" required placeholder="#approvals" />
+      <SecretInput at="/config/token" label="Bot token" holds="the token of a Slack app with the scope chat:write" />
+      <MoreFields title="Workspace and API address">
+        <TextInput at="/config/team" label="Workspace ID" />
+        <TextInput at="/config/baseUrl" label="API address" />
+      </MoreFields>
+    </>
+    case 'teams': return <SecretInput at="/config/url" label="Webhook URL" holds="the URL of a Teams Workflows webhook" />
+    case 'email': return <>
+      <FieldRow>
+        <TextInput at="/config/host" label="SMTP server" required placeholder="smtp.example.com" />
+        <TextInput at="/config/from" label="Sender address" required />
+      </FieldRow>
+      <FieldRow>
+        <NumberInput at="/config/port" label="Port" min={1} max={65_535} hint="The default is 587." />
+        <SelectInput at="/config/security" label="Encryption" options={SECURITY} />
+      </FieldRow>
+      <TextInput at="/config/username" label="User name" />
+      <SecretInput at="/config/password" label="Password" holds="the password of that user" required={hasLogin} />
+    </>
+    case 'webhook': return <>
+      <TextInput at="/config/url" label="URL" required placeholder="https://ops.example.com/approvals" />
+      <SecretInput at="/config/secret" label="Signing secret" holds="the key that signs each request" />
+    </>
+  }
+}
+
+function SecretInput({ at, label, holds, required = true }: { at: string; label: string; holds: string; required?: boolean }) {
+  return (
+    <PickerInput at={at} label={label} required={required} options={useNameChoices('/v1/secrets')}
+      hint={`Choose the secret that holds ${holds}.`} empty="There are no secrets yet. Add one on the Secrets page." />
+  )
+}

@@ -1,0 +1,81 @@
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { valueAt, withValue, type Draft } from '../forms/draft'
+import {
+  Checkbox, CheckboxGroup, DurationInput, FieldRow, LinesInput, ListInput, MultiPickerInput, NumberInput, SelectInput, TextInput,
+} from '../forms/fields'
+import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { useApproverChoices, useNameChoices, useNamespaceChoices } from '../forms/useChoices'
+import { ACTIONS, DETECTOR_LABELS, DETECTORS, guardrailDraft, STAGES, withDetector, type Detector, type Option } from './detectors'
+
+const NEW_CHECK = { detector: 'personal', on: ['input'], action: 'redact' }
+const REVEALED_KINDS = ['card', 'iban', 'national-id', 'email', 'phone', 'ip', 'name', 'secret']
+const ON_ERROR = { block: ACTIONS.block, ask: ACTIONS.ask, flag: ACTIONS.flag, allow: ACTIONS.allow }
+
+const load = async (name: string) => guardrailDraft(await unwrap(gateway.GET('/v1/guardrails/{name}', { params: { path: { name } } })))
+const save = (name: string, draft: Draft) =>
+  unwrap(gateway.PUT('/v1/guardrails/{name}', { params: { path: { name } }, body: draft as Schemas['GuardrailDefinition'] }))
+
+/** Creates or edits a guardrail. */
+export function GuardrailForm({ guardrail, done }: { guardrail?: Schemas['Guardrail']; done: (saved: unknown) => void }) {
+  const initial = guardrail ? guardrailDraft(guardrail) : { checks: [NEW_CHECK], onError: 'block' }
+  return <ResourceDialog noun="guardrail" name={guardrail?.name} initial={initial} load={load} save={save} done={done}><GuardrailFields /></ResourceDialog>
+}
+
+function GuardrailFields() {
+  const [draft] = useDraft()
+  const tools = useNameChoices('/v1/tools')
+  const approvers = useApproverChoices()
+  const asks = draft.onError === 'ask' || (draft.checks as Draft[]).some(({ action }) => action === 'ask')
+  const hasApprovers = valueAt(draft, '/approvers/0') !== undefined
+  return (
+    <>
+      <h3>Checks</h3>
+      <ListInput at="/checks" noun="check" initial={NEW_CHECK} min={1} max={50}>{(at, check) => <CheckFields at={at} check={check} />}</ListInput>
+      {(asks || hasApprovers) && <MultiPickerInput at="/approvers" label="Approvers" required={asks} options={approvers} hint="They review the content that a check holds." />}
+      <h3>Scope</h3>
+      <p className="quiet">Leave these empty to apply the guardrail everywhere. In a name, * matches any text.</p>
+      <MultiPickerInput at="/agents" label="Agents" options={useNameChoices('/v1/agents')} />
+      <MultiPickerInput at="/tools" label="Tools" options={tools} />
+      <MultiPickerInput at="/namespaces" label="Namespaces" options={useNamespaceChoices()} />
+      <MoreFields title="Real values and failures">
+        <MultiPickerInput at="/reveal/tools" label="Reveal redacted values to" options={tools} hint="These tools receive real values in place of pseudonyms." />
+        <MultiPickerInput at="/reveal/kinds" label="Kinds to reveal" hint="Leave empty to reveal every kind."
+          options={REVEALED_KINDS.map((value) => ({ value, label: DETECTOR_LABELS[value] }))} />
+        <SelectInput at="/onError" label="If a detector is unavailable" options={ON_ERROR} />
+      </MoreFields>
+    </>
+  )
+}
+
+function CheckFields({ at, check }: { at: string; check: Draft }) {
+  const [draft, setDraft] = useDraft()
+  const detector = check.detector as Detector
+  const { options = [], hint } = DETECTORS[detector] ?? {}
+  return (
+    <>
+      <FieldRow>
+        <SelectInput at={`${at}/detector`} label="Detect" options={DETECTOR_LABELS} hint={hint}
+          onChange={(next) => setDraft(withValue(draft, at, withDetector(check, next)))} />
+        <SelectInput at={`${at}/action`} label="Action" options={ACTIONS} />
+      </FieldRow>
+      <CheckboxGroup at={`${at}/on`} label="Inspect" options={STAGES} />
+      {options.map((option) => <OptionField key={option} at={`${at}/${option}`} option={option} detector={detector} />)}
+    </>
+  )
+}
+
+function OptionField({ at, option, detector }: { at: string; option: Option; detector: Detector }) {
+  switch (option) {
+    case 'threshold':
+      return <NumberInput at={at} label="Threshold" max={1} fraction hint={`From 0 to 1. A lower value finds more. The default is ${detector === 'topic' ? 0.55 : 0.5}.`} />
+    case 'model': return <Checkbox at={at} label="Use the embedding model as well as the rules" fallback />
+    case 'region': return <TextInput at={at} label="Region" hint="The country of phone numbers without a country code, such as DE." />
+    case 'any': return <LinesInput at={at} label="Words" required hint="Enter one on each line. Only whole words match, in any case." />
+    case 'pattern': return <TextInput at={at} label="Pattern" required placeholder="ORD-\d{6}" />
+    case 'examples': return <LinesInput at={at} label="Examples" required hint="Enter one sentence about the topic on each line." />
+    case 'max': return <NumberInput at={at} label={detector === 'loop' ? 'Maximum identical calls' : 'Maximum characters'} required min={1} />
+    case 'url': return <TextInput at={at} label="URL" required hint="It receives the text and the stage by POST, and returns a score." />
+    case 'timeout': return <DurationInput at={at} label="Timeout" fallback="PT5S" options={['PT1S', 'PT2S', 'PT10S', 'PT30S', 'PT1M']} />
+    case 'credential': return <TextInput at={at} label="Credential" hint="A name from the setting signalbox.agents.guardrails.credentials." />
+  }
+}

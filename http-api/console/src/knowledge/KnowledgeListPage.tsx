@@ -1,0 +1,29 @@
+import { Link, useNavigate } from '@tanstack/react-router'
+import { gateway, unwrap } from '../api/gateway'
+import { usePages } from '../operate/usePages'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { Card, Table } from '../ui/Table'
+import { count } from '../workflow/names'
+import { KnowledgeForm } from './KnowledgeForm'
+
+export default function KnowledgeListPage() {
+  const { rows, ready, more } = usePages(['/v1/knowledge'], (cursor, signal) => unwrap(gateway.GET('/v1/knowledge', { params: { query: { cursor } }, signal })))
+  const navigate = useNavigate()
+  return (
+    <Page title="Knowledge" lead="A knowledge base holds documents that agents can search."
+      actions={<KnowledgeForm created={(name) => void navigate({ to: '/knowledge/$name', params: { name } })} />}>
+      <Card title="All knowledge bases">
+        <Table label="Knowledge bases" rows={rows} of={({ name }) => name} more={more}
+          empty={ready ? 'No knowledge bases yet. Select “New knowledge base” to create one.' : 'Loading …'} columns={[
+            { name: 'Name', show: ({ name }) => <Link to="/knowledge/$name" params={{ name }}>{name}</Link> },
+            { name: 'Documents', show: ({ documentCount }) => documentCount.toLocaleString('en') },
+            { name: 'Passages', show: ({ passageCount }) => passageCount.toLocaleString('en') },
+            { name: 'Problems', show: ({ failedCount }) => (failedCount > 0
+              ? <StatusBadge state="caution" word={`${count(failedCount, 'document')} not read`} small />
+              : <span className="quiet">None</span>) },
+          ]} />
+      </Card>
+    </Page>
+  )
+}

@@ -1,0 +1,73 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useRef, useState } from 'react'
+import { DropZone, FileTrigger, isFileDropItem, type DropItem } from 'react-aria-components'
+import { randomId } from '../api/gateway'
+import { Button } from '../ui/Button'
+import { StatusBadge } from '../ui/StatusBadge'
+import { count } from '../workflow/names'
+import css from './Knowledge.module.css'
+import { uploadDocument } from './upload'
+
+type UploadState =
+  | { phase: 'waiting' }
+  | { phase: 'sending'; share: number }
+  | { phase: 'indexed'; passages: number }
+  | { phase: 'failed'; reason: string }
+
+interface Upload { id: string; name: string; state: UploadState }
+
+/** Uploads files one at a time. A file that fails does not stop the others. */
+export function Uploads({ knowledge }: { knowledge: string }) {
+  const cache = useQueryClient()
+  const [uploads, setUploads] = useState<Upload[]>([])
+  const queue = useRef(Promise.resolve())
+
+  function track(name: string, initial: UploadState): (state: UploadState) => void {
+    const id = randomId()
+    setUploads((all) => [...all, { id, name, state: initial }])
+    return (state) => setUploads((all) => all.map((upload) => (upload.id === id ? { ...upload, state } : upload)))
+  }
+
+  function enqueue(file: File) {
+    const update = track(file.name, { phase: 'waiting' })
+    queue.current = queue.current.then(async () => {
+      try {
+        update({ phase: 'sending', share: 0 })
+        update({ phase: 'indexed', passages: await uploadDocument(knowledge, file, (share) => update({ phase: 'sending', share })) })
+      } catch (error) {
+        update({ phase: 'failed', reason: (error as Error).message })
+      }
+      void cache.invalidateQueries()
+    })
+  }
+
+  async function drop(items: DropItem[]) {
+    for (const item of items) {
+      if (isFileDropItem(item)) enqueue(await item.getFile())
+      else if (item.kind === 'directory') track(item.name, { phase: 'failed', reason: 'This is a folder. Drop the files that it contains.' })
+    }
+  }
+
+  return (
+    <>
+      <DropZone className={css.drop!} aria-label="Drop files to upload" onDrop={({ items }) => void drop(items)}>
+        <FileTrigger allowsMultiple onSelect={(files) => [...(files ?? [])].forEach(enqueue)}><Button look="main">Upload files …</Button></FileTrigger>
+        <p className="quiet">Or drop them here: text, Markdown, HTML, PDF or Office files. A file replaces the document with the same name.</p>
+      </DropZone>
+      {uploads.length > 0 && (
+        <ul className={css.uploads} aria-label="Uploads" aria-live="polite">
+          {uploads.map(({ id, name, state }) => <li key={id}><b>{name}</b><UploadStatus name={name} state={state} /></li>)}
+        </ul>
+      )}
+    </>
+  )
+}
+
+function UploadStatus({ name, state }: { name: string; state: UploadState }) {
+  switch (state.phase) {
+    case 'waiting': return <StatusBadge state="waits" word="Waiting" small />
+    case 'sending': return state.share < 1 ? <progress aria-label={`Uploading ${name}`} value={state.share} /> : <StatusBadge state="running" word="Indexing" small />
+    case 'indexed': return <StatusBadge state="done" word={`Indexed ${count(state.passages, 'passage')}`} small />
+    case 'failed': return <div><StatusBadge state="failed" word="Failed" small /><p>{state.reason}</p></div>
+  }
+}

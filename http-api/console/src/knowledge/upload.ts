@@ -1,0 +1,26 @@
+import { PREFIX } from '../api/prefix'
+
+const TIMEOUT_MS = 10 * 60_000
+
+/**
+ * Uploads a file and resolves with its number of passages once the gateway has indexed it.
+ * It uses XMLHttpRequest because fetch cannot report the progress of an upload.
+ */
+export function uploadDocument(knowledge: string, file: File, onProgress: (share: number) => void): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest()
+    request.open('PUT', `${PREFIX}/v1/knowledge/${encodeURIComponent(knowledge)}/documents/${encodeURIComponent(file.name)}`)
+    request.setRequestHeader('Content-Type', 'application/octet-stream')
+    request.responseType = 'json'
+    request.timeout = TIMEOUT_MS
+    request.upload.onprogress = ({ loaded, total }) => onProgress(total > 0 ? loaded / total : 1)
+    request.onload = () => {
+      const body = (request.response ?? {}) as { passages?: number; trouble?: string; detail?: string }
+      if (request.status === 200 && !body.trouble) resolve(body.passages ?? 0)
+      else reject(new Error(body.trouble ?? body.detail ?? `The gateway responded with status ${request.status}.`))
+    }
+    request.onerror = () => reject(new Error('The upload was interrupted. The file may be unreadable, or larger than the gateway accepts.'))
+    request.ontimeout = () => reject(new Error('The gateway did not respond within ten minutes. Check the list of documents before you try again.'))
+    request.send(file)
+  })
+}
