@@ -50,7 +50,7 @@ function nestedReads(given: unknown): FieldRead[] {
 function describeMistake(block: Block, { root, keys, comparedWith }: FieldRead, origins: Origin[]): string | null {
   const path = `${root === '.' ? '' : root}.${keys.join('.')}`
   const step = `“${heading(block.name)}”`
-  const found = origins.flatMap(({ schema }) => fieldSchema(schema, keys) ?? [])
+  const found = origins.map(({ schema }) => fieldSchema(schema, keys)).filter((schema) => schema !== null)
   if (origins.length === 0) return null
   if (found.length === 0) return `${step} reads ${path}, ${describeAbsence(origins, keys)}`
   const choices = found.every((schema) => Array.isArray(schema.enum)) ? found.flatMap((schema) => schema.enum!) : null
