@@ -41,12 +41,21 @@ export function PolicyCard({ policy }: { policy: Policy }) {
   )
 }
 
+let lastReplay: Promise<unknown> = Promise.resolve()
+
+/** Starts a replay when the previous one has ended, because the gateway refuses a second one at the same time. */
+function inTurn<T>(replay: () => Promise<T>): Promise<T> {
+  const result = lastReplay.then(replay, replay)
+  lastReplay = result
+  return result
+}
+
 /** Replays past calls as if the policy were enforced, including calls made before the policy existed. */
 function Shadow({ policy: { name, rules } }: { policy: Policy }) {
   const [shown, show] = useState(INITIAL_ROWS)
   const { data, error } = useQuery({
     queryKey: ['/v1/policies/replay', name, rules], staleTime: 60_000, retry: false,
-    queryFn: ({ signal }) => unwrap(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, rules, mode: 'enforce' } as never], runs: 1_000 }, signal })),
+    queryFn: ({ signal }) => inTurn(() => unwrap(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, rules, mode: 'enforce' } as never], runs: 1_000 }, signal }))),
   })
   if (!data) return <p role={error ? 'alert' : 'status'} className="quiet">{error?.message ?? 'Replaying past calls …'}</p>
   const own = data.changed.filter(({ would }) => would.rules?.some((rule) => rule.startsWith(`policy:${name}/`)))
