@@ -1,8 +1,10 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { definitionOf, type Draft } from '../forms/draft'
-import { Checkbox, FieldRow, JsonInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
+import { Checkbox, FieldRow, JsonInput, LinesInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
 import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
-import { useModelChoices, useNameChoices, useUserChoices } from '../forms/useChoices'
+import { useNameChoices, useUserChoices } from '../forms/useChoices'
+import { modelChoices, routeChoices } from '../models/modelCatalog'
+import { useModelCatalog } from '../models/useModelCatalog'
 
 const EFFORTS = { '': 'The provider’s default', none: 'None', minimal: 'Minimal', low: 'Low', medium: 'Medium', high: 'High', xhigh: 'Very high', max: 'Maximum' }
 const WHEN_BUSY = { '': 'Default (wait)', queue: 'Wait', reject: 'Reject the new message', interrupt: 'Interrupt the current message' }
@@ -29,7 +31,8 @@ export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (sa
 
 function AgentFields() {
   const [draft] = useDraft()
-  const models = useModelChoices()
+  const catalog = useModelCatalog()
+  const models = [...routeChoices(catalog), ...modelChoices(catalog)]
   const agents = useNameChoices('/v1/agents')
   const isScripted = String(draft.model).startsWith('scripted/') || draft.script !== undefined
   return (
@@ -51,6 +54,8 @@ function AgentFields() {
           <NumberInput at="/limits/maxOutputTokens" label="Output tokens per call" min={1} />
           <NumberInput at="/limits/tokens" label="Tokens per message" />
           <NumberInput at="/limits/money" label="Dollars per message" fraction />
+          <NumberInput at="/limits/repairs" label="Corrections of invalid output" />
+          <NumberInput at="/limits/hops" label="Messages in a chain of agents" />
         </FieldRow>
         <PickerInput at="/owner" label="Owner" options={useUserChoices()} hint="A tool can exclude the owner from approving this agent’s calls." />
         <Checkbox at="/stopLoops" label="Stop the agent when it repeats itself" />
@@ -59,8 +64,11 @@ function AgentFields() {
         <MultiPickerInput at="/fallbacks" label="Fallback models" options={models} hint="They are tried in order when the model fails." />
         <FieldRow>
           <SelectInput at="/modelOptions/reasoningEffort" label="Reasoning effort" options={EFFORTS} />
+          <NumberInput at="/modelOptions/reasoningTokens" label="Reasoning tokens" />
           <NumberInput at="/modelOptions/temperature" label="Temperature" max={2} fraction />
+          <NumberInput at="/modelOptions/topP" label="Top P" max={1} fraction />
         </FieldRow>
+        <Checkbox at="/modelOptions/promptCaching" label="Ask the provider to cache the prompt" fallback />
         <Checkbox at="/planning" label="Make a plan before acting" />
         <Checkbox at="/stream" label="Stream the reply as it arrives" />
         <JsonInput at="/outputSchema" label="Output schema" hint="A JSON Schema for the data of each reply." />
@@ -68,8 +76,12 @@ function AgentFields() {
       <MoreFields title="Memory and other agents">
         <MultiPickerInput at="/memory" label="Memory scopes" options={MEMORY_SCOPES} />
         <PickerInput at="/record" label="Record conversations in" options={MEMORY_SCOPES} />
+        <NumberInput at="/window/exchanges" label="Recent exchanges that the model sees" min={1} />
+        <Checkbox at="/window/summarise" label="Summarise older exchanges" />
+        <Checkbox at="/window/pin" label="Let the model pin facts to its prompt" />
         <MultiPickerInput at="/messages" label="May send messages to" options={agents} />
         <MultiPickerInput at="/handoffs" label="May hand off to" options={agents} />
+        <LinesInput at="/topics" label="Topics that it follows" hint="Enter one on each line." />
         <SelectInput at="/whenBusy" label="If a message arrives while it is busy" options={WHEN_BUSY} />
       </MoreFields>
     </>

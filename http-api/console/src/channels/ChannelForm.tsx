@@ -74,9 +74,10 @@ function Settings({ kind, hasLogin }: { kind: ChannelKind; hasLogin: boolean }) 
   }
 }
 
+/** Only listed secrets can be chosen, so that a password typed here by mistake is never stored as a name. */
 function SecretInput({ at, label, holds, required = true }: { at: string; label: string; holds: string; required?: boolean }) {
   return (
-    <PickerInput at={at} label={label} required={required} options={useNameChoices('/v1/secrets')}
+    <PickerInput at={at} label={label} required={required} allowCustom={false} options={useNameChoices('/v1/secrets')}
       hint={`Choose the secret that holds ${holds}.`} empty="There are no secrets yet. Add one on the Secrets page." />
   )
 }

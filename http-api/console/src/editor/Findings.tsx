@@ -1,13 +1,13 @@
 import { Check, Warning } from '../ui/icons'
 import type { Finding } from '../workflow/check'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import type { Path } from '../workflow/tree'
 import css from './EditorPage.module.css'
 
 /** Summarises the checks of a draft. Errors prevent publishing, and warnings do not. */
 export function Verdict({ errors, warnings }: { errors: number; warnings: number }) {
-  if (errors > 0) return <span className={css.verdict} data-bad><Warning size={15} />{count(errors, 'error')}</span>
-  if (warnings > 0) return <span className={css.verdict} data-warning><Warning size={15} />{count(warnings, 'warning')}</span>
+  if (errors > 0) return <span className={css.verdict} data-bad><Warning size={15} />{countOf(errors, 'error')}</span>
+  if (warnings > 0) return <span className={css.verdict} data-warning><Warning size={15} />{countOf(warnings, 'warning')}</span>
   return <span className={css.verdict}><Check size={15} />No errors</span>
 }
 

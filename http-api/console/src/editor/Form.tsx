@@ -9,7 +9,7 @@ import { addCase, removeCase, renameCase } from '../workflow/cases'
 import { clear, flow, partsSource, put, rewrite, type Keys } from '../workflow/edit'
 import { fieldsOf, nodeAt, type Field as Known } from '../workflow/fields'
 import { casesOf, lanesOf } from '../workflow/lanes'
-import { heading, formatApprovers } from '../workflow/names'
+import { heading } from '../workflow/names'
 import { source, type Plain } from '../workflow/scalar'
 import type { Changes } from '../workflow/text'
 import { listAt, retried, type Block, type Path, type Workflow } from '../workflow/tree'
@@ -19,6 +19,7 @@ import { Choice, Time } from './Choice'
 import { Condition } from './Condition'
 import { Field } from './Field'
 import css from './Form.module.css'
+import { ApproverPicker, ChannelPicker } from './NamePickers'
 import type { RunSample } from './useSample'
 
 /** The current and the possible `then` targets of a step. */
@@ -82,10 +83,9 @@ function StepField({ field, of, text, seen, tools, agents, change }: StepFieldPr
     const now = time(json(node))
     if (now || !node) return <Time label={label} value={now} save={(next) => (next === null ? setParts('') : plain ? set(iso(next)) : setParts(isMap(node) && node.flow ? flow({ [next.unit]: next.amount }) : `${next.unit}: ${next.amount}`))} />
   }
-  if (as === 'people' && !formula && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
-    const people = (json(node) ?? []) as string[]
-    return <Field label={label} value={people.join(', ')} hint={people.length > 0 ? describePrincipals(people) : 'role:NAME or user:NAME, separated by commas'}
-      save={(next) => setParts(next.trim() === '' ? '' : flow(next.split(',').map((one) => one.trim()).filter(Boolean)))} />
+  if ((as === 'people' || as === 'channels') && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
+    const NamePicker = as === 'people' ? ApproverPicker : ChannelPicker
+    return <NamePicker label={label} values={((json(node) ?? []) as unknown[]).map(String)} onChange={(next) => setParts(next.length === 0 ? '' : flow(next))} />
   }
   if (as === 'condition' && plain) return <Condition label={label} when={old} seen={seen} save={set} />
   if (as === 'yes' && plain) return <Choice label={label} value={old} save={(next) => set(next === '' ? '' : next === 'true')} choices={{ '': 'default', true: 'yes', false: 'no' }} />
@@ -106,8 +106,6 @@ const json = (node: Node | undefined): unknown => (node as Scalar | undefined)?.
 
 const numeric = (next: string, node: Node | undefined, as?: string) =>
   (as === 'number' || (isScalar(node) && typeof node.value === 'number')) && next.trim() !== '' && !Number.isNaN(Number(next))
-
-const describePrincipals = (people: string[]) => formatApprovers(people).replace(/^./, (letter) => letter.toUpperCase())
 
 interface Schema { properties?: Record<string, { description?: string; title?: string }>; required?: string[] }
 interface ValuesProps { label: string; keys: Keys; of: Block; node: Node | undefined; text: string; seen: RunSample | null; schema?: Schema; change: StepFieldProps['change'] }

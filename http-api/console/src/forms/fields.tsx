@@ -3,7 +3,7 @@ import { Button } from '../ui/Button'
 import dialog from '../ui/Dialog.module.css'
 import { Add, Delete } from '../ui/icons'
 import { MultiPicker, Picker, type Choice } from '../ui/Picker'
-import { duration } from '../workflow/names'
+import { plainDuration } from '../ui/quantities'
 import { valueAt, withValue, type Draft } from './draft'
 import css from './Forms.module.css'
 import { useDraft, useField } from './ResourceDialog'
@@ -110,8 +110,8 @@ export function SelectInput({ options, onChange, ...props }: SelectProps) {
 /** Chooses among ISO 8601 durations, which it shows in words. `fallback` is the gateway's default. */
 export function DurationInput({ options, fallback, ...props }: FieldProps & { options: string[]; fallback: string }) {
   const current = valueAt(useDraft()[0], props.at) as string | undefined
-  const labels = [...options, ...(current ? [current] : [])].map((option) => [option, duration(option)])
-  return <SelectInput {...props} options={{ '': `Default (${duration(fallback)})`, ...Object.fromEntries(labels) }} />
+  const labels = [...options, ...(current ? [current] : [])].map((option) => [option, plainDuration(option)])
+  return <SelectInput {...props} options={{ '': `Default (${plainDuration(fallback)})`, ...Object.fromEntries(labels) }} />
 }
 
 export function Checkbox({ at, label, fallback = false }: FieldProps & { fallback?: boolean }) {
@@ -142,17 +142,17 @@ export function CheckboxGroup({ at, label, options }: FieldProps & { options: Re
   )
 }
 
-interface PickerProps extends FieldProps { options: readonly (Choice | string)[]; empty?: string }
+interface PickerProps extends FieldProps { options: readonly (Choice | string)[]; empty?: string; allowCustom?: boolean }
 
-/** Picks one name. A name that is not listed can be typed, because the user may not be allowed to list that kind. */
+/** Picks one name. By default, a name that is not listed can be typed, because the user may not be allowed to list that kind. */
 export function PickerInput({ at, required, ...props }: PickerProps) {
   const { value = '', set, error } = useField<string>(at, props.label)
-  return <Picker {...props} allowCustom optional={!required} error={error} value={value} onChange={(next) => set(next || undefined)} />
+  return <Picker allowCustom {...props} optional={!required} error={error} value={value} onChange={(next) => set(next || undefined)} />
 }
 
 export function MultiPickerInput({ at, required, ...props }: PickerProps) {
   const { value = [], set, error } = useField<string[]>(at, props.label)
-  return <MultiPicker {...props} allowCustom optional={!required} error={error} values={value} onChange={(next) => set(next.length > 0 ? next : undefined)} />
+  return <MultiPicker allowCustom {...props} optional={!required} error={error} values={value} onChange={(next) => set(next.length > 0 ? next : undefined)} />
 }
 
 interface ListProps { at: string; noun: string; initial: Draft; min?: number; max: number; children: (at: string, item: Draft) => ReactNode }

@@ -2,8 +2,8 @@ import { useQuery } from '@tanstack/react-query'
 import { gateway, unwrap } from '../api/gateway'
 import type { Choice } from '../ui/Picker'
 
-interface Item { name?: string; id?: string; description?: string; principal?: string; roles?: string[]; namespace?: string }
-interface Listing { items?: Item[]; data?: Item[]; nextCursor?: string }
+interface Item { name?: string; description?: string; principal?: string; roles?: string[]; namespace?: string }
+interface Listing { items: Item[]; nextCursor?: string }
 
 const MAX_PAGES = 10
 
@@ -14,7 +14,7 @@ function useItems(path: string): Item[] {
     let cursor: string | undefined
     for (let count = 0; count < MAX_PAGES; count++) {
       const page = await unwrap<Listing>(gateway.GET(path as never, { params: { query: { limit: 500, cursor } }, signal } as never) as never)
-      items.push(...(page.items ?? page.data ?? []))
+      items.push(...page.items)
       cursor = page.nextCursor
       if (!cursor) break
     }
@@ -23,15 +23,10 @@ function useItems(path: string): Item[] {
   return useQuery({ queryKey: [path, 'choices'], queryFn, staleTime: 30_000 }).data ?? []
 }
 
-type ListPath = '/v1/tools' | '/v1/agents' | '/v1/guardrails' | '/v1/knowledge' | '/v1/secrets'
+type ListPath = '/v1/tools' | '/v1/agents' | '/v1/guardrails' | '/v1/knowledge' | '/v1/secrets' | '/v1/channels'
 
 export function useNameChoices(path: ListPath): Choice[] {
   return useItems(path).map(({ name = '', description }) => ({ value: name, description: description?.slice(0, 120) }))
-}
-
-/** Lists the providers' models and the routes. The gateway's own agents cannot be the model of an agent. */
-export function useModelChoices(): string[] {
-  return useItems('/v1/models').map(({ id = '' }) => id).filter((id) => id.includes('/') && !id.startsWith('agent/'))
 }
 
 export function useNamespaceChoices(): string[] {

@@ -4,7 +4,7 @@ import { usePages } from '../operate/usePages'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table } from '../ui/Table'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import { KnowledgeForm } from './KnowledgeForm'
 
 export default function KnowledgeListPage() {
@@ -20,7 +20,7 @@ export default function KnowledgeListPage() {
             { name: 'Documents', show: ({ documentCount }) => documentCount.toLocaleString('en') },
             { name: 'Passages', show: ({ passageCount }) => passageCount.toLocaleString('en') },
             { name: 'Problems', show: ({ failedCount }) => (failedCount > 0
-              ? <StatusBadge state="caution" word={`${count(failedCount, 'document')} not read`} small />
+              ? <StatusBadge state="caution" word={`${countOf(failedCount, 'document')} not read`} small />
               : <span className="quiet">None</span>) },
           ]} />
       </Card>

@@ -11,7 +11,7 @@ import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, Toolbar, type Column } from '../ui/Table'
 import { moment } from '../ui/time'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import css from './Knowledge.module.css'
 import { KnowledgeForm } from './KnowledgeForm'
 import { describeSources } from './sources'
@@ -28,11 +28,11 @@ export default function KnowledgePage() {
     <Page title={name} lead={`${describeSources(knowledge.sources)}. To let an agent search it, choose it in the agent’s form.`} actions={mayWrite && <>
       <DeleteDialog kind="knowledge" name={name} done={() => navigate({ to: '/knowledge' })}
         remove={() => unwrap(gateway.DELETE('/v1/knowledge/{name}', { params: { path: { name } } }))}>
-        <p>The knowledge base and its {count(knowledge.documents.length, 'document')} are deleted permanently.</p>
+        <p>The knowledge base and its {countOf(knowledge.documents.length, 'document')} are deleted permanently.</p>
       </DeleteDialog>
       <KnowledgeForm knowledge={knowledge} />
     </>}>
-      <Card title={knowledge.documents.length > 0 ? count(knowledge.documents.length, 'document') : 'Documents'}>
+      <Card title={knowledge.documents.length > 0 ? countOf(knowledge.documents.length, 'document') : 'Documents'}>
         {mayWrite && <Uploads key={name} knowledge={name} />}
         <Documents knowledge={knowledge} mayWrite={mayWrite} />
       </Card>
@@ -54,7 +54,7 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
     <Table label="Documents" rows={documents.slice(0, shown)} of={(document) => document.name} empty="There are no documents yet."
       more={documents.length > shown ? () => setShown(shown * 4) : undefined} columns={[
         { name: 'Document', show: (document) => document.name },
-        { name: 'Content', show: ({ passages, trouble }) => (trouble ? <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div> : count(passages, 'passage')) },
+        { name: 'Content', show: ({ passages, trouble }) => (trouble ? <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div> : countOf(passages, 'passage')) },
         { name: 'Last read', show: ({ readAt }) => moment(readAt) },
         ...(mayWrite ? [actions] : []),
       ]} />

@@ -4,7 +4,7 @@ import { DropZone, FileTrigger, isFileDropItem, type DropItem } from 'react-aria
 import { randomId } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { StatusBadge } from '../ui/StatusBadge'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import css from './Knowledge.module.css'
 import { uploadDocument } from './upload'
 
@@ -67,7 +67,9 @@ function UploadStatus({ name, state }: { name: string; state: UploadState }) {
   switch (state.phase) {
     case 'waiting': return <StatusBadge state="waits" word="Waiting" small />
     case 'sending': return state.share < 1 ? <progress aria-label={`Uploading ${name}`} value={state.share} /> : <StatusBadge state="running" word="Indexing" small />
-    case 'indexed': return <StatusBadge state="done" word={`Indexed ${count(state.passages, 'passage')}`} small />
+    case 'indexed': return state.passages === 0
+      ? <StatusBadge state="caution" word="No text was found" small />
+      : <StatusBadge state="done" word={`Indexed ${countOf(state.passages, 'passage')}`} small />
     case 'failed': return <div><StatusBadge state="failed" word="Failed" small /><p>{state.reason}</p></div>
   }
 }

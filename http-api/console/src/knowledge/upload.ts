@@ -17,6 +17,7 @@ export function uploadDocument(knowledge: string, file: File, onProgress: (share
     request.onload = () => {
       const body = (request.response ?? {}) as { passages?: number; trouble?: string; detail?: string }
       if (request.status === 200 && !body.trouble) resolve(body.passages ?? 0)
+      else if (request.status === 413) reject(new Error(`The file has ${(file.size / 2 ** 20).toFixed(1)} MiB, which is too large. ${body.detail ?? ''}`))
       else reject(new Error(body.trouble ?? body.detail ?? `The gateway responded with status ${request.status}.`))
     }
     request.onerror = () => reject(new Error('The upload was interrupted. The file may be unreadable, or larger than the gateway accepts.'))

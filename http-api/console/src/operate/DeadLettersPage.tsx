@@ -6,7 +6,7 @@ import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Raw } from '../ui/Value'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import { usePages } from './usePages'
 
 const KINDS = { event: 'Event for a run', start: 'Event that starts a run', notification: 'Approval notification' }
@@ -19,7 +19,7 @@ export default function DeadLettersPage() {
       {rows.length > 0 && <Card title="Dead letters">
         <Table label="Dead letters" rows={rows} of={({ id }) => id} more={more} empty="" columns={[
           { name: 'Type', show: ({ kind, body }) => <details><summary>{KINDS[kind]}</summary><Raw value={body} /></details> },
-          { name: 'Reason', show: ({ reason, attempts }) => <>{reason}<p className="quiet">{count(attempts, 'attempt')}</p></> },
+          { name: 'Reason', show: ({ reason, attempts }) => <>{reason}<p className="quiet">{countOf(attempts, 'attempt')}</p></> },
           { name: 'Run', show: ({ run }) => <Link to="/runs/$id" params={{ id: run }}>{run}</Link> },
           { name: 'Failed at', show: ({ at }) => moment(at) },
           { name: 'Actions', acts: true, show: ({ id }) => <Resend id={id} /> },

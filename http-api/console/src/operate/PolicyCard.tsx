@@ -8,7 +8,8 @@ import { SaveWarnings } from '../ui/Notice'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
-import { count, formatApprovers, joinWords } from '../workflow/names'
+import { countOf } from '../ui/quantities'
+import { formatApprovers, joinWords } from '../workflow/names'
 import { EFFECTS, savePolicy, ruleOf, useRuleFields, type Policy } from './rules'
 
 const INITIAL_ROWS = 10
@@ -62,7 +63,7 @@ function Shadow({ policy: { name, rules } }: { policy: Policy }) {
   const decided = (decision = '') => (decision in EFFECTS ? <StatusBadge small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
   return (
     <>
-      <h3>This policy would have changed {own.length || 'none'} of {count(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>
+      <h3>This policy would have changed {own.length || 'none'} of {countOf(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>
       {own.length > 0 && <Table label={`Calls that ${name} would have changed`} rows={own.slice(0, shown)} of={(call) => own.indexOf(call)} empty="" more={own.length > shown ? () => show(shown * 5) : undefined} columns={[
         { name: 'Call', show: ({ run, tool, at }) => <><Link to="/runs/$id" params={{ id: run }}>{tool}</Link><p className="quiet">{moment(at)}</p></> },
         { name: 'Arguments', show: (call) => <Value value={call.arguments} depth={2} /> },

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react'
+import { formatWarning } from './fieldError'
 import { Check, Stop, Warning } from './icons'
 import css from './Notice.module.css'
 
@@ -17,7 +18,7 @@ export function SaveWarnings({ saved }: { saved: unknown }) {
   return (
     <Notice>
       <p>{name ? <b>{name}</b> : 'The change'} was saved with warnings:</p>
-      <ul>{warnings.map(({ pointer, message }) => <li key={pointer + message}>{message}</li>)}</ul>
+      <ul>{warnings.map((warning) => <li key={warning.pointer + warning.message}>{formatWarning(warning)}</li>)}</ul>
     </Notice>
   )
 }

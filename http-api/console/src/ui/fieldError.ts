@@ -6,3 +6,9 @@ export function formatFieldError(label: string, { pointer, message }: { pointer:
   if (pointer.split('/').length > 2) return `${pointer}: ${message}`
   return PREDICATE.test(message) ? `The field “${label}” ${message.replace(/\.?$/, '.')}` : message
 }
+
+/** Completes a warning from a save to a sentence about the last named field in its pointer. */
+export function formatWarning({ pointer, message }: { pointer: string; message: string }): string {
+  const field = pointer.split('/').findLast((part) => !/^\d*$/.test(part))
+  return field ? formatFieldError(field, { pointer: '', message }) : message
+}

@@ -5,7 +5,7 @@ import { heading } from './names'
 import { value, type Block } from './tree'
 
 /** The kind of control that edits a field. */
-export type As = 'text' | 'long' | 'number' | 'time' | 'yes' | 'condition' | 'people' | 'values' | 'parts' | 'tool' | 'agent'
+export type As = 'text' | 'long' | 'number' | 'time' | 'yes' | 'condition' | 'people' | 'channels' | 'values' | 'parts' | 'tool' | 'agent'
 
 export interface Field {
   keys: Keys
@@ -36,7 +36,7 @@ const CALLS: Record<string, Field[]> = {
   agent: [field('with.agent', 'Agent', 'agent', wanted), field('with.message', 'Message', 'long', wanted), field('with.data', 'Data', 'parts'), field('with.session', 'Session', 'text', { hint: 'Messages in one session share their history' })],
   approval: [
     field('with.title', 'Title', 'long', wanted), field('with.approvers', 'Approvers', 'people', wanted), field('with.details', 'Details', 'values', wanted),
-    field('with.expires', 'Expires after', 'time', wanted), field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts'), field('with.notify', 'Notification channels', 'parts'),
+    field('with.expires', 'Expires after', 'time', wanted), field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts'), field('with.notify', 'Notification channels', 'channels'),
   ],
   http: [
     field('with.method', 'Method', 'text', { ...wanted, choices: { get: 'get', post: 'post', put: 'put', patch: 'patch', delete: 'delete', head: 'head' } }),

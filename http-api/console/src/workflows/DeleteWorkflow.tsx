@@ -2,7 +2,7 @@ import { useNavigate } from '@tanstack/react-router'
 import { ApiError, gateway, unwrap } from '../api/gateway'
 import { saveDraft } from '../editor/draft'
 import { DeleteDialog } from '../ui/DeleteDialog'
-import { count } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 
 /** Deletes a workflow with all its versions and this browser's draft. */
 export function DeleteWorkflow({ namespace, name }: { namespace: string; name: string }) {
@@ -25,7 +25,7 @@ async function deleteVersions(namespace: string, name: string) {
     try {
       await unwrap(gateway.DELETE('/v1/workflows/{namespace}/{name}/{version}', { params: { path: { namespace, name, version } } }))
     } catch (error) {
-      const progress = deleted > 0 ? ` Already deleted: ${count(deleted, 'older version')}.` : ''
+      const progress = deleted > 0 ? ` Already deleted: ${countOf(deleted, 'older version')}.` : ''
       throw new Error(`Version ${version} was not deleted. ${(error as Error).message}${progress}`, { cause: error })
     }
   }
