@@ -64,7 +64,13 @@ export const formJourneys = {
     await user.pick(page, 'Set values')
     await user.write(page, /^Note$/, '')
     await user.press(page, 'button', 'Insert a value into Note')
-    await user.press(page, 'menuitem', /Workflow input/)
+    await user.press(page, 'menuitem', /workflow input/)
+    await user.press(page, 'tab', 'Trigger')
+    for (const trigger of ['When a webhook is called', 'Only on request']) {
+      const checked = page.waitForResponse((response) => response.url().endsWith('/check') && response.request().postData().includes('hook') === trigger.includes('hook'))
+      await user.choose(page, 'Start the workflow', trigger)
+      assert.deepEqual((await (await checked).json()).faults, [], trigger)
+    }
     await user.fill(page, /^Publish …/, [], /^Publish$/)
     const run = await env.run(name, { order: '4711' })
     await env.request('POST', `/v1/approvals/${run.waitingFor[0].id}/decisions`, { decision: 'approve' })

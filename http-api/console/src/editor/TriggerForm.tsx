@@ -5,7 +5,7 @@ import { inputsOf } from '../workflow/inputs'
 import type { SectionEdit } from '../workflow/sections'
 import type { Workflow } from '../workflow/tree'
 import {
-  CRON_DAYS, formatCron, HOOK_SOURCE, parseCron, scheduleOf, senderOf, SENDERS, setFilter, setSchedule, setTrigger, triggerKind, TRIGGERS,
+  CRON_DAYS, formatCron, hookName, hookSource, parseCron, scheduleOf, senderOf, SENDERS, setFilter, setSchedule, setTrigger, triggerKind, TRIGGERS,
   type DailyTime, type EventFilter, type Sender, type TriggerKind,
 } from '../workflow/trigger'
 import { Choice, Time } from './Choice'
@@ -91,13 +91,13 @@ function EventFields({ filter, change }: { filter: EventFilter; change: Change }
 
 function WebhookFields({ filter, change }: { filter: EventFilter; change: Change }) {
   const sender = senderOf(filter)!
-  const name = sender === 'standard' ? filter.source!.slice(HOOK_SOURCE.length) : sender
+  const name = hookName(filter.source) ?? sender
   return (
     <>
       <Choice label="Sender" value={sender} choices={Object.fromEntries(Object.entries(SENDERS).map(([key, { label }]) => [key, label]))}
         save={(next) => change(setFilter({ type: '', source: '', ...SENDERS[next as Sender].filter }))} />
       {sender === 'standard' && (
-        <Field label="Webhook name" value={name} code save={(next) => next.trim() && change(setFilter({ source: HOOK_SOURCE + next.trim() }))} />
+        <Field label="Webhook name" value={name} code save={(next) => next.trim() && change(setFilter({ source: hookSource(next.trim()) }))} />
       )}
       <Field label="Event type" value={filter.type ?? ''} code hint={`${sender === 'standard' ? 'Leave empty to accept every type. ' : ''}${EVENT_INPUT}`}
         save={(type) => change(setFilter({ type: type.trim() }))} />

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'react'
+import { formatWarning } from '../ui/fieldError'
 import type { Finding } from '../workflow/check'
 import { every, type Workflow } from '../workflow/tree'
 import { validate, type ValidationError } from './calls'
@@ -19,5 +20,5 @@ export function useValidation(text: string, workflow: Workflow, worthwhile: bool
 export function toFinding({ main }: Workflow, pointer: string, message: string): Finding {
   const parts = pointer.split('/').slice(1).map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
   const around = [...every(main)].filter(({ path }) => path.every((part, i) => String(part) === parts[i])).at(-1)
-  return { message, path: around?.path ?? null, at: around?.nameAt ?? { from: 0, to: 0 } }
+  return { message: formatWarning({ pointer, message }), path: around?.path ?? null, at: around?.nameAt ?? { from: 0, to: 0 } }
 }

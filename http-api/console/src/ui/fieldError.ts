@@ -7,7 +7,7 @@ export function formatFieldError(label: string, { pointer, message }: { pointer:
   return PREDICATE.test(message) ? `The field “${label}” ${message.replace(/\.?$/, '.')}` : message
 }
 
-/** Completes a warning from a save to a sentence about the last named field in its pointer. */
+/** Completes one of the gateway's warnings or errors to a sentence about the last named field in its pointer. */
 export function formatWarning({ pointer, message }: { pointer: string; message: string }): string {
   const field = pointer.split('/').findLast((part) => !/^\d*$/.test(part))
   return field ? formatFieldError(field, { pointer: '', message }) : message

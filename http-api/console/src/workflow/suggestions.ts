@@ -20,8 +20,8 @@ const WORKFLOW_INPUT = '$workflow.input'
  */
 export function suggestions(input: Origin[], workflowInput: Origin[], sampled: Known[] = []): Suggestion[] {
   const declared = [
-    ...input.flatMap(({ step, schema }) => step === null && workflowInput.some((origin) => origin.schema === schema) ? [] : fieldsOf(schema, '.', `From ${step}`)),
-    ...workflowInput.flatMap(({ schema }) => fieldsOf(schema, WORKFLOW_INPUT, 'Workflow input')),
+    ...input.flatMap(({ step, schema }) => step === null && workflowInput.some((origin) => origin.schema === schema) ? [] : fieldsOf(schema, '.', `from ${step}`)),
+    ...workflowInput.flatMap(({ schema }) => fieldsOf(schema, WORKFLOW_INPUT, 'workflow input')),
   ]
   const isPossible = ({ path }: Known) => {
     const keys = /^(?:\.\w+)+/.exec(path)?.[0].slice(1).split('.')

@@ -11,11 +11,15 @@ export const TRIGGERS = {
 }
 export type TriggerKind = keyof typeof TRIGGERS
 
-export const HOOK_SOURCE = 'urn:signalbox:hook:'
+/** Returns the filter for the events of a standard webhook. Their source is a URN, which the DSL accepts only in an expression. */
+export const hookSource = (name: string) => `\${ . == ${JSON.stringify(`urn:signalbox:hook:${name}`)} }`
+
+/** Returns the name of the webhook that a source filter selects, if it is such a filter. */
+export const hookName = (source: unknown) => /^\$\{ \. == "urn:signalbox:hook:(.+)" \}$/.exec(String(source))?.[1]
 
 /** The senders of webhooks, each with the event filter that a new trigger starts with. */
 export const SENDERS = {
-  standard: { label: 'Any service (Standard Webhooks)', filter: { source: `${HOOK_SOURCE}shop` } },
+  standard: { label: 'Any service (Standard Webhooks)', filter: { source: hookSource('shop') } },
   github: { label: 'GitHub', filter: { type: 'com.github.pull_request.opened' } },
   slack: { label: 'Slack', filter: { type: 'com.slack.event.app_mention' } },
 }
@@ -46,7 +50,7 @@ export function triggerKind(schedule: Schedule): TriggerKind | null {
 }
 
 export function senderOf({ type, source }: EventFilter): Sender | null {
-  if (String(source).startsWith(HOOK_SOURCE)) return 'standard'
+  if (hookName(source)) return 'standard'
   return String(type).startsWith('com.github.') ? 'github' : String(type).startsWith('com.slack.') ? 'slack' : null
 }
 

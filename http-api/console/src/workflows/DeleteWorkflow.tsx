@@ -7,9 +7,9 @@ import { countOf } from '../ui/quantities'
 /** Deletes a workflow with all its versions and this browser's draft. */
 export function DeleteWorkflow({ namespace, name }: { namespace: string; name: string }) {
   const navigate = useNavigate()
-  const leave = async () => {
-    await navigate({ to: '/workflows' })
+  const leave = () => {
     saveDraft(namespace, name, null)
+    return navigate({ to: '/workflows' })
   }
   return (
     <DeleteDialog kind="workflow" name={`${namespace}/${name}`} remove={() => deleteVersions(namespace, name)} done={leave}>
