@@ -10,6 +10,7 @@ import { administrationJourneys } from './administration.mjs'
 import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { runJourneys } from './runs.mjs'
+import { toolJourneys } from './tools.mjs'
 import { browserPath, Environment } from './environment.mjs'
 
 describe('the console in a browser', { skip: browserPath ? false : 'Chromium was not found. Install it, or set SIGNALBOX_CHROMIUM to its path.' }, () => {
@@ -46,6 +47,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) go(`${title}, ${input.name}`, journey, input)
   if (long) return
 
+  for (const [title, journey] of Object.entries(toolJourneys)) go(title, journey, mouse)
   for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys, ...conversationJourneys })) go(title, journey, keyboard)
   for (const [title, journey] of Object.entries(formJourneys)) go(title, journey, mouse)
 })

@@ -29,6 +29,7 @@ export const pageJourneys = {
     const pages = {
       home: '/', approval: `/approvals/${payment}`, review: `/approvals/${id}`, run: `/runs/${run}`, failed: `/runs/${bad.id}`, compare: `/runs/${bad.id}/compare`, agent: `/agents/reviewer?session=${session}`, tool: '/tools/echo',
       workflow: review, text: `${review}?side=text`, try: `${review}?side=try`, versions: `${review}/versions`, start: `${review}/start`, new: '/workflows/new',
+      import: '/tools/-import', mcp: '/tools/-mcp',
       ...await crewPages(env),
       ...await conversationPages(env),
       ...await formPages(env),

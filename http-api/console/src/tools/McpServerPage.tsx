@@ -1,0 +1,114 @@
+import { useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
+import { useNavigate, useParams } from '@tanstack/react-router'
+import { useState, type ReactNode } from 'react'
+import { Label, TextArea, TextField } from 'react-aria-components'
+import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { Button, ButtonLink } from '../ui/Button'
+import { MoreFields } from '../ui/DialogForm'
+import { parseName } from '../ui/formValues'
+import { Notice } from '../ui/Notice'
+import { Page } from '../ui/Shell'
+import { Card } from '../ui/Table'
+import { CheckInput, TextInput } from '../ui/TextInput'
+import { Failure, SecretInput, SelectInput } from './fields'
+import { definitionFrom, draftOf, serverDefinition, type McpDraft, type Pair } from './mcpDraft'
+import css from './Tools.module.css'
+import { RISKS } from './toolSources'
+
+const TRANSPORTS = { http: 'A URL (Streamable HTTP)', stdio: 'A program on the gateway (stdio)' }
+const SCHEMES = { '': 'None', bearer: 'Bearer token', basic: 'Basic authentication', digest: 'Digest authentication', oauth2: 'OAuth 2', oidc: 'OpenID Connect' }
+const OAUTH_HINT = 'The secret is a JSON object with authority, grant and client.'
+
+export default function McpServerPage() {
+  const { name } = useParams({ strict: false }) as { name?: string }
+  return name === undefined ? <ServerForm /> : <StoredServer key={name} name={name} />
+}
+
+function StoredServer({ name }: { name: string }) {
+  const server = useSuspenseQuery({ ...read('/v1/mcp-servers/{name}', { path: { name } }), gcTime: 0 }).data
+  return <ServerForm stored={serverDefinition(server)} />
+}
+
+function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
+  const go = useNavigate()
+  const cache = useQueryClient()
+  const [draft, setDraft] = useState(() => draftOf(stored))
+  const set = <K extends keyof McpDraft>(key: K) => (value: McpDraft[K]) => setDraft((now) => ({ ...now, [key]: value }))
+  const save = useMutation({
+    async mutationFn() {
+      const name = parseName('Name', draft.name)
+      if (!stored && (await unwrap(gateway.GET('/v1/mcp-servers'))).items.some((server) => server.name === name)) {
+        throw new Error(`An MCP server named “${name}” already exists. Choose another name, or edit that server.`)
+      }
+      return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params: { path: { name } }, body: definitionFrom(draft, stored) }))
+    },
+    onSuccess: () => cache.invalidateQueries().then(() => go({ to: '/tools' })),
+  })
+  const isHttp = draft.transport === 'http'
+  const noun = isHttp ? 'Header' : 'Variable'
+  return (
+    <Page title={stored ? `Edit ${stored.name}` : 'Add an MCP server'} lead="The server’s tools become tools of the gateway, with its policies, approvals and audit log.">
+      <Card title="Server">
+        <form className={css.form} onSubmit={(event) => { event.preventDefault(); save.mutate() }}>
+          {!stored && <TextInput label="Name" value={draft.name} onChange={set('name')} hint="Use lowercase letters, digits and hyphens. The names of its tools begin with it." />}
+          <TextInput label="Description" optional value={draft.description} onChange={set('description')} />
+          <SelectInput label="Connect to" value={draft.transport} options={TRANSPORTS} onChange={set('transport')} />
+          {isHttp ? (
+            <>
+              <TextInput label="URL" value={draft.url} onChange={set('url')} placeholder="https://mcp.example.com/mcp" />
+              <SelectInput label="Authentication" value={draft.scheme} options={SCHEMES} onChange={set('scheme')} hint="For an API key in a header, add the header below." />
+              {draft.scheme !== '' && (
+                <SecretInput value={draft.secret} onChange={set('secret')} isLogin={['basic', 'digest'].includes(draft.scheme)}
+                  hint={['oauth2', 'oidc'].includes(draft.scheme) ? OAUTH_HINT : undefined} />
+              )}
+            </>
+          ) : (
+            <>
+              <Notice>The gateway starts a program only if its operator has set <code className={css.prose}>signalbox.agents.tools.mcp.stdio.enabled</code> to true.</Notice>
+              <TextInput label="Command" value={draft.command} onChange={set('command')} placeholder="npx" />
+              <TextField value={draft.args} onChange={set('args')}><Label>Arguments <span>one per line</span></Label><TextArea rows={3} spellCheck={false} /></TextField>
+            </>
+          )}
+          <Pairs title={`${noun}s from secrets`} noun={noun} add={`Add ${noun.toLowerCase()} from a secret`} pairs={draft.secrets} onChange={set('secrets')}
+            input={(value, change) => <SecretInput value={value} onChange={change} />} />
+          <MoreFields title="More settings" open={stored && draftOf(stored).values.length > 0}>
+            <Pairs title={`Other ${noun.toLowerCase()}s`} noun={noun} add={`Add ${noun.toLowerCase()}`} pairs={draft.values} onChange={set('values')}
+              input={(value, change) => <TextInput label="Value" value={value} onChange={change} />} />
+            <SelectInput label="Risk of its tools" value={draft.risk} options={RISKS} onChange={set('risk')} />
+            <CheckInput checked={draft.trustAnnotations} onChange={set('trustAnnotations')}>Trust the risk that the server declares for each tool instead</CheckInput>
+          </MoreFields>
+          <Failure error={save.error} />
+          <div className={css.buttons}>
+            <Button type="submit" look="main" isPending={save.isPending}>{stored ? 'Save' : 'Add server'}</Button>
+            <ButtonLink look="quiet" href="/tools">Cancel</ButtonLink>
+          </div>
+        </form>
+      </Card>
+    </Page>
+  )
+}
+
+interface PairsProps {
+  title: string
+  noun: string
+  add: string
+  pairs: Pair[]
+  onChange: (pairs: Pair[]) => void
+  input: (value: string, change: (value: string) => void) => ReactNode
+}
+
+function Pairs({ title, noun, add, pairs, onChange, input }: PairsProps) {
+  return (
+    <fieldset>
+      <legend>{title}</legend>
+      {pairs.map(([name, value], index) => (
+        <div key={index} className={css.pair}>
+          <TextInput label={noun} value={name} onChange={(next) => onChange(pairs.with(index, [next, value]))} />
+          {input(value, (next) => onChange(pairs.with(index, [name, next])))}
+          <Button look="quiet" aria-label={`Remove ${name}`} onPress={() => onChange(pairs.toSpliced(index, 1))}>Remove</Button>
+        </div>
+      ))}
+      <div><Button onPress={() => onChange([...pairs, ['', '']])}>{add}</Button></div>
+    </fieldset>
+  )
+}

@@ -1,0 +1,67 @@
+import { useNavigate } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { requireNew } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { DialogForm, FieldRow } from '../ui/DialogForm'
+import { editable, FormDialog, json } from '../ui/Form'
+import { parseName } from '../ui/formValues'
+import { TextInput } from '../ui/TextInput'
+import { SecretInput, SelectInput } from './fields'
+import type { Risk, Tool } from './toolSources'
+
+const METHOD_RISKS: Record<string, Risk> = { GET: 'read', POST: 'write', PUT: 'write', PATCH: 'write', DELETE: 'destructive' }
+const METHODS = Object.fromEntries(Object.keys(METHOD_RISKS).map((method) => [method, method]))
+export const SCHEMES = { bearer: 'Bearer token', basic: 'Basic authentication', header: 'API key in a header', query: 'API key in the query' }
+export const needsKeyName = (scheme: string): boolean => scheme === 'header' || scheme === 'query'
+
+const saveTool = (name: string, body: unknown) =>
+  unwrap(gateway.PUT('/v1/tools/{name}', { params: { path: { name } }, body: body as Schemas['ToolDefinition'] }))
+
+/** Creates a tool for one HTTP request. Each placeholder in its URL becomes a required argument. */
+export function HttpToolForm() {
+  const go = useNavigate()
+  const [form, setForm] = useState({ name: '', description: '', method: 'GET', url: '', secret: '', scheme: 'bearer', keyName: '' })
+  const set = (key: keyof typeof form) => (value: string) => setForm({ ...form, [key]: value })
+  const { description, method, url, secret, scheme, keyName } = form
+  const maySendSecrets = usePermissions()('admin:tool:write')
+
+  async function save() {
+    const name = parseName('Name', form.name)
+    await requireNew('/v1/tools', 'tool', name)
+    const required = [...new Set(Array.from(url.matchAll(/\{([\w.-]+)\}/g), ([, argument]) => argument!))]
+    const parameters = { type: 'object', required, properties: Object.fromEntries(required.map((argument) => [argument, { type: 'string' }])) }
+    const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
+    return saveTool(name, { kind: 'http', description, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential } })
+  }
+
+  return (
+    <DialogForm title="New HTTP tool" send={save} done={({ name }) => void go({ to: '/tools/$name', params: { name } })}>
+      <FieldRow>
+        <TextInput label="Name" value={form.name} onChange={set('name')} />
+        <SelectInput label="Method" value={method} options={METHODS} onChange={set('method')} />
+      </FieldRow>
+      <TextInput label="Description" value={description} onChange={set('description')} hint="A model reads this to decide when to call the tool." />
+      <TextInput label="URL" value={url} onChange={set('url')} placeholder="https://api.example.com/orders/{id}"
+        hint="Each {name} becomes an argument. Other arguments go into the query or the JSON body." />
+      {maySendSecrets && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}
+      {secret !== '' && <SelectInput label="Send it as" value={scheme} options={SCHEMES} onChange={set('scheme')} />}
+      {secret !== '' && needsKeyName(scheme) && <TextInput label="Header or parameter" value={keyName} onChange={set('keyName')} />}
+    </DialogForm>
+  )
+}
+
+const EXAMPLE = {
+  kind: 'sql', description: 'Looks up an order', risk: 'read', parameters: { type: 'object', properties: { id: { type: 'string' } } },
+  config: { datasource: 'shop', query: 'select * from orders where id = :id' },
+}
+
+/** Edits every field of an HTTP, SQL or A2A tool as JSON. */
+export function ToolJsonDialog({ tool }: { tool?: Tool }) {
+  const definition = { name: 'definition', needed: true, lines: 16, value: editable(tool ?? EXAMPLE) }
+  return (
+    <FormDialog button={tool ? 'Edit definition …' : 'Define with JSON …'} title={tool ? `Edit ${tool.name}` : 'New tool'} act="Save"
+      fields={tool ? [definition] : [{ name: 'name', needed: true }, definition]}
+      send={async (filled) => saveTool(tool?.name ?? filled.name!, json(filled.definition!))} />
+  )
+}

@@ -1,0 +1,103 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useNavigate } from '@tanstack/react-router'
+import { useState, type ReactNode } from 'react'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { fetchAll } from '../api/lists'
+import { Button, ButtonLink } from '../ui/Button'
+import { parseName } from '../ui/formValues'
+import { Notice, SaveWarnings } from '../ui/Notice'
+import { Card } from '../ui/Table'
+import { TextInput } from '../ui/TextInput'
+import { ApproversInput, Failure, SecretInput } from './fields'
+import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
+import { SCHEMES } from './OwnToolForms'
+import css from './Tools.module.css'
+import { countOf } from './toolSources'
+
+type Service = Schemas['OpenApiService']
+
+/** An uploaded document or its address. With neither, a stored service keeps its pinned document. */
+export interface DocumentSource { document?: string; url?: string }
+
+interface ServiceFormProps {
+  stored: Service | undefined
+  preview: Schemas['OpenApiPreview']
+  source: DocumentSource
+  scheme: Pick<Service, 'scheme' | 'keyName'>
+  /** The fields that choose the scheme. */
+  children: ReactNode
+}
+
+const suggestName = (title: string): string => title.toLowerCase().match(/[a-z0-9]+/g)?.slice(0, 2).join('-').slice(0, 40) ?? ''
+
+/** Chooses the operations of a previewed document, and saves the service with exactly that document. */
+export function ServiceForm({ stored, preview, source, scheme, children }: ServiceFormProps) {
+  const go = useNavigate()
+  const cache = useQueryClient()
+  const storedApprovers = (id: string): string[] => stored?.tools?.[id]?.approvers ?? []
+  const [selection, setSelection] = useState<Selection>(() => {
+    const chosen = preview.operations.filter((it) => it.chosen && !it.unsupported).map(({ id }) => id)
+    return { chosen, guarded: chosen.filter((id) => storedApprovers(id).length > 0) }
+  })
+  const [form, setForm] = useState({
+    name: stored?.name ?? suggestName(preview.title), baseUrl: preview.baseUrl ?? '', secret: stored?.secret ?? '', approvers: ['role:admin'],
+  })
+  const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm((now) => ({ ...now, [key]: value }))
+  const chosen = preview.operations.filter(({ id }) => selection.chosen.includes(id))
+  const security = chosen.find((it) => it.security)?.security
+  const needsApprovers = chosen.some(({ id }) => selection.guarded.includes(id) && storedApprovers(id).length === 0)
+
+  function overrides(): Service['tools'] {
+    return Object.fromEntries(chosen.flatMap(({ id }) => {
+      const rule = stored?.tools?.[id]
+      if (!selection.guarded.includes(id)) return rule ? [[id, { ...rule, approvers: [], approval: undefined }]] : []
+      return [[id, { ...rule, approvers: storedApprovers(id).length > 0 ? storedApprovers(id) : form.approvers }]]
+    }))
+  }
+
+  const save = useMutation({
+    async mutationFn() {
+      const name = parseName('Name', form.name)
+      if (chosen.length === 0) throw new Error('Choose at least one operation.')
+      if (needsApprovers && form.approvers.length === 0) throw new Error('Choose at least one approver.')
+      if (!stored && (await fetchAll<Service>('/v1/openapi-services')).some((service) => service.name === name)) {
+        throw new Error(`A service named “${name}” already exists. Choose another name, or update that service.`)
+      }
+      const body = {
+        description: stored?.description, prefix: stored?.prefix, timeout: stored?.timeout,
+        ...source, documentDigest: preview.documentDigest, baseUrl: form.baseUrl.trim(),
+        operations: chosen.map(({ id }) => id), tools: overrides(),
+        ...(form.secret !== '' && { secret: form.secret, ...scheme }),
+      }
+      return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params: { path: { name } }, body }))
+    },
+    async onSuccess(saved) {
+      await cache.invalidateQueries()
+      if (!(saved as { warnings?: unknown[] }).warnings?.length) await go({ to: '/tools' })
+    },
+  })
+
+  return (
+    <>
+      {stored && preview.changes && <DocumentChanges changes={preview.changes} inUse={stored.operations ?? []} />}
+      <OperationChooser preview={preview} selection={selection} onChange={setSelection} />
+      <Card title="Service">
+        <form className={css.form} onSubmit={(event) => { event.preventDefault(); save.mutate() }}>
+          {!stored && <TextInput label="Name" value={form.name} onChange={set('name')} hint="The names of its tools begin with this name." />}
+          <TextInput label="Base URL" value={form.baseUrl} onChange={set('baseUrl')} placeholder="https://api.example.com/v1"
+            hint={preview.serverUrl && preview.serverUrl !== form.baseUrl ? `The document names ${preview.serverUrl}.` : 'Calls and the secret go only to this address.'} />
+          <SecretInput optional value={form.secret} onChange={set('secret')} isLogin={(scheme.scheme ?? security?.scheme) === 'basic'} />
+          {security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
+          {form.secret !== '' && children}
+          {needsApprovers && <ApproversInput values={form.approvers} onChange={set('approvers')} />}
+          <Failure error={save.error} />
+          <SaveWarnings saved={save.data} />
+          <div className={css.buttons}>
+            <Button type="submit" look="main" isPending={save.isPending}>{stored ? 'Save' : `Import ${countOf(chosen.length, 'tool')}`}</Button>
+            <ButtonLink look="quiet" href="/tools">{save.isSuccess ? 'Show the tools' : 'Cancel'}</ButtonLink>
+          </div>
+        </form>
+      </Card>
+    </>
+  )
+}

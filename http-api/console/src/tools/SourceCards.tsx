@@ -1,0 +1,86 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../ui/ActionDialog'
+import { ButtonLink } from '../ui/Button'
+import { DeleteDialog } from '../ui/DeleteDialog'
+import { Notice } from '../ui/Notice'
+import { StatusBadge } from '../ui/StatusBadge'
+import { Card } from '../ui/Table'
+import { Raw } from '../ui/Value'
+import css from './Tools.module.css'
+import { countOf, type Tool } from './toolSources'
+import { ToolTable } from './ToolTable'
+
+/** An imported OpenAPI service and its tools. */
+export function ServiceCard({ service, tools }: { service: Schemas['OpenApiService']; tools: Tool[] }) {
+  const { name, baseUrl, operations = [] } = service
+  const actions = usePermissions()('admin:openapi-service:write') && (
+    <>
+      <ButtonLink href={`/tools/-import/${name}`}>Update</ButtonLink>
+      <DeleteDialog kind="openapi-service" name={name} remove={() => unwrap(gateway.DELETE('/v1/openapi-services/{name}', { params: { path: { name } } }))}>
+        <p>This also deletes its {countOf(operations.length, 'tool')}.</p>
+      </DeleteDialog>
+    </>
+  )
+  return (
+    <Card title={name} lead={<span className={css.prose}>OpenAPI service at {baseUrl}</span>} actions={actions}>
+      <ToolTable label={`Tools of ${name}`} tools={tools} empty="This service has no tools." />
+    </Card>
+  )
+}
+
+const HEALTH = {
+  up: { state: 'done', word: 'Connected' },
+  down: { state: 'failed', word: 'Not connected' },
+  unknown: { state: 'ahead', word: 'Connecting' },
+} as const
+
+/** An MCP server, its connection status and its tools. */
+export function ServerCard({ server, tools }: { server: Schemas['McpServer']; tools: Tool[] }) {
+  const { name, health, trouble, changes } = server
+  const may = usePermissions()
+  const actions = (
+    <>
+      {changes.length > 0 && may('admin:mcp-server:accept') && <ReviewChanges server={server} />}
+      {may('admin:mcp-server:write') && (
+        <>
+          <ButtonLink href={`/tools/-mcp/${name}`}>Edit</ButtonLink>
+          <DeleteDialog kind="mcp-server" name={name} remove={() => unwrap(gateway.DELETE('/v1/mcp-servers/{name}', { params: { path: { name } } }))}>
+            <p>This also deletes its tools.</p>
+          </DeleteDialog>
+        </>
+      )}
+    </>
+  )
+  return (
+    <Card title={name} lead={<>MCP server <StatusBadge small {...HEALTH[health]} /></>} actions={actions}>
+      {trouble && health === 'down' && <Notice tone="failure"><span className={css.prose}>{trouble}</span></Notice>}
+      {changes.length > 0 && <Notice>The server has changed {countOf(changes.length, 'item')}. They are blocked until an administrator accepts them.</Notice>}
+      <ToolTable label={`Tools of ${name}`} tools={tools} empty={health === 'up' ? 'This server offers no tools.' : 'Its tools appear when the gateway has connected.'} />
+    </Card>
+  )
+}
+
+function ReviewChanges({ server: { name, changes } }: { server: Schemas['McpServer'] }) {
+  const cache = useQueryClient()
+  // Only the listed items are accepted, so that an item that arrives later stays blocked.
+  const body = { items: changes.map(({ item = '' }) => item) }
+  const accept = useMutation({
+    mutationFn: () => unwrap(gateway.POST('/v1/mcp-servers/{name}/accept', { params: { path: { name } }, body })),
+    onSettled: () => cache.invalidateQueries(),
+  })
+  return (
+    <ActionDialog button="Review changes …" look="main" title={`Accept the changes of ${name}?`} act="Accept" run={accept}>
+      <div className={css.changes}>
+        {changes.map(({ item, kind, accepted, offered }) => (
+          <details key={item} open={changes.length === 1}>
+            <summary><b>{item}</b> was {kind}</summary>
+            {accepted !== undefined && <><p className="quiet">Before</p><Raw value={accepted} /></>}
+            {offered !== undefined && <><p className="quiet">Now</p><Raw value={offered} /></>}
+          </details>
+        ))}
+      </div>
+    </ActionDialog>
+  )
+}

@@ -1,0 +1,113 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { useNavigate, useParams } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { useList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { DeleteDialog } from '../ui/DeleteDialog'
+import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { parseAmount } from '../ui/formValues'
+import { Notice, SaveWarnings } from '../ui/Notice'
+import { Page } from '../ui/Shell'
+import { Card } from '../ui/Table'
+import { CheckInput, TextInput } from '../ui/TextInput'
+import { Fields, Raw } from '../ui/Value'
+import { formatApprovers } from '../workflow/names'
+import { ApproversInput, SelectInput } from './fields'
+import { ToolJsonDialog } from './OwnToolForms'
+import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
+import css from './Tools.module.css'
+import { countOf, RISKS, sourceOf, type Tool } from './toolSources'
+import { TryTool } from './TryTool'
+
+const OUTCOMES = { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }
+const SOURCES = { own: 'Defined by you', builtin: 'Built in', openapi: 'OpenAPI service', mcp: 'MCP server' }
+
+/** The gateway writes a timeout, which is at most an hour, in hours, minutes and seconds. */
+function secondsOf(timeout: string): number {
+  const [, hours = 0, minutes = 0, seconds = 0] = /^PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?$/.exec(timeout) ?? []
+  return 3600 * Number(hours) + 60 * Number(minutes) + Number(seconds)
+}
+
+export default function ToolPage() {
+  const { name } = useParams({ strict: false }) as { name: string }
+  const go = useNavigate()
+  const params = { path: { name } }
+  const tool = useSuspenseQuery(read('/v1/tools/{name}', params)).data
+  const may = usePermissions()
+  const approvers = approversOf(tool, useList('/v1/policies', 'admin:policy:read'))
+  const [saved, setSaved] = useState<unknown>()
+  const source = sourceOf(tool)
+  const { method, path, url } = tool.config as Record<string, string | undefined>
+  const actions = may(permissionFor(tool)) && (
+    <>
+      {source.kind === 'own' && (
+        <>
+          <DeleteDialog kind="tool" name={name} remove={() => unwrap(gateway.DELETE('/v1/tools/{name}', { params }))} done={() => go({ to: '/tools' })} />
+          <ToolJsonDialog tool={tool} />
+        </>
+      )}
+      {hasOwnRules(tool) && <DialogButton button="Edit …" look="plain"><SettingsForm tool={tool} /></DialogButton>}
+      <DialogButton button={approvers.length > 0 ? 'Change approval …' : 'Require approval …'} look="plain">
+        <ApprovalForm tool={tool} current={approvers} done={setSaved} />
+      </DialogButton>
+    </>
+  )
+  return (
+    <Page title={<span className={css.prose}>{name}</span>} lead={<span className={css.prose}>{tool.description}</span>} actions={actions}>
+      <SaveWarnings saved={saved} />
+      {tool.missingCredentials && <Notice>This tool has no credentials. {tool.missingCredentials}</Notice>}
+      {tool.health?.circuit === 'open' && <Notice tone="failure">Calls are paused, because the last ones failed. The gateway tries again shortly.</Notice>}
+      <Card title="Overview">
+        <Fields value={{
+          source: `${SOURCES[source.kind]} ${source.name}`,
+          ...(method && { request: `${method.toUpperCase()} ${path ?? url}` }),
+          risk: RISKS[tool.risk],
+          approval: approvers.length > 0 ? `Every call waits for ${formatApprovers(approvers)}` : 'Only if a policy requires it',
+          ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome],
+          timeout: countOf(secondsOf(tool.timeout), 'second'),
+        }} />
+      </Card>
+      {may(`tool:${name}:call`) && <TryTool key={name} tool={tool} />}
+      <Card title="Definition">
+        <div className={css.changes}>
+          <details><summary>Schema of the arguments</summary><Raw value={tool.parameters} /></details>
+          <details><summary>Configuration</summary><Raw value={tool.config} /></details>
+        </div>
+      </Card>
+    </Page>
+  )
+}
+
+function ApprovalForm({ tool, current, done }: { tool: Tool; current: string[]; done: (saved: unknown) => void }) {
+  const [isRequired, setRequired] = useState(true)
+  const [approvers, setApprovers] = useState(current)
+  function save() {
+    if (isRequired && approvers.length === 0) throw new Error('Choose at least one approver.')
+    return saveRules(tool, { approvers: isRequired ? approvers : [] })
+  }
+  return (
+    <DialogForm title={`Approval for ${tool.name}`} send={save} done={done}>
+      {current.length > 0
+        ? <CheckInput checked={isRequired} onChange={setRequired}>Every call waits for an approval</CheckInput>
+        : <p>Every call will wait until an approver has decided.</p>}
+      {isRequired && <ApproversInput values={approvers} onChange={setApprovers} />}
+    </DialogForm>
+  )
+}
+
+function SettingsForm({ tool }: { tool: Tool }) {
+  const [risk, setRisk] = useState(tool.risk)
+  const [seconds, setSeconds] = useState(String(secondsOf(tool.timeout)))
+  function save() {
+    // An unchanged value is not stored, so that the tool keeps following its service or server.
+    const timeout = parseAmount('Timeout in seconds', seconds) ?? 0
+    return saveRules(tool, { ...(risk !== tool.risk && { risk }), ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }) })
+  }
+  return (
+    <DialogForm title={`Edit ${tool.name}`} send={save}>
+      <SelectInput label="Risk" value={risk} options={RISKS} onChange={setRisk} hint="Choose “Read-only” only if a call changes nothing and may be repeated." />
+      <TextInput label="Timeout in seconds" kind="number" value={seconds} onChange={setSeconds} />
+    </DialogForm>
+  )
+}

@@ -1,0 +1,79 @@
+import { useId, useState, type ReactNode } from 'react'
+import { ApiError, gateway, unwrap } from '../api/gateway'
+import { requireNew, useList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { parseName } from '../ui/formValues'
+import { MultiPicker, Picker } from '../ui/Picker'
+import { TextInput } from '../ui/TextInput'
+import css from './Tools.module.css'
+
+interface SelectProps<T> { label: string; value: T; options: Record<string, string>; onChange: (value: T) => void; hint?: ReactNode }
+
+/** Chooses one of a few fixed options. */
+export function SelectInput<T extends string>({ label, value, options, onChange, hint }: SelectProps<T>) {
+  const id = useId()
+  return (
+    <div>
+      <label htmlFor={id}>{label}</label>
+      <select id={id} value={value} onChange={({ target }) => onChange(target.value as T)}>
+        {Object.entries(options).map(([key, text]) => <option key={key} value={key}>{text}</option>)}
+      </select>
+      {hint && <p className="quiet">{hint}</p>}
+    </div>
+  )
+}
+
+interface SecretProps { label?: string; value: string; onChange: (name: string) => void; optional?: boolean; hint?: string; isLogin?: boolean }
+
+/** Chooses a stored secret, or creates one. With `isLogin`, a new secret consists of a user name and a password. */
+export function SecretInput({ label = 'Secret', value, onChange, optional, hint, isLogin = false }: SecretProps) {
+  const secrets = useList('/v1/secrets', 'admin:secret:read').map(({ name }) => name)
+  const may = usePermissions()
+  return (
+    <div className={css.secret}>
+      <Picker label={label} options={secrets} value={value} onChange={onChange} optional={optional} hint={hint} allowCustom
+        empty="There are no secrets yet. Select “New secret”." />
+      {may('admin:secret:write') && <DialogButton button="New secret …" look="plain"><NewSecret isLogin={isLogin} done={onChange} /></DialogButton>}
+    </div>
+  )
+}
+
+function NewSecret({ isLogin, done }: { isLogin: boolean; done: (name: string) => void }) {
+  const [form, setForm] = useState({ name: '', username: '', value: '' })
+  async function save(): Promise<string> {
+    const name = parseName('Secret name', form.name)
+    await requireNew('/v1/secrets', 'secret', name)
+    const value = isLogin ? JSON.stringify({ username: form.username, password: form.value }) : form.value
+    await unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }))
+    return name
+  }
+  return (
+    <DialogForm title="New secret" act="Save secret" send={save} done={done}>
+      <TextInput label="Secret name" value={form.name} onChange={(name) => setForm({ ...form, name })} />
+      {isLogin && <TextInput label="User name" value={form.username} onChange={(username) => setForm({ ...form, username })} />}
+      <TextInput label={isLogin ? 'Password' : 'Value'} kind="secret" value={form.value} onChange={(value) => setForm({ ...form, value })}
+        hint="The value is encrypted and is never shown again." />
+    </DialogForm>
+  )
+}
+
+/** Chooses the roles and users that may approve a call. */
+export function ApproversInput({ values, onChange }: { values: string[]; onChange: (values: string[]) => void }) {
+  const keys = useList('/v1/keys', 'admin:key:read')
+  const defined = useList('/v1/roles', 'admin:role:read').map(({ name }) => name)
+  const roles = ['admin', ...defined, ...keys.flatMap((key) => key.roles ?? [])].map((role) => `role:${role}`)
+  const users = keys.map(({ principal }) => principal).filter((principal) => principal.startsWith('user:'))
+  return (
+    <MultiPicker label="Approvers" options={[...new Set([...roles, ...users])]} allowCustom values={values} onChange={onChange}
+      hint="Any one of them can approve a call. Type role:NAME or user:ID for others." />
+  )
+}
+
+/** Shows why a request failed, with each of the gateway's validation errors. */
+export function Failure({ error }: { error: Error | null }) {
+  if (!error) return null
+  const fields = error instanceof ApiError ? error.problem.errors ?? [] : []
+  const lines = fields.map(({ pointer, message }) => (/^[a-z]/.test(message) ? `${pointer.slice(1)}: ${message}` : message))
+  return <div role="alert" className={css.failure}>{(lines.length > 0 ? lines : [error.message]).map((line) => <p key={line}>{line}</p>)}</div>
+}
