@@ -79,7 +79,7 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
           </MoreFields>
           <Failure error={save.error} />
           <div className={css.buttons}>
-            <Button type="submit" look="main" isPending={save.isPending}>{stored ? 'Save' : 'Add server'}</Button>
+            <Button type="submit" look="main" isDisabled={save.isPending}>{stored ? 'Save' : 'Add server'}</Button>
             <ButtonLink look="quiet" href="/tools">Cancel</ButtonLink>
           </div>
         </form>

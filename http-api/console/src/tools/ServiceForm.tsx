@@ -93,7 +93,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
           <Failure error={save.error} />
           <SaveWarnings saved={save.data} />
           <div className={css.buttons}>
-            <Button type="submit" look="main" isPending={save.isPending}>{stored ? 'Save' : `Import ${countOf(chosen.length, 'tool')}`}</Button>
+            <Button type="submit" look="main" isDisabled={save.isPending}>{stored ? 'Save' : `Import ${countOf(chosen.length, 'tool')}`}</Button>
             <ButtonLink look="quiet" href="/tools">{save.isSuccess ? 'Show the tools' : 'Cancel'}</ButtonLink>
           </div>
         </form>

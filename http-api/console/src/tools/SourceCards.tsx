@@ -54,7 +54,7 @@ export function ServerCard({ server, tools }: { server: Schemas['McpServer']; to
     </>
   )
   return (
-    <Card title={name} lead={<>MCP server <StatusBadge small {...HEALTH[health]} /></>} actions={actions}>
+    <Card title={name} lead={<span className={css.buttons}>MCP server <StatusBadge small {...HEALTH[health]} /></span>} actions={actions}>
       {trouble && health === 'down' && <Notice tone="failure"><span className={css.prose}>{trouble}</span></Notice>}
       {changes.length > 0 && <Notice>The server has changed {countOf(changes.length, 'item')}. They are blocked until an administrator accepts them.</Notice>}
       <ToolTable label={`Tools of ${name}`} tools={tools} empty={health === 'up' ? 'This server offers no tools.' : 'Its tools appear when the gateway has connected.'} />

@@ -27,10 +27,10 @@ export default function ToolsPage() {
     queryFn: ({ signal }) => fetchAll<Schemas['OpenApiService']>('/v1/openapi-services', {}, signal),
   }).data ?? []
   const servers = useQuery({ ...read('/v1/mcp-servers'), enabled: may('mcp-server:read'), refetchInterval: POLL_MS }).data?.items ?? []
-  // A server's tools appear when it connects, so the list is read again until each server has some.
+  // A server's tools appear when it connects, so the list is read again until each reachable server has some.
   const all = useSuspenseQuery({
     ...wholeList('/v1/tools'),
-    refetchInterval: ({ state }) => servers.some(({ name }) => !state.data?.some((tool) => sourceOf(tool).name === name)) && POLL_MS,
+    refetchInterval: ({ state }) => servers.some(({ name, health }) => health !== 'down' && !state.data?.some((tool) => sourceOf(tool).name === name)) && POLL_MS,
   }).data
   const found = findTools(all, search, order).filter((tool) => only === '' || sourceOf(tool).kind === only)
   const toolsOf = (kind: Source['kind'], name = '') => found.filter((tool) => sourceOf(tool).kind === kind && sourceOf(tool).name === name)

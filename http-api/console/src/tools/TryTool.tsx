@@ -27,7 +27,7 @@ export function TryTool({ tool }: { tool: Tool }) {
     <Card title="Try it" lead={`This is a real call, and policies and approvals apply to it. Its risk is “${RISKS[tool.risk]}”.`}>
       <form className={`${lists.form} ${css.bare}`} onSubmit={(event) => { event.preventDefault(); call.mutate() }}>
         <SchemaField schema={schema} root={schema} label={shape(schema) === 'group' ? '' : 'Arguments'} value={values} change={setValues} />
-        <div className={css.buttons}><Button type="submit" look="main" isPending={call.isPending}>Call tool</Button></div>
+        <div className={css.buttons}><Button type="submit" look="main" isDisabled={call.isPending}>Call tool</Button></div>
       </form>
       <Failure error={call.error} />
       {call.data && ('waitingFor' in call.data ? <PendingCall pending={call.data} /> : <Result run={call.data.run} result={call.data.result} />)}

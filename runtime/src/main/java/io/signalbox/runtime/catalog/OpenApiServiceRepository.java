@@ -1,7 +1,6 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -16,6 +15,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,27 +36,23 @@ final class OpenApiServiceRepository {
     Set<String> stale = toolNames(connection, it.tenant(), it.name());
     List<String> names = it.tools().stream().map(ToolDefinition::name).sorted().toList();
     // All tools are locked before the first write locks the tenant's revision.
-    for (String name : new TreeSet<>(Stream.concat(names.stream(), stale.stream()).toList())) {
-      ResourceRepository.lock(connection, it.tenant(), "tool", "", name);
-    }
+    ToolBatchWriter tools = new ToolBatchWriter(connection, it.tenant());
+    tools.lock(Stream.concat(names.stream(), stale.stream()).toList());
+    Map<String, CatalogResource> latest = tools.findLatest(names);
     for (String name : names) {
       if (!stale.contains(name)
           && (builtins.contains(name)
               || InternalTools.find(name).isPresent()
-              || findTool(connection, it.tenant(), name).isPresent())) {
+              || latest.containsKey(name))) {
         return new CatalogReply.Refused(
             new Refusal.Conflict(
                 "Another tool is already called %s. Give the service another name or prefix."
                     .formatted(name)));
       }
     }
-    for (ToolDefinition tool : it.tools()) {
-      ResourceRepository.put(connection, it.tenant(), "tool", tool.name(), Json.tree(tool));
-      stale.remove(tool.name());
-    }
-    for (String name : stale) {
-      ResourceRepository.delete(connection, it.tenant(), "tool", name);
-    }
+    tools.put(it.tools(), latest);
+    names.forEach(stale::remove);
+    tools.delete(stale);
     ResourceRows.update(
         connection,
         "insert into openapi_document (tenant, service, document) values (?, ?, ?)"
@@ -101,13 +97,10 @@ final class OpenApiServiceRepository {
   private static CatalogReply delete(Connection connection, String tenant, String name)
       throws SQLException {
     ResourceRepository.lock(connection, tenant, OpenApiService.KIND, "", name);
-    Set<String> tools = toolNames(connection, tenant, name);
-    for (String tool : tools) {
-      ResourceRepository.lock(connection, tenant, "tool", "", tool);
-    }
-    for (String tool : tools) {
-      ResourceRepository.delete(connection, tenant, "tool", tool);
-    }
+    Set<String> names = toolNames(connection, tenant, name);
+    ToolBatchWriter tools = new ToolBatchWriter(connection, tenant);
+    tools.lock(names);
+    tools.delete(names);
     ResourceRows.update(
         connection, "delete from openapi_document where tenant = ? and service = ?", tenant, name);
     return ResourceRepository.delete(connection, tenant, OpenApiService.KIND, name);
@@ -119,7 +112,7 @@ final class OpenApiServiceRepository {
       throws SQLException {
     ResourceRepository.lock(connection, tenant, "tool", "", tool);
     Optional<String> service =
-        findTool(connection, tenant, tool)
+        ResourceRepository.findLatest(connection, tenant, "tool", "", tool)
             .filter(it -> it.body().path("kind").asText().equals(OpenApiService.TOOL_KIND))
             .map(it -> it.body().at("/config/service").asText());
     return service.isEmpty()
@@ -128,11 +121,6 @@ final class OpenApiServiceRepository {
             new Refusal.Conflict(
                 "The tool %s belongs to an OpenAPI service. Change it with PUT /v1/openapi-services/%s."
                     .formatted(tool, service.get())));
-  }
-
-  private static Optional<CatalogResource> findTool(
-      Connection connection, String tenant, String name) throws SQLException {
-    return ResourceRepository.findLatest(connection, tenant, "tool", "", name);
   }
 
   private static Set<String> toolNames(Connection connection, String tenant, String service)

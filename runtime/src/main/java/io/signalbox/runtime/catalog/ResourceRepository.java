@@ -252,7 +252,7 @@ final class ResourceRepository {
         String.join("|", tenant, kind, namespace, name));
   }
 
-  private static void incrementRevision(Connection connection, String tenant) throws SQLException {
+  static void incrementRevision(Connection connection, String tenant) throws SQLException {
     ResourceRows.update(
         connection,
         "insert into catalog_version (tenant, version) values (?, 1)"

@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.support.CallException;
@@ -93,7 +94,7 @@ final class ToolInterfaceBuilder {
 
   private static Optional<OpenApiOperation.BodyFormat> chooseFormat(OpenApiOperation operation)
       throws CallException {
-    if (operation.body().isEmpty()) {
+    if (operation.body().filter(it -> !isAlwaysEmpty(it, operation.schemas())).isEmpty()) {
       return Optional.empty();
     }
     var formats = operation.body().get().formats();
@@ -106,6 +107,19 @@ final class ToolInterfaceBuilder {
                     CallException.invalid(
                         "Its body is structured data in %s. Only JSON, forms, text and files can be sent."
                             .formatted(formats.getFirst().type()))));
+  }
+
+  /** Some documents declare an optional body without fields, which is of no use as an argument. */
+  private static boolean isAlwaysEmpty(
+      OpenApiOperation.BodyDefinition body, OperationSchemas schemas) {
+    return !body.required()
+        && body.formats().stream()
+            .map(it -> schemas.get(it.schema()))
+            .allMatch(
+                it ->
+                    it.path("properties").isEmpty()
+                        && it.path("patternProperties").isEmpty()
+                        && it.path("additionalProperties").equals(BooleanNode.FALSE));
   }
 
   private static boolean canEncode(OpenApiOperation.BodyFormat format, OperationSchemas schemas) {

@@ -20,6 +20,7 @@ import io.signalbox.protocol.openapi.OpenApiImporter;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,9 @@ import java.util.concurrent.CompletionStage;
  */
 public final class OpenApiServiceRoutes {
   private static final String PATH = "/v1/openapi-services";
+
+  /** A service may have hundreds of tools and a document of many megabytes. */
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
   private final ModuleClients modules;
   private final OpenApiImporter importer;
@@ -109,6 +113,7 @@ public final class OpenApiServiceRoutes {
         .catalog()
         .ask(
             CatalogReply.Saved.class,
+            STORE_TIMEOUT,
             replyTo ->
                 new CatalogCommand.PutOpenApiService(
                     call.tenant(), name, it.body(), it.document(), it.tools(), replyTo))
