@@ -39,7 +39,7 @@ export const administrationJourneys = {
     await page.getByRole('region', { name: 'Changes' }).getByText('role: Clerk').waitFor()
     await user.press(page, 'link', /^Version 1/)
     await user.fill(page, 'Roll back …', [], /^Roll back$/)
-    assert.equal((await env.request('GET', `/v1/agents/${name}`)).role, undefined)
+    assert.equal((await env.request('GET', `/v1/agents/${name}`)).role, '')
   },
 
   async 'a tool is frozen and unfrozen, and gets a budget'({ env, user, open, name }) {
