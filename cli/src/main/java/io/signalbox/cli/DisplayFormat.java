@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,7 @@ public final class DisplayFormat {
     return formatInstant(TIME_OF_DAY, time);
   }
 
-  static String dateTime(String time) {
+  public static String dateTime(String time) {
     return formatInstant(DATE_TIME, time);
   }
 
@@ -54,8 +55,20 @@ public final class DisplayFormat {
         : line.substring(0, line.offsetByCodePoints(0, maxLength - 1)) + "…";
   }
 
+  /** Formats a number like {@code 12,345}. */
+  public static String count(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  /** Formats millionths of a dollar. An amount below one dollar keeps up to six decimals. */
+  public static String dollars(long micros) {
+    BigDecimal amount = BigDecimal.valueOf(micros, 6);
+    int decimals = micros < 1_000_000 ? Math.max(2, amount.stripTrailingZeros().scale()) : 2;
+    return String.format(Locale.ROOT, "$%,." + decimals + "f", amount);
+  }
+
   /** Returns the elements of a JSON array as strings. */
-  static List<String> texts(JsonNode array) {
+  public static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
     array.forEach(item -> texts.add(item.asText()));
     return texts;

@@ -10,6 +10,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -39,6 +41,31 @@ public final class GatewayClient implements AutoCloseable {
 
   public JsonNode get(String path) throws CliException {
     return send(newRequest(path).GET().header("Accept", JSON), "GET " + path);
+  }
+
+  /** Returns the items of all pages of a list. It fails if the gateway could not read one. */
+  public List<JsonNode> getAll(String path) throws CliException {
+    List<JsonNode> items = new ArrayList<>();
+    QueryString next = QueryString.empty();
+    do {
+      JsonNode page =
+          get(path + (path.contains("?") ? next.text().replace('?', '&') : next.text()));
+      if (!page.path("unreadable").isEmpty()) {
+        throw CliException.local(
+            "The gateway cannot read some items of " + path + ": " + page.path("unreadable"),
+            "See the server log with `signalbox logs`.");
+      }
+      page.path("items").forEach(items::add);
+      next =
+          QueryString.empty()
+              .with("cursor", Optional.ofNullable(page.path("nextCursor").textValue()));
+    } while (!next.text().isEmpty());
+    return items;
+  }
+
+  /** Returns the body of a response that is not JSON. */
+  public String getText(String path) throws CliException {
+    return exchange(newRequest(path).GET(), "GET " + path);
   }
 
   public JsonNode post(String path, JsonNode body) throws CliException {
@@ -124,20 +151,26 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   private JsonNode send(HttpRequest.Builder request, String requestLine) throws CliException {
+    String text = exchange(request, requestLine);
+    JsonNode body = CliJson.parseLenient(text);
+    // Otherwise one unreadable value would make a list of approvals look empty.
+    if (body.isMissingNode() && text.startsWith("{")) {
+      throw CliException.local(
+          "The response to " + requestLine + " cannot be read as JSON.",
+          "Inspect the resource in the console or through the HTTP API.");
+    }
+    return body;
+  }
+
+  private String exchange(HttpRequest.Builder request, String requestLine) throws CliException {
     try {
       HttpResponse<String> response =
           http.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
-      JsonNode body = CliJson.parseLenient(response.body());
       if (response.statusCode() >= 400) {
-        throw CliException.fromResponse(response.statusCode(), body, requestLine);
+        throw CliException.fromResponse(
+            response.statusCode(), CliJson.parseLenient(response.body()), requestLine);
       }
-      // Otherwise one unreadable value would make a list of approvals look empty.
-      if (body.isMissingNode() && response.body().startsWith("{")) {
-        throw CliException.local(
-            "The response to " + requestLine + " cannot be read as JSON.",
-            "Inspect the resource in the console or through the HTTP API.");
-      }
-      return body;
+      return response.body();
     } catch (IOException e) {
       throw unreachable();
     } catch (InterruptedException e) {

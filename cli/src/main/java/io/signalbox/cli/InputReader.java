@@ -58,7 +58,7 @@ public final class InputReader {
   }
 
   /** Parses an argument that is inline JSON, {@code @FILE} or {@code -}. */
-  static JsonNode readJson(String argument) throws CliException {
+  public static JsonNode readJson(String argument) throws CliException {
     if (argument.equals("-")) {
       return CliJson.parse(readFile("-"), "Standard input");
     }

@@ -1,5 +1,11 @@
 package io.signalbox.cli;
 
+import io.signalbox.cli.admin.CallToolCommand;
+import io.signalbox.cli.admin.CallsCommand;
+import io.signalbox.cli.admin.KeysCommand;
+import io.signalbox.cli.admin.ProvidersCommand;
+import io.signalbox.cli.admin.SecretsCommand;
+import io.signalbox.cli.admin.UsageCommand;
 import io.signalbox.cli.demo.DemoCommand;
 import io.signalbox.cli.resource.ApplyCommand;
 import io.signalbox.cli.resource.DeleteResourceCommand;
@@ -39,6 +45,12 @@ import picocli.CommandLine.Spec;
       ResolveCommand.class,
       AgentsCommand.class,
       EventsCommand.class,
+      ProvidersCommand.class,
+      SecretsCommand.class,
+      KeysCommand.class,
+      CallsCommand.class,
+      UsageCommand.class,
+      CallToolCommand.class,
       StatusCommand.class,
       DemoCommand.class
     })

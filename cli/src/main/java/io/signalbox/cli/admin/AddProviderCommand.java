@@ -1,0 +1,130 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code providers add} command, which stores a provider with its key and tests it. For an
+ * existing provider, it changes only what the options name.
+ */
+@CommandLine.Command(name = "add", description = "Add or change a provider, and test it.")
+final class AddProviderCommand extends AdminCommand {
+  private static final Pattern PRICE =
+      Pattern.compile("(.+)=(\\d+(?:\\.\\d+)?)/(\\d+(?:\\.\\d+)?)");
+
+  @Parameters(
+      paramLabel = "NAME",
+      description = "The provider's name. Its models are called NAME/MODEL.")
+  private String name = "";
+
+  @Option(
+      names = "--kind",
+      paramLabel = "KIND",
+      description =
+          "The kind of provider. The default is NAME if that is a kind, and otherwise openai.")
+  private Optional<String> kind = Optional.empty();
+
+  @Option(
+      names = "--base-url",
+      paramLabel = "URL",
+      description = "The address of the API. The default is that of the kind.")
+  private Optional<String> baseUrl = Optional.empty();
+
+  @Option(
+      names = "--key-env",
+      paramLabel = "VARIABLE",
+      description = "The environment variable with the API key, which is stored as a secret.")
+  private Optional<String> keyVariable = Optional.empty();
+
+  @Option(
+      names = "--secret",
+      paramLabel = "NAME",
+      description = "The secret with the API key. With --key-env, the default is NAME-api-key.")
+  private Optional<String> secret = Optional.empty();
+
+  @Option(
+      names = "--price",
+      paramLabel = "MODEL=IN/OUT",
+      description = "Dollars per million input and output tokens. This option may be repeated.")
+  private List<String> prices = List.of();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    ObjectNode provider = storedOrNew(client);
+    kind.ifPresent(it -> provider.put("kind", it));
+    baseUrl.ifPresent(it -> provider.put("baseUrl", it));
+    secret.ifPresent(it -> provider.put("apiKeySecret", it));
+    for (String price : prices) {
+      addPrice(provider, price);
+    }
+    Optional<String> key =
+        keyVariable.isPresent()
+            ? Optional.of(SecretsCommand.readVariable(keyVariable.get()))
+            : Optional.empty();
+    if (key.isPresent() && !provider.has("apiKeySecret")) {
+      provider.put("apiKeySecret", name + "-api-key");
+    }
+    if (key.isPresent()) {
+      SecretsCommand.store(client, provider.path("apiKeySecret").asText(), key.get());
+    }
+    printWarnings(client.put("/v1/providers/" + CliPathEncoder.encode(name), provider));
+    if (!isJsonOutput()) {
+      out.println("Saved the provider ", name, ".");
+    }
+    return ProvidersCommand.test(client, name, Optional.empty(), this);
+  }
+
+  private ObjectNode storedOrNew(GatewayClient client) throws CliException {
+    for (JsonNode stored : client.getAll("/v1/providers")) {
+      if (!stored.path("name").asText().equals(name)) {
+        continue;
+      }
+      if (stored.path("source").asText().equals("file")) {
+        throw CliException.local(
+            "The gateway's settings or environment already configure the provider \""
+                + name
+                + "\".",
+            "Use it as it is, or choose another name and give --kind.");
+      }
+      return stored
+          .<ObjectNode>deepCopy()
+          .retain("kind", "baseUrl", "apiKeySecret", "apis", "prices");
+    }
+    boolean isKind =
+        client.getAll("/v1/provider-kinds").stream()
+            .anyMatch(it -> it.path("kind").asText().equals(name));
+    // Without this check, a misspelled name would send its key to OpenAI.
+    if (!isKind && kind.isEmpty() && baseUrl.isEmpty()) {
+      throw CliException.local(
+          "\"" + name + "\" is not a kind of provider.",
+          "Give --kind, such as openai or anthropic, or give --base-url for a server with OpenAI's API.");
+    }
+    return CliJson.object().put("kind", isKind ? name : "openai");
+  }
+
+  private static void addPrice(ObjectNode provider, String text) throws CliException {
+    Matcher price = PRICE.matcher(text);
+    if (!price.matches()) {
+      throw CliException.local(
+          "\"" + text + "\" is not a price.",
+          "Write MODEL=INPUT/OUTPUT in dollars per million tokens, such as llama3=0.2/0.6.");
+    }
+    provider
+        .withObjectProperty("prices")
+        .withObjectProperty(price.group(1))
+        .put("input", new BigDecimal(price.group(2)))
+        .put("output", new BigDecimal(price.group(3)));
+  }
+}

@@ -1,0 +1,111 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.QueryString;
+import io.signalbox.cli.TextTable;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code calls} command, which lists model calls or shows the conversation of one. */
+@CommandLine.Command(
+    name = "calls",
+    description = "List model calls, or show the conversation of one call.")
+public final class CallsCommand extends AdminCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The ID of a call, run or thread, or `last` for the newest call that matches.")
+  private Optional<String> id = Optional.empty();
+
+  @Option(
+      names = "--key",
+      paramLabel = "PRINCIPAL",
+      description = "Only the calls of this principal, such as service:support.")
+  private Optional<String> key = Optional.empty();
+
+  @Option(names = "--model", paramLabel = "MODEL", description = "Only the calls of this model.")
+  private Optional<String> model = Optional.empty();
+
+  @Option(names = "--failed", description = "Only the calls that failed.")
+  private boolean failed;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The page size (default 50, at most 500).")
+  private Optional<String> limit = Optional.empty();
+
+  @Option(names = "--cursor", paramLabel = "TEXT", description = "The cursor of the next page.")
+  private Optional<String> cursor = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    QueryString query =
+        QueryString.empty()
+            .with("id", id.filter(it -> !it.equals("last")))
+            .with("caller", key.map(it -> it.contains(":") ? it : "service:" + it))
+            .with("model", model)
+            .with("failed", Optional.of("true").filter(_ -> failed))
+            .with("limit", id.isPresent() ? Optional.of("1") : limit)
+            .with("cursor", cursor);
+    JsonNode page = client.get("/v1/model-calls" + query.text());
+    if (id.isPresent()) {
+      return showConversation(client, page.path("items").path(0));
+    }
+    if (isJsonOutput()) {
+      printJson(page);
+    } else if (page.path("items").isEmpty()) {
+      out.println("No model calls were found.");
+    } else {
+      printList(page);
+    }
+    return 0;
+  }
+
+  private void printList(JsonNode page) {
+    TextTable table = new TextTable("ID", "STARTED", "KEY", "MODEL", "STATUS", "TOKENS", "COST");
+    for (JsonNode call : page.path("items")) {
+      table.row(
+          call.path("id").asText(),
+          DisplayFormat.dateTime(call.path("startedAt").asText()),
+          call.path("caller").asText(),
+          call.path("model").asText(),
+          TranscriptFormatter.status(call),
+          DisplayFormat.count(
+              call.path("inputTokens").asLong() + call.path("outputTokens").asLong()),
+          TranscriptFormatter.cost(call));
+    }
+    table.print(out);
+    if (page.hasNonNull("nextCursor")) {
+      out.println(AnsiStyle.DIM.apply("Next page: --cursor " + page.path("nextCursor").asText()));
+    }
+  }
+
+  private int showConversation(GatewayClient client, JsonNode call) throws CliException {
+    if (call.isMissingNode()) {
+      throw CliException.local("No model call matches.", "`signalbox calls` lists the calls.");
+    }
+    if (!call.hasNonNull("thread")) {
+      throw CliException.local(
+          "The call " + call.path("id").asText() + " belongs to no thread.",
+          call.hasNonNull("run")
+              ? "`signalbox watch " + call.path("run").asText() + "` shows its run."
+              : "The console shows the conversations of agents.");
+    }
+    List<JsonNode> calls =
+        client.getAll("/v1/threads/" + CliPathEncoder.encode(call.path("thread").asText()));
+    if (isJsonOutput()) {
+      return printItems(calls, "");
+    }
+    calls.forEach(it -> TranscriptFormatter.format(it).forEach(out::println));
+    return 0;
+  }
+}

@@ -1,0 +1,142 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.TerminalWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code keys create} command. It stores the budget and the role before the key, so that a key
+ * never exists without its limits. It changes no existing budget or role.
+ */
+@CommandLine.Command(name = "create", description = "Create an API key and print its secret.")
+final class CreateKeyCommand extends AdminCommand {
+  private static final Pattern TEAM = Pattern.compile("service:([\\w.-]+)(?:/[\\w.-]+)?");
+
+  @Parameters(
+      paramLabel = "NAME",
+      description = "A team, TEAM/KEY, or a principal such as user:carol.")
+  private String name = "";
+
+  @Option(
+      names = "--models",
+      split = ",",
+      paramLabel = "MODEL",
+      description = "The only models that the key may call, such as openai/gpt-5-mini.")
+  private List<String> models = List.of();
+
+  @Option(
+      names = "--budget",
+      paramLabel = "50/month",
+      description = "The dollars that the team's keys may spend together.")
+  private Optional<String> budget = Optional.empty();
+
+  @Option(names = "--roles", split = ",", paramLabel = "ROLE", description = "The key's roles.")
+  private List<String> roles = List.of();
+
+  @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      description = "When the key expires, such as 2030-01-31T00:00:00Z.")
+  private Optional<String> expires = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    String principal = name.contains(":") ? name : "service:" + name;
+    if (models.stream().anyMatch(it -> it.isBlank() || it.strip().startsWith("*"))) {
+      throw CliException.local(
+          "Each entry of --models must name a model or a provider.",
+          "To allow many models, name all models of a provider, such as 'openai/*'.");
+    }
+    if (budget.isPresent()) {
+      ensureBudget(client, principal, SpendingLimit.parse(budget.get()));
+    }
+    ObjectNode key = CliJson.object().put("principal", principal);
+    expires.ifPresent(it -> key.put("expires", it));
+    roles.forEach(key.withArray("roles")::add);
+    if (!models.isEmpty()) {
+      limitToModels(client, principal, key);
+    }
+    KeysCommand.printNewKey(client.post("/v1/keys", key), this);
+    return 0;
+  }
+
+  private void limitToModels(GatewayClient client, String principal, ObjectNode key)
+      throws CliException {
+    List<JsonNode> storedRoles = client.getAll("/v1/roles");
+    Set<String> taken = new HashSet<>();
+    storedRoles.forEach(it -> taken.add(it.path("name").asText()));
+    client.getAll("/v1/keys").forEach(it -> taken.addAll(DisplayFormat.texts(it.path("roles"))));
+    String base = "key-" + shortName(principal);
+    String roleName = base;
+    for (int number = 2; taken.contains(roleName); number++) {
+      roleName = base + "-" + number;
+    }
+    List<String> permissions = models.stream().map(it -> "model:" + it.strip() + ":call").toList();
+    ObjectNode role = CliJson.object().put("description", "The models of " + principal);
+    permissions.forEach(role.withArray("permissions")::add);
+    printWarnings(client.put("/v1/roles/" + CliPathEncoder.encode(roleName), role));
+    key.withArray("roles").add(roleName);
+    // A role named member applies to every key, and a role's members hold it with any key.
+    boolean inherits =
+        storedRoles.stream()
+            .anyMatch(
+                it ->
+                    it.path("name").asText().equals("member")
+                        || DisplayFormat.texts(it.path("members")).contains(principal));
+    if (inherits && roles.isEmpty()) {
+      permissions.forEach(key.withArray("scopes")::add);
+      key.withArray("scopes").add("mcp:*");
+    }
+  }
+
+  private void ensureBudget(GatewayClient client, String principal, SpendingLimit limit)
+      throws CliException {
+    Matcher team = TEAM.matcher(principal);
+    ObjectNode scope =
+        team.matches()
+            ? CliJson.object().put("team", team.group(1))
+            : CliJson.object().put("key", principal);
+    String budgetName = team.matches() ? "team-" + team.group(1) : "key-" + shortName(principal);
+    for (JsonNode stored : client.getAll("/v1/budgets")) {
+      boolean limitsSpending =
+          stored.path("scope").equals(scope) && stored.path("limits").has("money");
+      if (limitsSpending && limit.isLimitOf(stored)) {
+        return;
+      }
+      if (stored.path("name").asText().equals(budgetName)) {
+        throw CliException.local(
+            "The budget \"" + budgetName + "\" exists with other limits, so no key was created.",
+            "Leave out --budget to share that budget, or change it in the console or with `signalbox apply`.");
+      }
+    }
+    // A model without a price would otherwise not count against the budget.
+    ObjectNode body = CliJson.object().put("unpriced", "refuse");
+    body.set("scope", scope);
+    body.putObject("limits").put("money", limit.dollars());
+    limit.period().ifPresent(it -> body.put("period", it));
+    printWarnings(client.put("/v1/budgets/" + CliPathEncoder.encode(budgetName), body));
+    TerminalWriter.standardError()
+        .println(
+            "Created the budget "
+                + budgetName
+                + ". It refuses calls of models that have no price.");
+  }
+
+  private static String shortName(String principal) {
+    return principal.replaceFirst("^service:", "").replaceAll("[^\\w.-]", ".");
+  }
+}

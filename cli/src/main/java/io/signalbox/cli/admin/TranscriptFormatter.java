@@ -1,0 +1,127 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.StyledText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Formats one call of a thread as lines of text. It reads the messages of the Chat Completions,
+ * Responses, Anthropic and Gemini APIs, and names every part that it cannot show.
+ */
+final class TranscriptFormatter {
+  private static final int MAX_ARGUMENTS_LENGTH = 400;
+
+  private TranscriptFormatter() {}
+
+  static List<StyledText> format(JsonNode call) {
+    List<StyledText> lines = new ArrayList<>();
+    if (!call.path("content").asText().equals("kept")) {
+      lines.add(AnsiStyle.DIM.apply("The content of this call is not stored."));
+    }
+    addMessage("system", texts(call.path("system")), lines);
+    // A client sends the previous response back, and that response has been printed already.
+    boolean isRepeated = call.path("sharedMessages").asInt() > 0;
+    for (JsonNode message : call.path("messages")) {
+      isRepeated &= role(message).equals("assistant");
+      if (!isRepeated) {
+        addMessage(role(message), texts(message), lines);
+      }
+    }
+    addMessage("input", texts(call.path("input")), lines);
+    JsonNode response = call.path("response");
+    addMessage(
+        "assistant",
+        Stream.of("/choices/0/message", "/content", "/output", "/candidates/0/content")
+            .flatMap(it -> texts(response.at(it)).stream())
+            .toList(),
+        lines);
+    lines.add(
+        AnsiStyle.DIM.apply(
+            "-- %s, %s, %s tokens in, %s out, %s%s"
+                .formatted(
+                    call.path("model").asText(),
+                    status(call),
+                    DisplayFormat.count(call.path("inputTokens").asLong()),
+                    DisplayFormat.count(call.path("outputTokens").asLong()),
+                    cost(call),
+                    call.has("cacheMiss")
+                        ? ", cache miss (" + call.at("/cacheMiss/cause").asText() + ")"
+                        : "")));
+    return lines;
+  }
+
+  static String status(JsonNode call) {
+    return call.path("status").asInt() == 200
+        ? "ok"
+        : (call.path("status").asText() + " " + call.path("errorCode").asText("")).strip();
+  }
+
+  static String cost(JsonNode call) {
+    return call.has("costMicros")
+        ? DisplayFormat.dollars(call.path("costMicros").asLong())
+        : "no price";
+  }
+
+  /** The text is indented, so that it cannot pass for the heading of another message. */
+  private static void addMessage(String role, List<String> texts, List<StyledText> lines) {
+    if (!texts.isEmpty()) {
+      lines.add(AnsiStyle.BOLD.apply(role + ":"));
+      texts.stream()
+          .flatMap(String::lines)
+          .forEach(it -> lines.add(StyledText.plain("  " + it.replace("\t", "    "))));
+    }
+  }
+
+  private static String role(JsonNode message) {
+    String type = message.path("type").asText();
+    String role =
+        message
+            .path("role")
+            .asText(type.endsWith("_output") ? "tool" : type.isEmpty() ? "user" : "assistant");
+    return role.equals("model") ? "assistant" : role;
+  }
+
+  private static List<String> texts(JsonNode part) {
+    if (part.isMissingNode() || part.isNull()) {
+      return List.of();
+    }
+    if (part.isValueNode()) {
+      return List.of(part.asText());
+    }
+    if (part.isArray()) {
+      return part.valueStream().flatMap(it -> texts(it).stream()).toList();
+    }
+    JsonNode toolCall =
+        Stream.of(part.path("function"), part.path("functionCall"), part)
+            .filter(it -> it.has("name") && !it.has("role"))
+            .findFirst()
+            .orElse(MissingNode.getInstance());
+    for (String field : List.of("arguments", "input", "args")) {
+      if (toolCall.has(field)) {
+        JsonNode arguments = toolCall.path(field);
+        return List.of(
+            "[asks for the tool %s] %s"
+                .formatted(
+                    toolCall.path("name").asText(),
+                    DisplayFormat.truncate(
+                        arguments.isTextual() ? arguments.asText() : arguments.toString(),
+                        MAX_ARGUMENTS_LENGTH)));
+      }
+    }
+    if (part.has("functionResponse")) {
+      return List.of(part.at("/functionResponse/response").toString());
+    }
+    List<String> texts =
+        Stream.of("text", "content", "parts", "output", "refusal", "tool_calls")
+            .flatMap(it -> texts(part.path(it)).stream())
+            .toList();
+    return texts.isEmpty() && !part.has("role")
+        ? List.of("[" + part.path("type").asText("attachment") + "]")
+        : texts;
+  }
+}

@@ -1,0 +1,99 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.QueryString;
+import io.signalbox.cli.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The {@code usage} command, which reports calls, tokens and cost. */
+@CommandLine.Command(name = "usage", description = "Report the calls, tokens and cost of models.")
+public final class UsageCommand extends AdminCommand {
+  private static final int BAR_WIDTH = 20;
+  private static final List<String> COUNTS =
+      List.of("calls", "failedCalls", "inputTokens", "outputTokens");
+
+  @Option(
+      names = "--by",
+      split = ",",
+      paramLabel = "GROUP",
+      description =
+          "Any of day, team, key, model, provider, agent, namespace, thread and tag:NAME (default day,key,model).")
+  private List<String> by = List.of();
+
+  @Option(
+      names = "--from",
+      paramLabel = "DATE",
+      description = "The first day in UTC. The default period has 30 days.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(names = "--to", paramLabel = "DATE", description = "The last day in UTC (default today).")
+  private Optional<String> to = Optional.empty();
+
+  @Option(names = "--csv", description = "Print CSV for a spreadsheet.")
+  private boolean csv;
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    List<String> groups = by.isEmpty() ? List.of("day", "key", "model") : by;
+    QueryString query =
+        QueryString.empty()
+            .with("by", Optional.of(String.join(",", groups)))
+            .with("from", from)
+            .with("to", to);
+    if (csv) {
+      client
+          .getText("/v1/usage" + query.with("format", Optional.of("csv")).text())
+          .lines()
+          .forEach(out::println);
+      return 0;
+    }
+    List<JsonNode> rows = client.getAll("/v1/usage" + query.text());
+    if (isJsonOutput() || rows.isEmpty()) {
+      return printItems(rows, "No model was called in this period.");
+    }
+    print(groups, rows);
+    return 0;
+  }
+
+  private void print(List<String> groups, List<JsonNode> rows) {
+    TextTable table =
+        new TextTable(
+            Stream.concat(
+                    groups.stream().map(it -> it.toUpperCase(Locale.ROOT)),
+                    Stream.of("CALLS", "FAILED", "INPUT", "OUTPUT", "COST", ""))
+                .toArray(String[]::new));
+    long highest = rows.stream().mapToLong(it -> it.path("costMicros").asLong()).max().orElse(0);
+    for (JsonNode row : rows) {
+      List<String> cells = new ArrayList<>();
+      groups.forEach(it -> cells.add(row.path(it).asText("(none)")));
+      COUNTS.forEach(it -> cells.add(DisplayFormat.count(row.path(it).asLong())));
+      long cost = row.path("costMicros").asLong();
+      cells.add(DisplayFormat.dollars(cost));
+      cells.add("█".repeat(cost <= 0 ? 0 : (int) Math.ceil((double) BAR_WIDTH * cost / highest)));
+      table.row(cells.toArray(String[]::new));
+    }
+    table.print(out);
+    out.println(AnsiStyle.BOLD.apply("Total: " + DisplayFormat.dollars(sum(rows, "costMicros"))));
+    long unpriced = sum(rows, "unpricedCalls");
+    if (unpriced > 0) {
+      out.println(
+          AnsiStyle.YELLOW.apply(
+              "Calls without a price, which the cost leaves out: "
+                  + DisplayFormat.count(unpriced)));
+    }
+  }
+
+  private static long sum(List<JsonNode> rows, String field) {
+    return rows.stream().mapToLong(it -> it.path(field).asLong()).sum();
+  }
+}
