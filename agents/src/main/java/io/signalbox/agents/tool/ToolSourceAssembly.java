@@ -2,7 +2,7 @@ package io.signalbox.agents.tool;
 
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.openapi.OpenApiDocumentImporter;
-import io.signalbox.protocol.tool.ToolSources;
+import io.signalbox.protocol.openapi.ToolSources;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;

@@ -76,11 +76,11 @@ public final class SecretsCommand extends AdminCommand {
     }
 
     private static String readValue() throws CliException {
-      Console console = System.console();
-      if (console == null) {
+      Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+      if (console.isEmpty()) {
         return InputReader.readFile("-");
       }
-      char[] typed = console.readPassword("Value (not shown): ");
+      char[] typed = console.get().readPassword("Value (not shown): ");
       return typed == null ? "" : new String(typed);
     }
   }

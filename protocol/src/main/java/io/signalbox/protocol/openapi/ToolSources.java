@@ -1,6 +1,5 @@
-package io.signalbox.protocol.tool;
+package io.signalbox.protocol.openapi;
 
-import io.signalbox.protocol.openapi.OpenApiImporter;
 import java.util.Map;
 
 /**
