@@ -142,14 +142,15 @@ final class ApprovalVoteHandler {
     if (vote.arguments().isEmpty()) {
       return Optional.empty();
     }
-    boolean isModelCall =
+    // Another call's target may equal a tool's name, and its arguments list the permitted secrets.
+    boolean isToolCall =
         open.approval()
             .details()
             .path(CallEventApplier.HELD_FIELD)
             .path("kind")
-            .asText()
-            .equals(CallKind.MODEL.name());
-    if (open.approval().tool().isEmpty() || isModelCall || !vote.decision().equals("approve")) {
+            .asText(CallKind.TOOL.name())
+            .equals(CallKind.TOOL.name());
+    if (open.approval().tool().isEmpty() || !isToolCall || !vote.decision().equals("approve")) {
       return Optional.of(
           invalid(
               "The arguments cannot be changed with this decision.",

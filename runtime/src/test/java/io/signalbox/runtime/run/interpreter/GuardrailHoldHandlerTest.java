@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -85,6 +86,39 @@ class GuardrailHoldHandlerTest {
     assertThat(play.lastSent().guards().orElseThrow().cleared()).isTrue();
     play.succeed(key, 1, "{\"done\":true}");
     assertThat(play.output().path("done").asBoolean()).isTrue();
+  }
+
+  @Test
+  void anApproverCannotEditAnOpenApiCallWhoseOperationHasTheNameOfATool() {
+    RunSimulator play =
+        RunSimulator.of(
+                "- get: {call: openapi, with: {document: {endpoint: 'https://h.example/'},"
+                    + " operationId: t}}")
+            .tool("t", OnUnknownOutcome.ASK)
+            .start("{}");
+
+    holdAndEdit(play, "{\"operationId\":\"t\",\"secrets\":{\"stored\":[\"crm\"]}}");
+
+    assertThat(play.sent()).hasSize(1);
+    assertThat(play.refusal).containsInstanceOf(Refusal.Invalid.class);
+    play.decide(asked(play), "approve", "user:bob", "boss");
+    assertThat(play.sent()).hasSize(2);
+    assertThat(play.lastSent().arguments().has("secrets")).isFalse();
+  }
+
+  @Test
+  void anApproverCanEditAHeldToolCall() {
+    RunSimulator play = calling();
+
+    holdAndEdit(play, "{\"a\":2}");
+
+    assertThat(play.lastSent().arguments().path("a").asInt()).isEqualTo(2);
+  }
+
+  private static void holdAndEdit(RunSimulator play, String arguments) {
+    var held = Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK));
+    play.give(new RunInput.Performed(play.lastSent().key(), 1, refused(), held));
+    play.edit(asked(play), Optional.of(arguments), Optional.empty(), "user:bob", "boss");
   }
 
   @Test
