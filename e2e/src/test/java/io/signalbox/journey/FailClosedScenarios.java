@@ -42,7 +42,7 @@ record FailClosedScenarios(LiveGateway gateway) {
     admin().post("/v1/keys", "{principal: 'user:a', roles: [team_a]}").problem(422);
     List<Client> holders =
         List.of(admin().keyFor("user:a", "team-a"), admin().keyFor("user:listed", ""));
-    admin().send("DELETE", "/v1/roles/team-a", "").expect(200);
+    admin().send("DELETE", "/v1/roles/team-a", "").expect(204);
     for (Client holder : holders) {
       assertThat(holder.get("/v1/me").json().path("permissions")).isEmpty();
     }
@@ -78,9 +78,7 @@ record FailClosedScenarios(LiveGateway gateway) {
     for (String role : List.of("member", "interns")) {
       assertThat(admin().send("DELETE", "/v1/roles/" + role, "").problem(409).toString())
           .contains(role, "confirm=true");
-      admin()
-          .send("DELETE", "/v1/roles/" + role + "?confirm=true", "")
-          .expect(role.equals("interns") ? 200 : 204);
+      admin().send("DELETE", "/v1/roles/" + role + "?confirm=true", "").expect(204);
     }
     admin().send("DELETE", "/v1/policies/interns", "").expect(204);
   }
@@ -196,7 +194,7 @@ record FailClosedScenarios(LiveGateway gateway) {
           "the run has started", () -> admin().get("/v1/runs/awaited"), it -> it.status() == 200);
 
       admin().send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
-      admin().send("DELETE", "/v1/roles/waiter", "").expect(200);
+      admin().send("DELETE", "/v1/roles/waiter", "").expect(204);
 
       assertThat(revoked).succeedsWithin(Duration.ofSeconds(20));
       waiting.get(20, TimeUnit.SECONDS).problem(403);

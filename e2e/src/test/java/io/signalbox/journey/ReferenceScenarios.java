@@ -48,7 +48,12 @@ interface ReferenceScenarios {
     admin().put("/v1/roles/nosy", "{permissions: ['tool:echo:call']}").expect(201);
     assertThat(admin().keyFor("user:nosy", "nosy").get("/v1/knowledge").json().path("items"))
         .isEmpty();
-    assertThat(admin().send("DELETE", "/v1/knowledge/handbook", "").expect(200).json().toString())
+    assertThat(
+            admin()
+                .send("DELETE", "/v1/knowledge/handbook?ifUnused=false", "")
+                .expect(200)
+                .json()
+                .toString())
         .contains("typos");
   }
 
@@ -70,9 +75,8 @@ interface ReferenceScenarios {
     assertThat(member.send("DELETE", "/v1/tools/pay?ifUnused=true", "").problem(409).toString())
         .contains("usedBy", "payer", "resource_in_use")
         .doesNotContain("private");
-    assertThat(
-            admin().send("DELETE", "/v1/tools/pay", "").expect(200).json().findValuesAsText("name"))
-        .containsExactly("payer", "private");
+    assertThat(admin().send("DELETE", "/v1/tools/pay", "").expect(204).header("Signalbox-Used-By"))
+        .contains("payer", "private");
     admin().send("DELETE", "/v1/tools/pay?ifUnused=true", "").problem(404);
 
     admin()

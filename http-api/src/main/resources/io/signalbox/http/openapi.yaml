@@ -2689,7 +2689,7 @@ components:
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
     ConfirmInUse: {name: confirm, in: query, description: "Deletes the resource even if it is in use. Otherwise such a deletion is refused with 409 and `usedBy`.", schema: {type: boolean}}
-    IfUnused: {name: ifUnused, in: query, description: "Refuses the deletion with 409 and `usedBy` if another resource uses this one.", schema: {type: boolean}}
+    IfUnused: {name: ifUnused, in: query, description: "Applies if another resource uses this one. `true` refuses the deletion with 409 and `usedBy`. `false` deletes it and returns 200 with `usedBy`. Without this parameter, it is deleted and the header `Signalbox-Used-By` of the 204 response names the users.", schema: {type: boolean}}
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}

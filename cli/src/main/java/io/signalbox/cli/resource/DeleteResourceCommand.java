@@ -46,7 +46,9 @@ public final class DeleteResourceCommand extends ServerCommand {
       requireUnused(id, all);
     }
     for (JsonNode request : requests) {
-      String path = request.path("path").asText() + (force ? "?confirm=true" : "?ifUnused=true");
+      String path =
+          request.path("path").asText()
+              + (force ? "?confirm=true&ifUnused=false" : "?ifUnused=true");
       try {
         users.addAll(names(client.delete(path), "usedBy"));
       } catch (CliException failure) {

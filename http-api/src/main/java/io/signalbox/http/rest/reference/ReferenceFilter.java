@@ -98,6 +98,8 @@ public record ReferenceFilter(ReferenceChecker checker) {
     Optional<String> version = Optional.ofNullable(call.path().get("version"));
     boolean ifUnused = flag(call, "ifUnused");
     boolean needsConfirmation = PROTECTED_KINDS.contains(kind) && !flag(call, "confirm");
+    // Released clients expect 204, so only a request that they cannot have sent gets a body.
+    boolean wantsBody = PROTECTED_KINDS.contains(kind) || call.query("ifUnused").isPresent();
     return Blocking.runOnVirtualThread(
             () -> {
               ResourceUsers users = checker.findUsers(call, id, version);
@@ -109,7 +111,14 @@ public record ReferenceFilter(ReferenceChecker checker) {
               return users;
             })
         .thenCompose(
-            users -> inner.handle(call).thenApply(it -> users.isEmpty() ? it : deleted(id, users)));
+            users ->
+                inner
+                    .handle(call)
+                    .thenApply(
+                        it ->
+                            users.isEmpty()
+                                ? it
+                                : wantsBody ? deleted(id, users) : withUsers(it, users)));
   }
 
   private static boolean flag(ApiCall call, String name) {
@@ -126,6 +135,12 @@ public record ReferenceFilter(ReferenceChecker checker) {
       problem = problem.withMember(member.getKey(), member.getValue());
     }
     return problem;
+  }
+
+  private static ApiResponse withUsers(ApiResponse response, ResourceUsers users) {
+    return response instanceof ApiResponse.JsonResponse json
+        ? json.withHeader("Signalbox-Used-By", users.describe().replaceAll("[^ -~]", "?"))
+        : response;
   }
 
   private static ApiResponse deleted(ResourceId id, ResourceUsers users) {
