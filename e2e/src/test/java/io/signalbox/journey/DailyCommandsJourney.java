@@ -94,7 +94,19 @@ class DailyCommandsJourney {
               "--require-approval",
               "refund")
           .expect(0);
-      String approval = find("signalbox approve (\\S+)", cli.run("call", "shop.refund").expect(0));
+      String key =
+          cli.run("keys", "create", "desk", "--tools", "shop.*")
+              .expect(0)
+              .strip()
+              .lines()
+              .toList()
+              .getLast();
+      Client desk = new Client(GATEWAY.client().gateway(), key);
+      ask(desk, "acme/small").expect(403);
+      desk.post("/v1/tools/echo/call", "{}").expect(403);
+      CliSession deskCli = CliSession.of(desk, folder.resolve("desk"));
+      String approval =
+          find("signalbox approve (\\S+)", deskCli.run("call", "shop.refund").expect(0));
       assertThat(shop.received("/refunds")).isEmpty();
 
       cli.run("approve", approval).expect(0);

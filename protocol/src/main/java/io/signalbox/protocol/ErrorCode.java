@@ -97,7 +97,7 @@ public enum ErrorCode {
   MODEL_NOT_PRICED(
       Category.ACCESS,
       "The model has no price, and a money budget that covers the call refuses such models.",
-      "Add the model's price to `signalbox.agents.models.prices`, or call another model."),
+      "Add the model's price to its provider or to `signalbox.agents.models.prices`, or call another model."),
   RATE_LIMIT_EXCEEDED(
       Category.ACCESS,
       "The call would exceed a budget's rate limit or concurrency limit.",

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,6 +40,13 @@ final class CreateKeyCommand extends AdminCommand {
   private List<String> models = List.of();
 
   @Option(
+      names = "--tools",
+      split = ",",
+      paramLabel = "TOOL",
+      description = "The only tools that the key may call, such as 'shop.*'.")
+  private List<String> tools = List.of();
+
+  @Option(
       names = "--budget",
       paramLabel = "50/month",
       description = "The dollars that the team's keys may spend together.")
@@ -56,10 +64,12 @@ final class CreateKeyCommand extends AdminCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     String principal = name.contains(":") ? name : "service:" + name;
-    if (models.stream().anyMatch(it -> it.isBlank() || it.strip().startsWith("*"))) {
+    // A role that names nothing in particular would leave the key with the default role member.
+    if (Stream.concat(models.stream(), tools.stream())
+        .anyMatch(it -> it.isBlank() || it.strip().startsWith("*"))) {
       throw CliException.local(
-          "Each entry of --models must name a model or a provider.",
-          "To allow many models, name all models of a provider, such as 'openai/*'.");
+          "An entry of --models or --tools is empty or begins with *.",
+          "To allow many, name a provider or a service, such as 'openai/*' or 'shop.*'.");
     }
     if (budget.isPresent()) {
       ensureBudget(client, principal, SpendingLimit.parse(budget.get()));
@@ -67,14 +77,14 @@ final class CreateKeyCommand extends AdminCommand {
     ObjectNode key = CliJson.object().put("principal", principal);
     expires.ifPresent(it -> key.put("expires", it));
     roles.forEach(key.withArray("roles")::add);
-    if (!models.isEmpty()) {
-      limitToModels(client, principal, key);
+    if (!models.isEmpty() || !tools.isEmpty()) {
+      limitToChoices(client, principal, key);
     }
     KeysCommand.printNewKey(client.post("/v1/keys", key), this);
     return 0;
   }
 
-  private void limitToModels(GatewayClient client, String principal, ObjectNode key)
+  private void limitToChoices(GatewayClient client, String principal, ObjectNode key)
       throws CliException {
     List<JsonNode> storedRoles = client.getAll("/v1/roles");
     Set<String> taken = new HashSet<>();
@@ -85,8 +95,12 @@ final class CreateKeyCommand extends AdminCommand {
     for (int number = 2; taken.contains(roleName); number++) {
       roleName = base + "-" + number;
     }
-    List<String> permissions = models.stream().map(it -> "model:" + it.strip() + ":call").toList();
-    ObjectNode role = CliJson.object().put("description", "The models of " + principal);
+    List<String> permissions =
+        Stream.concat(
+                models.stream().map(it -> "model:" + it.strip() + ":call"),
+                tools.stream().map(it -> "tool:" + it.strip() + ":call"))
+            .toList();
+    ObjectNode role = CliJson.object().put("description", "The models and tools of " + principal);
     permissions.forEach(role.withArray("permissions")::add);
     printWarnings(client.put("/v1/roles/" + CliPathEncoder.encode(roleName), role));
     key.withArray("roles").add(roleName);

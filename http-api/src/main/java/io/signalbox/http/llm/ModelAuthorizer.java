@@ -22,7 +22,10 @@ record ModelAuthorizer(ModelDirectory directory) {
   String authorize(ApiCall call, ModelCallRules rules, ClientRequest request) {
     String model = request.model();
     if (!allows(call, rules, request.api(), model)) {
-      throw ProblemException.notPermitted(permission(model));
+      throw ProblemException.notPermitted(
+          permission(model),
+          "This request needs the permission %s. GET /v1/models lists the models that this key may call, with names such as PROVIDER/MODEL."
+              .formatted(permission(model)));
     }
     authorizeProviderTools(call, request);
     return qualify(call, rules, request.api(), model);

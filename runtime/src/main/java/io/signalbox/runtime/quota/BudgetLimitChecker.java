@@ -74,6 +74,7 @@ final class BudgetLimitChecker {
                 new Violation(
                     ErrorCode.MODEL_NOT_PRICED,
                     ("budget %s refuses the model %s because it has no price; add its price to"
+                            + " the provider (`signalbox providers add NAME --price MODEL=IN/OUT`) or to"
                             + " signalbox.agents.models.prices")
                         .formatted(budget.name(), model),
                     Optional.empty()));

@@ -162,7 +162,8 @@ final class BudgetNoticeTracker {
     if (isNew(key)) {
       String message =
           ("The model %s has no price, so budget %s counts its calls as free. Add its price to"
-                  + " signalbox.agents.models.prices, or set the budget's field unpriced to refuse.")
+                  + " the provider or to signalbox.agents.models.prices,"
+                  + " or set the budget's field unpriced to refuse.")
               .formatted(model, budget.name());
       add(key, budget, Optional.empty(), Optional.of(model), message, now);
     }

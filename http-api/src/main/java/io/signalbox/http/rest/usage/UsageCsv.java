@@ -2,6 +2,7 @@ package io.signalbox.http.rest.usage;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.thread.UsageQuery;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,8 +17,15 @@ final class UsageCsv {
 
   static String write(List<String> dimensions, List<ObjectNode> items) {
     List<String> columns = Stream.concat(dimensions.stream(), UsageQuery.TOTALS.stream()).toList();
-    StringBuilder csv = new StringBuilder(line(columns.stream()));
-    items.forEach(item -> csv.append(line(columns.stream().map(it -> item.path(it).asText("")))));
+    StringBuilder csv =
+        new StringBuilder(line(Stream.concat(columns.stream(), Stream.of("costDollars"))));
+    for (ObjectNode item : items) {
+      String dollars = new BigDecimal(item.path("costMicros").bigIntegerValue(), 6).toPlainString();
+      csv.append(
+          line(
+              Stream.concat(
+                  columns.stream().map(it -> item.path(it).asText("")), Stream.of(dollars))));
+    }
     return csv.toString();
   }
 
