@@ -21,6 +21,22 @@ export const approvalJourneys = {
     assert.equal((await page.request.get(`${env.url}/v1/me`)).status(), 401)
   },
 
+  async 'a 64-bit ID is shown with all its digits, and survives an edit of another argument'({ env, user, open, name }) {
+    const order = '9007199254740993'
+    await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Pays', risk: 'write', approvers: ['role:compliance-officer'], approval: { quorum: 2 }, config: { method: 'post', url: env.environment.SANDBOX_URL } })
+    const send = (path, options) => fetch(env.url + path, { headers: { Authorization: `Bearer ${env.admin}`, 'Content-Type': 'application/json' }, ...options })
+    const { approvalId, run } = await (await send(`/v1/tools/${name}/call`, { method: 'POST', body: `{"arguments": {"order": ${order}, "amount": 40}}` })).json()
+    const page = await open(`/approvals/${approvalId}`, env.carol)
+    await page.getByText(order, { exact: true }).waitFor()
+    await user.press(page, 'button', 'Edit arguments')
+    await user.write(page, 'Amount', '30')
+    await Promise.all([page.waitForResponse(/decisions$/), user.press(page, 'button', /^Approve(?! in advance)/)])
+    const stored = await (await send(`/v1/approvals/${approvalId}`)).text()
+    assert.match(stored, /"amount":30/)
+    assert.doesNotMatch(stored, /9007199254740992/)
+    await env.request('POST', `/v1/runs/${run}/cancel`, {})
+  },
+
   async 'the officer approves the review'({ env, user, open }) {
     const { run, title } = await env.review()
     const page = await open('/', env.carol)

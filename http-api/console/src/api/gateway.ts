@@ -1,5 +1,6 @@
 import { queryOptions } from '@tanstack/react-query'
 import createClient from 'openapi-fetch'
+import { parseExactJson } from './exactJson'
 import { PREFIX } from './prefix'
 import type { components, paths } from './schema'
 
@@ -48,11 +49,18 @@ type RequestParams<P extends Reads> = {
   query?: Get<P> extends { parameters: { query?: infer Q } } ? Q : never
 }
 
+/** These responses hold the arguments and results of calls, whose numbers must be shown as they are sent. */
+const HOLDS_ARGUMENTS = /^\/v1\/(approvals|runs\/\{id\}$)/
+
 /** Builds query options, as in `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. The query key starts with the path. */
 export function read<P extends Reads>(path: P, params: RequestParams<P> = {}) {
   return queryOptions({
     queryKey: [path, params] as const,
-    queryFn: ({ signal }) => unwrap<ResponseBody<P>>(gateway.GET(path as never, { params, signal } as never) as never),
+    queryFn: async ({ signal }): Promise<ResponseBody<P>> => {
+      if (!HOLDS_ARGUMENTS.test(path)) return unwrap(gateway.GET(path as never, { params, signal } as never) as never)
+      const text = await unwrap<string>(gateway.GET(path as never, { params, signal, parseAs: 'text' } as never) as never)
+      return parseExactJson(text) as ResponseBody<P>
+    },
   })
 }
 

@@ -1,3 +1,5 @@
+import { parseExactJson } from '../api/exactJson'
+
 /**
  * What is known about a tool call. Only the journal can establish `succeeded`.
  * `reported` and `reportedError` are claims of a client, and `requested` means that nothing else is known.
@@ -59,7 +61,7 @@ export interface Entry {
 export function parseJson(value: unknown): unknown {
   if (typeof value !== 'string' || !/^\s*[[{]/.test(value)) return value
   try {
-    return JSON.parse(value)
+    return parseExactJson(value)
   } catch {
     return value
   }

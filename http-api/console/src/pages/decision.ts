@@ -1,3 +1,4 @@
+import { ExactInteger, parseExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import type { Definition } from '../ui/runs'
 import { heading, formatApprovers } from '../workflow/names'
@@ -91,10 +92,13 @@ export const name = (principal: string) => principal.slice(principal.indexOf(':'
 /** Parses edited text as the type of the previous value. Returns undefined if the text does not match that type. */
 export function parseArgument(former: unknown, text: string): unknown {
   if (typeof former === 'string' || former === null || former === undefined) return text
-  if (typeof former === 'number') return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : undefined
+  if (typeof former === 'number' || former instanceof ExactInteger) {
+    if (/^-?[1-9]\d*$/.test(text.trim())) return parseExactJson(text)
+    return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : undefined
+  }
   if (typeof former === 'boolean') return { yes: true, true: true, no: false, false: false }[text.trim().toLowerCase()]
   try {
-    const value: unknown = JSON.parse(text)
+    const value = parseExactJson(text)
     return Array.isArray(value) === Array.isArray(former) && typeof value === 'object' && value !== null ? value : undefined
   } catch {
     return undefined

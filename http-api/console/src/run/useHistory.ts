@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
+import { parseExactJson } from '../api/exactJson'
 import { follow } from '../api/stream'
 import { isJobId } from '../ui/runs'
 import { isOver, summarize, type HistoryEvent } from './history'
@@ -30,7 +31,7 @@ export function useHistory(id: string, live: boolean, changed?: () => void) {
       last: String(heard.current.at(-1)?.seq ?? ''), signal: stop.signal, onConnection: setUp, done: () => isOver(heard.current),
       onEvents: (sent) => {
         const seen = heard.current.at(-1)?.seq ?? 0
-        for (const event of sent.map(({ data }) => JSON.parse(data) as HistoryEvent)) if (event.seq > seen) heard.current.push(event)
+        for (const event of sent.map(({ data }) => parseExactJson(data) as HistoryEvent)) if (event.seq > seen) heard.current.push(event)
         if (isOver(heard.current.slice(-1))) { clearTimeout(due); draw() }
         else due ||= window.setTimeout(draw, heard.current.length < SHORT ? 100 : 700)
       },

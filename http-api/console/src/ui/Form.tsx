@@ -1,6 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { Input, Label, Text, TextArea, TextField } from 'react-aria-components'
+import { parseExactJson } from '../api/exactJson'
 import { ApiError } from '../api/gateway'
 import { heading } from '../workflow/names'
 import { ActionDialog } from './ActionDialog'
@@ -50,7 +51,7 @@ export function FormDialog({ button, title, act, fields, send, look, stop, child
 export function json(text: string): unknown {
   if (text.trim() === '') return undefined
   try {
-    return JSON.parse(text)
+    return parseExactJson(text)
   } catch (error) {
     throw new Error(`Invalid JSON: ${(error as Error).message}`)
   }

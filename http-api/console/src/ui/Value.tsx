@@ -1,3 +1,4 @@
+import { ExactInteger } from '../api/exactJson'
 import { heading } from '../workflow/names'
 import css from './Value.module.css'
 
@@ -8,6 +9,7 @@ const SHORT = 120
 export function Value({ value, depth = 0, whole }: { value: unknown; depth?: number; /** Does not shorten a long text. */ whole?: boolean }) {
   if (value === null || value === undefined || value === '') return <span className="quiet">empty</span>
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
+  if (value instanceof ExactInteger) return <span className={css.text}>{value.digits}</span>
   if (typeof value === 'number') return <>{value.toLocaleString('en', { maximumFractionDigits: 20 })}</>
   if (typeof value === 'string') return whole || value.length <= LONG ? <span className={css.text}>{value}</span> : (
     <details className={css.long}><summary>{value.slice(0, LONG)} …</summary><span className={css.text}>{value}</span></details>
