@@ -92,6 +92,8 @@ async function createTeamKey(page, env) {
   await pick(page, 'Models', 'stand-in/small')
   await page.getByText(/no price for stand-in\/small\./).waitFor()
   await page.getByLabel(/^Budget/).fill('50')
+  assert.ok(await page.getByLabel('Refuse calls of models without a price').isChecked())
+  await page.getByText('Refuse calls of models without a price').click()
   await picture(page, 'key')
 
   await page.route('**/v1/budgets/team-support', (route) => route.abort(), { times: 1 })

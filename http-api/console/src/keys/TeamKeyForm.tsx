@@ -14,16 +14,16 @@ import { findTeamBudget, planTeamKey, teamOf, type TeamKeyInput } from './teamKe
 
 /** Creates a key that can call only the chosen models, together with its role and its team's budget. */
 export function TeamKeyForm({ done }: { done: (key: IssuedKey) => void }) {
-  const [form, setForm] = useState<TeamKeyInput>({ team: '', keyName: '', models: [], money: '', period: 'P1M', refuseUnpriced: false })
+  const [form, setForm] = useState<TeamKeyInput>({ team: '', keyName: '', models: [], money: '', period: 'P1M', refuseUnpriced: true })
   const set = <K extends keyof TeamKeyInput>(key: K) => (value: TeamKeyInput[K]) => setForm({ ...form, [key]: value })
   const catalog = useModelCatalog()
   const teams = useList('/v1/keys', 'admin:key:read').flatMap(({ principal }) => teamOf(principal) ?? [])
   const budget = findTeamBudget(useList('/v1/budgets', 'admin:budget:read'), form.team)
   const wholeProviders = useList('/v1/providers', 'provider:read').map(({ name }) => ({ value: `${name}/*`, description: `Every model of ${name}` }))
   const unpriced = findUnpriced(catalog, form.models)
-  const mayRefuse = unpriced.length > 0 && !budget && form.money.trim() !== ''
+  const mayRefuse = !budget && form.money.trim() !== ''
   return (
-    <DialogForm title="New key for a team" act="Create key" send={() => createTeamKey({ ...form, refuseUnpriced: mayRefuse && form.refuseUnpriced })} done={done}>
+    <DialogForm title="New key for a team" act="Create key" send={() => createTeamKey(form)} done={done}>
       <FieldRow>
         <Picker label="Team" options={teams} allowCustom empty="Type the name of the first team." value={form.team} onChange={set('team')} />
         <TextInput label="Key name" optional value={form.keyName} onChange={set('keyName')} hint="Tells a team's keys apart in reports." />

@@ -52,7 +52,7 @@ function Keys({ keys, onRotated }: { keys: Key[]; onRotated: (key: IssuedKey) =>
     <Card title="API keys">
       <Table label="API keys" rows={rows} of={({ id }) => id} more={keys.length > shown ? () => show(shown + KEYS_PER_PAGE) : undefined}
         empty="No API keys yet. Select “New key for a team” to give an application access to models." columns={[
-          { name: 'Principal', show: ({ principal }) => principal },
+          { name: 'Principal', show: ({ principal, id }) => <>{principal}<p className="quiet">{id}</p></> },
           { name: 'Roles', show: (key) => <div>{key.roles.join(', ')}{describeKeyAccess(key).map((line) => <p key={line} className="quiet">{line}</p>)}</div> },
           { name: 'Created', show: ({ createdAt }) => <span className="nowrap">{moment(createdAt)}</span> },
           { name: 'Expires', show: ({ expires }) => <span className="nowrap">{expires ? moment(expires) : 'Never'}</span> },

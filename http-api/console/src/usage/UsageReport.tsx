@@ -30,7 +30,7 @@ export function UsageReport({ rows, days, dimension, metric }: { rows: UsageRow[
     <>
       <dl className={css.totals}>
         {Object.entries(METRICS).map(([key, each]) => <div key={key}><dt>{each.label}</dt><dd>{each.format(totals[key as Metric])}</dd></div>)}
-        <div><dt>Failed calls</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
+        <div><dt>Failed calls, not counted in Calls</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
       </dl>
       {totals.unpriced > 0 && (
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} without a price. Group by model to see which models need a price on the page Providers.</Notice>

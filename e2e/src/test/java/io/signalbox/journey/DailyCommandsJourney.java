@@ -42,6 +42,15 @@ class DailyCommandsJourney {
                 .expect(0))
         .contains("acme/small");
     cli.run("providers", "add", "acme", "--price", "other=1/1").expect(0);
+    try (RecordingService refusing =
+        RecordingService.open().on("/models", _ -> RecordingService.Said.json(401, "{}"))) {
+      assertThat(cli.run("providers", "add", "acme", "--base-url", refusing.url()).expect(1))
+          .contains("is unchanged");
+    }
+    assertThat(cli.run("providers").expect(0))
+        .contains(MODEL.outside().url())
+        .doesNotContain("trial-");
+    cli.run("keys", "create", "wide", "--models", "acme/small", "--roles", "member").expect(1);
     assertThat(cli.run("providers", "add", "antropic").expect(1)).contains("is not a kind");
 
     String created =
@@ -54,6 +63,9 @@ class DailyCommandsJourney {
                 "--budget",
                 "2/month")
             .expect(0);
+    assertThat(created)
+        .contains("does not list the model acme/unpriced")
+        .doesNotContain("model acme/small");
     Client team =
         new Client(GATEWAY.client().gateway(), created.strip().lines().toList().getLast());
     ask(team, "acme/other").expect(403);

@@ -9,8 +9,10 @@ import io.signalbox.cli.GatewayClient;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -62,7 +64,8 @@ final class AddProviderCommand extends AdminCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    ObjectNode provider = storedOrNew(client);
+    Optional<ObjectNode> stored = findStored(client);
+    ObjectNode provider = stored.isPresent() ? stored.get() : newProvider(client);
     kind.ifPresent(it -> provider.put("kind", it));
     baseUrl.ifPresent(it -> provider.put("baseUrl", it));
     secret.ifPresent(it -> provider.put("apiKeySecret", it));
@@ -73,6 +76,9 @@ final class AddProviderCommand extends AdminCommand {
         keyVariable.isPresent()
             ? Optional.of(SecretsCommand.readVariable(keyVariable.get()))
             : Optional.empty();
+    if (stored.isPresent() && Stream.of(key, secret, baseUrl, kind).anyMatch(Optional::isPresent)) {
+      requireWorking(client, provider.deepCopy(), key);
+    }
     if (key.isPresent() && !provider.has("apiKeySecret")) {
       provider.put("apiKeySecret", name + "-api-key");
     }
@@ -86,7 +92,39 @@ final class AddProviderCommand extends AdminCommand {
     return ProvidersCommand.test(client, name, Optional.empty(), this);
   }
 
-  private ObjectNode storedOrNew(GatewayClient client) throws CliException {
+  /** Tests a temporary copy, so that a wrong key or address never replaces one that is in use. */
+  private void requireWorking(GatewayClient client, ObjectNode copy, Optional<String> key)
+      throws CliException {
+    String trial = "trial-" + UUID.randomUUID().toString().substring(0, 8);
+    String path = "/v1/providers/" + trial;
+    if (key.isPresent()) {
+      SecretsCommand.store(client, trial, key.get());
+      copy.put("apiKeySecret", trial);
+    }
+    JsonNode result;
+    try {
+      client.put(path, copy);
+      try {
+        result = client.query(path + "/test", CliJson.object());
+      } finally {
+        client.delete(path + "?confirm=true");
+      }
+    } finally {
+      if (key.isPresent()) {
+        client.delete("/v1/secrets/" + trial + "?confirm=true");
+      }
+    }
+    if (!result.path("ok").asBoolean()) {
+      throw CliException.local(
+          "The provider "
+              + name
+              + " is unchanged, because the test failed: "
+              + result.path("message").asText().replace(trial, name),
+          "To change it without a test, use `signalbox secrets set` or `signalbox apply`.");
+    }
+  }
+
+  private Optional<ObjectNode> findStored(GatewayClient client) throws CliException {
     for (JsonNode stored : client.getAll("/v1/providers")) {
       if (!stored.path("name").asText().equals(name)) {
         continue;
@@ -98,10 +136,15 @@ final class AddProviderCommand extends AdminCommand {
                 + "\".",
             "Use it as it is, or choose another name and give --kind.");
       }
-      return stored
-          .<ObjectNode>deepCopy()
-          .retain("kind", "baseUrl", "apiKeySecret", "apis", "prices");
+      return Optional.of(
+          stored
+              .<ObjectNode>deepCopy()
+              .retain("kind", "baseUrl", "apiKeySecret", "apis", "prices"));
     }
+    return Optional.empty();
+  }
+
+  private ObjectNode newProvider(GatewayClient client) throws CliException {
     boolean isKind =
         client.getAll("/v1/provider-kinds").stream()
             .anyMatch(it -> it.path("kind").asText().equals(name));

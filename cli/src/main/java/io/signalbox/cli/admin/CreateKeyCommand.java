@@ -2,6 +2,7 @@ package io.signalbox.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
@@ -71,17 +72,41 @@ final class CreateKeyCommand extends AdminCommand {
           "An entry of --models or --tools is empty or begins with *.",
           "To allow many, name a provider or a service, such as 'openai/*' or 'shop.*'.");
     }
+    boolean isLimited = !models.isEmpty() || !tools.isEmpty();
+    if (isLimited && !roles.isEmpty()) {
+      throw CliException.local(
+          "--roles cannot be combined with --models or --tools, because a role could allow more.",
+          "Use --models and --tools together, or put the permissions in a role.");
+    }
+    warnOfUnlistedModels(client);
     if (budget.isPresent()) {
       ensureBudget(client, principal, SpendingLimit.parse(budget.get()));
     }
     ObjectNode key = CliJson.object().put("principal", principal);
     expires.ifPresent(it -> key.put("expires", it));
     roles.forEach(key.withArray("roles")::add);
-    if (!models.isEmpty() || !tools.isEmpty()) {
+    if (isLimited) {
       limitToChoices(client, principal, key);
     }
     KeysCommand.printNewKey(client.post("/v1/keys", key), this);
     return 0;
+  }
+
+  private void warnOfUnlistedModels(GatewayClient client) throws CliException {
+    List<String> named =
+        models.stream().map(String::strip).filter(it -> !it.contains("*")).toList();
+    List<String> listed =
+        named.isEmpty() ? List.of() : client.get("/v1/models").findValuesAsText("id");
+    for (String model : named) {
+      if (!listed.contains(model) && !listed.contains(model.replaceFirst("^route/", ""))) {
+        TerminalWriter.standardError()
+            .println(
+                AnsiStyle.YELLOW.apply("warning"),
+                " The gateway does not list the model ",
+                model,
+                ". Check that it is written as PROVIDER/MODEL and has a price.");
+      }
+    }
   }
 
   private void limitToChoices(GatewayClient client, String principal, ObjectNode key)
@@ -111,7 +136,7 @@ final class CreateKeyCommand extends AdminCommand {
                 it ->
                     it.path("name").asText().equals("member")
                         || DisplayFormat.texts(it.path("members")).contains(principal));
-    if (inherits && roles.isEmpty()) {
+    if (inherits) {
       permissions.forEach(key.withArray("scopes")::add);
       key.withArray("scopes").add("mcp:*");
     }

@@ -94,7 +94,15 @@ public final class KeysCommand extends AdminCommand {
     protected int execute(GatewayClient client) throws CliException {
       ObjectNode body = CliJson.object();
       overlap.ifPresent(it -> body.put("overlap", it));
-      printNewKey(client.post("/v1/keys/" + CliPathEncoder.encode(id) + "/rotate", body), this);
+      JsonNode rotated = client.post("/v1/keys/" + CliPathEncoder.encode(id) + "/rotate", body);
+      TerminalWriter.standardError()
+          .println(
+              "The old secret keeps working for ",
+              overlap.orElse("one hour"),
+              ". `signalbox keys revoke ",
+              id,
+              "` ends it now.");
+      printNewKey(rotated, this);
       return 0;
     }
   }
