@@ -9,6 +9,7 @@ import { Notice, SaveWarnings } from '../ui/Notice'
 import { Card } from '../ui/Table'
 import { TextInput } from '../ui/TextInput'
 import { ApproversInput, Failure, SecretInput } from './fields'
+import { inheritedApproval, isNewWrite } from './inheritedApproval'
 import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
 import { SCHEMES } from './OwnToolForms'
 import css from './Tools.module.css'
@@ -45,13 +46,25 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm((now) => ({ ...now, [key]: value }))
   const chosen = preview.operations.filter(({ id }) => selection.chosen.includes(id))
   const security = chosen.find((it) => it.security)?.security
-  const needsApprovers = chosen.some(({ id }) => selection.guarded.includes(id) && storedApprovers(id).length === 0)
+  const inherited = (it: (typeof chosen)[number]) => inheritedApproval(stored, preview.operations, it)
+  const needsApprovers = chosen.some((it) => selection.guarded.includes(it.id) && storedApprovers(it.id).length === 0 && !inherited(it))
+  const newWrites = chosen.filter((it) => isNewWrite(stored, it))
+  const inheriting = newWrites.filter((it) => selection.guarded.includes(it.id) && inherited(it))
+    .map((it) => `${it.id} (${inherited(it)?.approvers?.join(', ')})`)
+  const unguarded = newWrites.map(({ id }) => id).filter((id) => !selection.guarded.includes(id))
+
+  /** Choosing an operation also selects the approval that its peers require. */
+  function select(next: Selection): void {
+    const added = preview.operations.filter((it) => next.chosen.includes(it.id) && !selection.chosen.includes(it.id) && inherited(it))
+    setSelection({ ...next, guarded: [...new Set([...next.guarded, ...added.map(({ id }) => id)])] })
+  }
 
   function overrides(): Service['tools'] {
-    return Object.fromEntries(chosen.flatMap(({ id }) => {
+    return Object.fromEntries(chosen.flatMap((operation) => {
+      const { id } = operation
       const rule = stored?.tools?.[id]
       if (!selection.guarded.includes(id)) return rule ? [[id, { ...rule, approvers: [], approval: undefined }]] : []
-      return [[id, { ...rule, approvers: storedApprovers(id).length > 0 ? storedApprovers(id) : form.approvers }]]
+      return [[id, { ...rule, approvers: storedApprovers(id).length > 0 ? storedApprovers(id) : form.approvers, ...inherited(operation) }]]
     }))
   }
 
@@ -80,7 +93,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
   return (
     <>
       {stored && preview.changes && <DocumentChanges changes={preview.changes} inUse={stored.operations ?? []} />}
-      <OperationChooser preview={preview} selection={selection} onChange={setSelection} />
+      <OperationChooser preview={preview} selection={selection} onChange={select} />
       <Card title="Service">
         <form className={css.form} onSubmit={(event) => { event.preventDefault(); save.mutate() }}>
           {!stored && <TextInput label="Name" value={form.name} onChange={set('name')} hint="The names of its tools begin with this name." />}
@@ -89,6 +102,8 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
           <SecretInput optional value={form.secret} onChange={set('secret')} isLogin={(scheme.scheme ?? security?.scheme) === 'basic'} />
           {security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
           {form.secret !== '' && children}
+          {inheriting.length > 0 && <Notice>These new tools get the approvers of the existing tools: {inheriting.join(', ')}.</Notice>}
+          {unguarded.length > 0 && <Notice>These new tools change data and have no approvers: {unguarded.join(', ')}. Select “Needs approval” to add approvers.</Notice>}
           {needsApprovers && <ApproversInput values={form.approvers} onChange={set('approvers')} />}
           <Failure error={save.error} />
           <SaveWarnings saved={save.data} />

@@ -75,16 +75,21 @@ final class ImportOpenApiCommand extends ServerCommand {
     Optional<ObjectNode> stored = findStored(client);
     ObjectNode service = settings(stored.orElseGet(CliJson::object));
     ObjectNode preview = (ObjectNode) client.post(PATH + "preview", service);
-    choose(service, new OpenApiSelection(preview), stored.isPresent());
+    List<ApprovalInheritance.Note> notes =
+        choose(service, new OpenApiSelection(preview), stored.isPresent());
     service.set("documentDigest", preview.get("documentDigest"));
     JsonNode saved =
         dryRun ? CliJson.object() : client.put(PATH + CliPathEncoder.encode(name), service);
     if (isJsonOutput()) {
       preview.put("saved", !dryRun);
+      notes.stream()
+          .map(ApprovalInheritance.Note::text)
+          .forEach(preview.putArray("approvalNotes")::add);
       printJson(dryRun ? preview : preview.set("service", saved));
     } else {
       printOperations(preview);
       printChanges(preview.path("changes"));
+      notes.forEach(it -> printNote(it.label(), it.text()));
       printResult(service, preview, saved);
     }
     return 0;
@@ -120,11 +125,15 @@ final class ImportOpenApiCommand extends ServerCommand {
     return service;
   }
 
-  /** Writes the chosen operations and their approvers to the service and to the preview. */
-  private void choose(ObjectNode service, OpenApiSelection selection, boolean isStored)
-      throws CliException {
+  /**
+   * Writes the chosen operations and their approvers to the service and to the preview, and returns
+   * notes on the approval of new tools.
+   */
+  private List<ApprovalInheritance.Note> choose(
+      ObjectNode service, OpenApiSelection selection, boolean isStored) throws CliException {
     List<String> chosen = selection.operations(operations, isStored);
     chosen.forEach(service.putArray("operations")::add);
+    JsonNode storedRules = service.path("tools").deepCopy();
     ObjectNode rules = service.withObjectProperty("tools").retain(chosen);
     for (String id :
         selection.select(
@@ -135,13 +144,20 @@ final class ImportOpenApiCommand extends ServerCommand {
             .forEach(rule.putArray("approvers")::add);
       }
     }
-    for (JsonNode operation : selection.preview().path("operations")) {
+    List<JsonNode> all = selection.preview().path("operations").valueStream().toList();
+    List<JsonNode> existing = all.stream().filter(it -> it.path("chosen").asBoolean()).toList();
+    List<JsonNode> tools =
+        all.stream().filter(it -> chosen.contains(OpenApiSelection.id(it))).toList();
+    List<ApprovalInheritance.Note> notes =
+        isStored ? new ApprovalInheritance(existing).apply(tools, storedRules, rules) : List.of();
+    for (JsonNode operation : all) {
       String id = OpenApiSelection.id(operation);
       ((ObjectNode) operation).put("chosen", chosen.contains(id));
       if (!rules.path(id).path("approvers").isEmpty()) {
         ((ObjectNode) operation).set("approvers", rules.path(id).get("approvers"));
       }
     }
+    return notes;
   }
 
   private void printOperations(JsonNode preview) {

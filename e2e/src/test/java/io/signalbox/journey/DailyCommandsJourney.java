@@ -124,6 +124,14 @@ class DailyCommandsJourney {
       cli.run("approve", approval).expect(0);
 
       Eventually.get("the refund arrives", () -> shop.received("/refunds"), it -> it.size() == 1);
+
+      Files.writeString(
+          document,
+          "{openapi: 3.1.0, paths: {/refunds: {post: {operationId: refund}, delete: {operationId: wipe}}}}");
+      assertThat(cli.run("import-openapi", "shop", document, "--operations", "*").expect(0))
+          .contains("The new destructive tool shop.wipe needs approval by role:admin.");
+      assertThat(deskCli.run("call", "shop.wipe").expect(0)).contains("signalbox approve");
+      assertThat(shop.received("/refunds")).hasSize(1);
     }
   }
 

@@ -34,12 +34,34 @@ public final class DiffCommand extends ResourceFilesCommand {
       json.putArray("changes").addAll(differences.stream().map(it -> toJson(plan, it)).toList());
       printJson(json);
     } else {
-      differences.forEach(it -> print(plan, it));
+      differences.forEach(it -> print(plan, it, isProtected(kinds, it)));
     }
     return differences.isEmpty() ? 0 : 1;
   }
 
-  private void print(ChangePlan plan, PlannedChange change) {
+  private static boolean isProtected(GatewayKinds kinds, PlannedChange change) {
+    return kinds.all().stream()
+        .anyMatch(it -> it.isProtected() && it.name().equals(change.id().kind()));
+  }
+
+  /** Says what becomes of a resource that only the gateway has. */
+  static String pruneHint(PlannedChange change, boolean isProtected) {
+    return "apply leaves this alone; " + command(change, isProtected) + " deletes it.";
+  }
+
+  static String refusalLabel(PlannedChange change, boolean isProtected) {
+    return command(change, isProtected) + " would refuse this: ";
+  }
+
+  /** Returns the command that attempts the change. */
+  private static String command(PlannedChange change, boolean isProtected) {
+    if (!change.is("delete")) {
+      return "apply";
+    }
+    return isProtected ? "apply --prune --also-prune " + change.id().kind() : "apply --prune";
+  }
+
+  private void print(ChangePlan plan, PlannedChange change, boolean isProtected) {
     String file = plan.fileOf(change).orElse("");
     String state =
         switch (change.action()) {
@@ -58,9 +80,12 @@ public final class DiffCommand extends ResourceFilesCommand {
           };
       out.println(style.apply(line));
     }
+    if (change.is("delete")) {
+      out.println(pruneHint(change, isProtected));
+    }
     if (change.isBlocked()) {
       out.println(
-          AnsiStyle.YELLOW.apply("apply would refuse this: "),
+          AnsiStyle.YELLOW.apply(refusalLabel(change, isProtected)),
           change.problem().path("detail").asText());
     }
     out.println();
