@@ -10,6 +10,7 @@ import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.StyledText;
+import io.signalbox.cli.TerminalWriter;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
@@ -62,11 +63,12 @@ public final class DeployCommand extends ServerCommand {
     out.println(AnsiStyle.GREEN.apply("deployed"), " ", summary(deployed));
     for (JsonNode warning : deployed.path("warnings")) {
       String pointer = warning.path("pointer").asText();
-      out.println(
-          AnsiStyle.YELLOW.apply("warning"),
-          " ",
-          pointer.isEmpty() ? "" : pointer + ": ",
-          warning.path("message").asText());
+      TerminalWriter.standardError()
+          .println(
+              AnsiStyle.YELLOW.apply("warning"),
+              " ",
+              pointer.isEmpty() ? "" : pointer + ": ",
+              warning.path("message").asText());
     }
   }
 
