@@ -1,0 +1,31 @@
+package io.signalbox.protocol.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+
+/**
+ * The run's final decision on one local tool call.
+ *
+ * @param id the id of the call
+ * @param rule the deciding rule, such as {@code policy:NAME/RULE} or {@code freeze:ID}
+ * @param reason why the call is denied, for the agent to read; empty if it is allowed
+ * @param editedArguments the arguments that an approver put in place of the model's
+ */
+public record LocalCallDecision(
+    String id, boolean allowed, String rule, String reason, Optional<JsonNode> editedArguments) {
+
+  /** Allows the call as the model wrote it. */
+  public static LocalCallDecision allow(String id, String rule) {
+    return new LocalCallDecision(id, true, rule, "", Optional.empty());
+  }
+
+  /** Denies the call. */
+  public static LocalCallDecision deny(String id, String rule, String reason) {
+    return new LocalCallDecision(id, false, rule, reason, Optional.empty());
+  }
+
+  /** Returns whether the client must get something other than what the model wrote. */
+  public boolean changesReply() {
+    return !allowed || editedArguments.isPresent();
+  }
+}

@@ -1,0 +1,39 @@
+package io.signalbox.protocol.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the executor of a model call tells the run about local tools. It travels in the call's
+ * result, and the run replaces it with {@link LocalCallDecisions} before it journals the result.
+ *
+ * @param calls the local calls of the reply, in order
+ * @param results the results that are new in the request, which follow its last assistant message
+ * @param rewritable whether the waiting exchange applies decisions; the exchange of an earlier
+ *     version does not, so the run fails the model call instead of changing its reply
+ */
+public record LocalCallReport(
+    List<LocalToolCall> calls, List<LocalToolResult> results, boolean rewritable) {
+
+  /** The field of a model call's result that holds the report. */
+  public static final String FIELD = "localReport";
+
+  public LocalCallReport {
+    calls = List.copyOf(calls);
+    results = List.copyOf(results);
+  }
+
+  /** Adds the report to a result, unless it is empty, and returns that result. */
+  public ObjectNode addTo(ObjectNode result) {
+    return calls.isEmpty() && results.isEmpty() ? result : result.set(FIELD, Json.tree(this));
+  }
+
+  /** Returns the report in a result, if it has one. */
+  public static Optional<LocalCallReport> find(JsonNode result) {
+    return Optional.ofNullable(result.get(FIELD))
+        .map(it -> Json.MAPPER.convertValue(it, LocalCallReport.class));
+  }
+}
