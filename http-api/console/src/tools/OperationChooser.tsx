@@ -4,8 +4,9 @@ import { Button } from '../ui/Button'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, Toolbar } from '../ui/Table'
 import { TextInput } from '../ui/TextInput'
+import { countOf } from '../ui/quantities'
 import css from './Tools.module.css'
-import { countOf, matchesSearch, RISKS } from './toolSources'
+import { matchesSearch, RISKS } from './toolSources'
 
 type Preview = Schemas['OpenApiPreview']
 type Operation = Preview['operations'][number]

@@ -8,12 +8,12 @@ import { parseName } from '../ui/formValues'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { Card } from '../ui/Table'
 import { TextInput } from '../ui/TextInput'
+import { countOf } from '../ui/quantities'
 import { ApproversInput, Failure, SecretInput } from './fields'
 import { inheritedApproval, isNewWrite } from './inheritedApproval'
 import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
 import { SCHEMES } from './OwnToolForms'
 import css from './Tools.module.css'
-import { countOf } from './toolSources'
 
 type Service = Schemas['OpenApiService']
 

@@ -8,8 +8,9 @@ import { Notice } from '../ui/Notice'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card } from '../ui/Table'
 import { Raw } from '../ui/Value'
+import { countOf } from '../ui/quantities'
 import css from './Tools.module.css'
-import { countOf, type Tool } from './toolSources'
+import type { Tool } from './toolSources'
 import { ToolTable } from './ToolTable'
 
 /** An imported OpenAPI service and its tools. */

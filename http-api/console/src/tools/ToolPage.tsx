@@ -13,11 +13,12 @@ import { Card } from '../ui/Table'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { Fields, Raw } from '../ui/Value'
 import { formatApprovers } from '../workflow/names'
+import { countOf } from '../ui/quantities'
 import { ApproversInput, SelectInput } from './fields'
 import { ToolJsonDialog } from './OwnToolForms'
 import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
 import css from './Tools.module.css'
-import { countOf, RISKS, sourceOf, type Tool } from './toolSources'
+import { RISKS, sourceOf, type Tool } from './toolSources'
 import { TryTool } from './TryTool'
 
 const OUTCOMES = { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }

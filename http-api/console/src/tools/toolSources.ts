@@ -36,5 +36,3 @@ export function findTools(tools: Tool[], search: string, order: Order): Tool[] {
     .filter((tool) => matchesSearch(search, tool.name, tool.description, sourceOf(tool).name))
     .toSorted((a, b) => COMPARATORS[order](a, b) || a.name.localeCompare(b.name))
 }
-
-export const countOf = (count: number, noun: string): string => `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`

@@ -44,7 +44,8 @@ final class ApiEndpoints {
             settings.askTimeout(),
             settings.callTimeout(),
             settings.heartbeat(),
-            dependencies.mcp());
+            dependencies.mcp(),
+            dependencies.toolSources().missingCredentials().keySet());
     RestEndpoints rest =
         new RestEndpoints(
             system,

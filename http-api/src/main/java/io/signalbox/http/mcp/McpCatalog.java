@@ -33,10 +33,15 @@ final class McpCatalog {
 
   private static final String INTERNAL_NAMESPACE = MessageOrigin.SYSTEM_NAMESPACE;
 
-  private final ModuleClients modules;
+  private static final String UNCONFIGURED =
+      "Not set up: this gateway has no credentials for the tool's service. ";
 
-  McpCatalog(ModuleClients modules) {
+  private final ModuleClients modules;
+  private final Set<String> unconfiguredTools;
+
+  McpCatalog(ModuleClients modules, Set<String> unconfiguredTools) {
     this.modules = modules;
+    this.unconfiguredTools = Set.copyOf(unconfiguredTools);
   }
 
   CompletionStage<McpFederatedOffers> offers(ApiCall call) {
@@ -203,7 +208,7 @@ final class McpCatalog {
                     : CompletableFuture.failedStage(failure));
   }
 
-  private static Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it) {
+  private Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it) {
     return switch (it.kind()) {
       case "agent" -> Optional.of(agent(it));
       case "workflow" -> Optional.of(workflow(it));
@@ -215,14 +220,15 @@ final class McpCatalog {
    * Converts a registered tool. For a federated server only the accepted definition is shown, and
    * nothing if that definition has changed.
    */
-  private static Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it) {
+  private Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it) {
     JsonNode body = it.body();
     JsonNode config = body.path("config");
     if (body.path("kind").asText().equals("mcp")) {
       return config.has("does") ? Optional.empty() : offers.tool(config, it.name());
     }
     ObjectNode tool = Json.object().put("name", it.name());
-    tool.put("description", body.path("description").asText());
+    String notice = unconfiguredTools.contains(it.name()) ? UNCONFIGURED : "";
+    tool.put("description", notice + body.path("description").asText());
     tool.set("inputSchema", objectSchema(body.path("parameters")));
     ObjectNode hints = tool.putObject("annotations");
     String risk = body.path("risk").asText();

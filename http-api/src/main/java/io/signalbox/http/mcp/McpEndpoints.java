@@ -10,6 +10,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -21,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param timeout how long a session may take to respond
  * @param callTimeout how long to wait for a call before reporting it as still running
  * @param federated sends requests to the federated servers that provide prompts and resources
+ * @param unconfiguredTools the built-in tools whose service has no credentials
  */
 public record McpEndpoints(
     ActorSystem<?> system,
@@ -29,7 +31,8 @@ public record McpEndpoints(
     Duration timeout,
     Duration callTimeout,
     Duration heartbeat,
-    ActorRef<McpDirectRequest> federated) {
+    ActorRef<McpDirectRequest> federated,
+    Set<String> unconfiguredTools) {
 
   /** Returns the endpoints of {@code /mcp}, its metadata, and the MCP endpoint of jobs. */
   public List<HttpEndpoint> endpoints(
@@ -38,7 +41,7 @@ public record McpEndpoints(
       ApprovalDecisionService decisions,
       LongLivedConnectionLimiter streamLimiter) {
     McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
-    McpCatalog catalog = new McpCatalog(modules);
+    McpCatalog catalog = new McpCatalog(modules, unconfiguredTools);
     McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
     McpTasks tasks = new McpTasks(modules, approvals);
     McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
