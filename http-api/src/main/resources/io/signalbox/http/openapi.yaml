@@ -2164,7 +2164,7 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [principal, tool]
+              required: [principal]
               properties:
                 principal:
                   oneOf:
@@ -2173,9 +2173,11 @@ paths:
                 roles: {type: array, items: {type: string}}
                 onBehalfOf: {type: string}
                 agent: {type: string, description: "The agent that requests the call. If omitted, a workflow task requests it."}
-                tool: {type: string}
+                tool: {type: string, description: "The gateway tool. Either `tool` or `localTool` is required."}
+                localTool: {type: string, description: The name of a tool that a client executes itself.}
+                workingDirectory: {type: string, description: "The working directory of that client. It can also be given in `context`."}
                 arguments: {type: object}
-                context: {type: object, properties: {agent: {type: string}, namespace: {type: string}, workflow: {type: string}, labels: {type: object}, time: {type: string, format: date-time}}}
+                context: {type: object, properties: {agent: {type: string}, workingDirectory: {type: string}, namespace: {type: string}, workflow: {type: string}, labels: {type: object}, time: {type: string, format: date-time}}}
                 policies: {type: array, description: Policies that replace stored policies with the same name in this simulation., items: {$ref: "#/components/schemas/Policy"}}
       responses:
         "200":
@@ -3193,11 +3195,13 @@ components:
           type: array
           items:
             type: object
-            required: [effect, tools]
+            required: [effect]
             properties:
               id: {type: string}
               effect: {enum: [deny, allow, ask]}
-              tools: {type: array, items: {type: string}}
+              tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
+              localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
+              approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "How approval is requested, for a rule that asks about `localTools` alone. Such an approval expires after 24 hours by default."}
               when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `usage` and `time`."}
               approvers: {type: array, items: {type: string}}
               reason: {type: string}

@@ -1,7 +1,11 @@
 package io.signalbox.protocol.policy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.signalbox.protocol.approval.ApprovalPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,6 +52,9 @@ public record Policy(String name, String description, String mode, List<Rule> ru
    * One rule.
    *
    * @param tools patterns of tool names, in which {@code *} stands for any text
+   * @param localTools patterns of the names of tools that clients execute themselves; earlier
+   *     versions ignore the field, and need {@code tools} even if it is empty
+   * @param approval how the approval of a local call is requested
    * @param when a CEL condition; without one the rule always applies
    * @param approvers the approvers for {@code ask}
    */
@@ -57,10 +64,26 @@ public record Policy(String name, String description, String mode, List<Rule> ru
       List<String> tools,
       Optional<String> when,
       List<String> approvers,
-      Optional<String> reason) {
+      Optional<String> reason,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<String> localTools,
+      Optional<ApprovalPolicy> approval) {
+    @JsonCreator
     public Rule {
       tools = List.copyOf(tools);
       approvers = List.copyOf(approvers);
+      localTools = List.copyOf(localTools);
+    }
+
+    /** Creates a rule for gateway tools only. */
+    public Rule(
+        String id,
+        Effect effect,
+        List<String> tools,
+        Optional<String> when,
+        List<String> approvers,
+        Optional<String> reason) {
+      this(id, effect, tools, when, approvers, reason, List.of(), Optional.empty());
     }
   }
 }

@@ -14,6 +14,9 @@ import java.util.Set;
  *     are added
  * @param agent the requesting agent; if absent, a workflow task makes the call
  * @param policies replace the policies of the same name and are treated as enforced
+ * @param localTool the name of a tool that a client executes itself; {@code tool} is then empty, so
+ *     that a node of an earlier version does not answer for a gateway tool
+ * @param workingDirectory the working directory of that client
  */
 public record PolicySimulation(
     String principal,
@@ -26,7 +29,9 @@ public record PolicySimulation(
     String workflow,
     Map<String, String> labels,
     Optional<Instant> at,
-    List<Policy> policies) {
+    List<Policy> policies,
+    Optional<String> localTool,
+    Optional<String> workingDirectory) {
   public PolicySimulation {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);

@@ -58,7 +58,9 @@ public final class ReferenceExtractor {
       case "budget" -> budget(root);
       case "policy" -> root.at("rules").each().forEach(this::policyRule);
       case StandingGrant.KIND -> {
-        found.tools(root.at("tool"), Relation.NEEDS);
+        if (root.at("localTool").text().isEmpty()) {
+          found.tools(root.at("tool"), Relation.NEEDS);
+        }
         found.needs(ResourceId.AGENT, root.at("agent"));
       }
       default -> {}
@@ -168,7 +170,8 @@ public final class ReferenceExtractor {
 
   private void policyRule(Place rule) {
     found.tools(rule.at("tools"), Relation.NEEDS);
-    found.approvers(rule.at("approvers"));
+    // The names in localTools are the client's own, so they refer to no resource.
+    approvalRule(rule);
     Place when = rule.at("when");
     ROLE_TEST
         .matcher(when.text())

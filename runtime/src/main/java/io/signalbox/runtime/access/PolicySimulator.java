@@ -7,6 +7,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
@@ -14,6 +15,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
@@ -92,21 +94,27 @@ final class PolicySimulator {
     Optional<Caller.Behalf> behalf =
         call.onBehalfOf()
             .map(it -> new Caller.Behalf(it, rules.accessRules().roles().rolesOf(it, Set.of())));
-    return new PolicyRequest(
-        rules,
-        call.agent()
-            .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
-            .orElseGet(PolicyRequest.Requester.Workflow::new),
-        new PolicyRequest.Run(
-            "simulation",
-            new WorkflowRef(call.namespace(), call.workflow(), "simulation"),
-            new Caller(call.principal(), Optional.of(call.roles()), behalf),
-            call.labels(),
-            Usage.NONE),
-        call.tool(),
-        call.arguments(),
-        Set.of(),
-        call.at().orElse(now));
+    PolicyRequest request =
+        new PolicyRequest(
+            rules,
+            call.agent()
+                .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
+                .orElseGet(PolicyRequest.Requester.Workflow::new),
+            new PolicyRequest.Run(
+                "simulation",
+                new WorkflowRef(call.namespace(), call.workflow(), "simulation"),
+                new Caller(call.principal(), Optional.of(call.roles()), behalf),
+                call.labels(),
+                Usage.NONE),
+            call.localTool().orElse(call.tool()),
+            call.arguments(),
+            Set.of(),
+            call.at().orElse(now));
+    return call.localTool()
+        .map(name -> LocalToolCall.parse("", name, call.arguments().toString()))
+        .map(it -> new LocalTarget(it.withWorkingDirectory(call.workingDirectory()), false))
+        .map(request::asLocal)
+        .orElse(request);
   }
 
   /** Returns the rules with the candidate policies added, each in enforce mode. */

@@ -50,7 +50,7 @@ public final class DeniedTools {
     List<RuleEvaluation> enforced =
         policies
             .evaluate(
-                request.tool(),
+                request::isNamedBy,
                 () -> {
                   Map<String, Object> variables =
                       new HashMap<>(
@@ -70,6 +70,6 @@ public final class DeniedTools {
             .anyMatch(
                 it ->
                     it.rule().effect() == Effect.ALLOW && (it.applies() || it.error().isPresent()));
-    return denied || (policies.deniesByDefault(request.tool(), true) && !mayBeAllowed);
+    return denied || (policies.deniesByDefault(request::isNamedBy, true) && !mayBeAllowed);
   }
 }

@@ -29,11 +29,15 @@ public final class PolicyEngine {
           new PolicyRulesCheck(),
           new DeclaredApproversCheck());
 
+  /** A local tool belongs to its client, so no definition or permission of the gateway applies. */
+  private static final List<PolicyCheck> LOCAL_CHECKS =
+      List.of(new LocalToolCheck(), new TaintCheck(), new PolicyRulesCheck());
+
   private PolicyEngine() {}
 
   /** Returns the decision on one call. */
   public static PolicyDecision decide(PolicyRequest request) {
-    return decide(request, CHECKS);
+    return decide(request, request.local().isPresent() ? LOCAL_CHECKS : CHECKS);
   }
 
   /**
@@ -63,7 +67,7 @@ public final class PolicyEngine {
         .rules()
         .accessRules()
         .policies()
-        .evaluate(request.tool(), () -> PolicyVariables.of(request, namespace));
+        .evaluate(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
   }
 
   static PolicyDecision decide(PolicyRequest request, List<PolicyCheck> checks) {

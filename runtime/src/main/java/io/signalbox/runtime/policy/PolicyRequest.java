@@ -3,7 +3,9 @@ package io.signalbox.runtime.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -24,6 +26,7 @@ import java.util.Set;
  * @param at the time of the deciding event batch
  * @param earlierCalls in a job, the arguments of earlier calls of the same tool that the requester
  *     has not seen, newest first
+ * @param local present if the client executes the call itself
  */
 public record PolicyRequest(
     TenantRules rules,
@@ -34,16 +37,56 @@ public record PolicyRequest(
     Optional<TaintContext> taintContext,
     Set<String> granted,
     Instant at,
-    List<JsonNode> earlierCalls) {
+    List<JsonNode> earlierCalls,
+    Optional<LocalTarget> local) {
   public PolicyRequest {
     granted = Set.copyOf(granted);
     earlierCalls = List.copyOf(earlierCalls);
   }
 
+  /** Creates a request for a gateway tool. */
+  public PolicyRequest(
+      TenantRules rules,
+      Requester requester,
+      Run run,
+      String tool,
+      JsonNode arguments,
+      Optional<TaintContext> taintContext,
+      Set<String> granted,
+      Instant at,
+      List<JsonNode> earlierCalls) {
+    this(
+        rules,
+        requester,
+        run,
+        tool,
+        arguments,
+        taintContext,
+        granted,
+        at,
+        earlierCalls,
+        Optional.empty());
+  }
+
+  /** Returns a copy whose tool is one that the client executes itself. */
+  public PolicyRequest asLocal(LocalTarget target) {
+    return new PolicyRequest(
+        rules,
+        requester,
+        run,
+        tool,
+        arguments,
+        taintContext,
+        granted,
+        at,
+        earlierCalls,
+        Optional.of(target));
+  }
+
   /** Returns a copy with the given earlier calls. */
   public PolicyRequest withEarlierCalls(List<JsonNode> calls) {
     return new PolicyRequest(
-        rules, requester, run, tool, arguments, taintContext, granted, at, calls);
+        rules, requester, run, tool, arguments, taintContext, granted, at, calls, local);
   }
 
   /** Returns a copy in which the call is made for another caller than the run's starter. */
@@ -51,7 +94,7 @@ public record PolicyRequest(
     Run other =
         new Run(run.id(), run.workflow(), caller, run.labels(), run.usage(), run.ancestors());
     return new PolicyRequest(
-        rules, requester, other, tool, arguments, taintContext, granted, at, earlierCalls);
+        rules, requester, other, tool, arguments, taintContext, granted, at, earlierCalls, local);
   }
 
   /** Creates a request without taint context or earlier calls. */
@@ -130,6 +173,13 @@ public record PolicyRequest(
 
   /** Returns the tool's definition, if a tool of that name exists. */
   public Optional<ToolDefinition> definition() {
-    return rules.tool(tool);
+    return local.isPresent() ? Optional.of(local.get().definition()) : rules.tool(tool);
+  }
+
+  /** Returns whether the rule names the tool, in {@code localTools} for a local call. */
+  public boolean isNamedBy(Policy.Rule rule) {
+    return local.isPresent()
+        ? local.get().isNamedBy(rule)
+        : rule.tools().stream().anyMatch(pattern -> GlobPattern.matches(pattern, tool));
   }
 }

@@ -36,7 +36,7 @@ final class PolicyRulesCheck implements PolicyCheck {
         .findFirst()
         .ifPresent(it -> results.add(new PolicyCheckResult.Refuse(it.ruleName(), it.reason())));
     boolean allowed = findings.stream().anyMatch(it -> it.rule().effect() == Effect.ALLOW);
-    if (results.isEmpty() && !allowed && policies.deniesByDefault(request.tool(), enforced)) {
+    if (results.isEmpty() && !allowed && policies.deniesByDefault(request::isNamedBy, enforced)) {
       results.add(
           new PolicyCheckResult.Refuse(
               DEFAULT_DENY, "no policy rule allows this call of " + request.tool()));

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Parses the approval policy of a tool. */
-final class ApprovalPolicyParser {
+/** Parses the approval policy of a tool, or of a rule for local tools. */
+public final class ApprovalPolicyParser {
   private static final Pattern APPROVER = Pattern.compile("(role|user):\\S{1,128}");
 
   private ApprovalPolicyParser() {}
 
   /** Parses the optional field {@code approval}. */
-  static Optional<ApprovalPolicy> parse(JsonFieldReader fields, List<String> approvers) {
+  public static Optional<ApprovalPolicy> parse(JsonFieldReader fields, List<String> approvers) {
     if (fields.object("approval").isEmpty()) {
       return Optional.empty();
     }

@@ -1,6 +1,8 @@
 package io.signalbox.http.rest.governance;
 
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.agent.ApprovalPolicyParser;
+import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.policy.Policy.Rule;
@@ -47,8 +49,13 @@ final class PolicyRequestParser {
     fields.requiredText("effect");
     Effect effect = Effect.parse(fields.choice("effect", EFFECTS));
     List<String> tools = fields.texts("tools");
-    if (tools.isEmpty()) {
-      fields.addError("tools", "must name tools, such as [\"jira.*\"]");
+    List<String> localTools = fields.texts("localTools");
+    if (tools.isEmpty() && localTools.isEmpty()) {
+      fields.addError(
+          "tools", "must name tools, such as [\"jira.*\"], unless the rule has localTools");
+    }
+    if (localTools.stream().anyMatch(it -> it.isEmpty() || !it.equals(it.strip()))) {
+      fields.addError("localTools", "must not contain empty names or names with outer spaces");
     }
     Optional<String> when = fields.text("when");
     List<String> approvers = fields.texts("approvers");
@@ -58,6 +65,13 @@ final class PolicyRequestParser {
     if (effect == Effect.ASK && approvers.isEmpty()) {
       fields.addError("approvers", "must name at least one approver");
     }
-    return new Rule(id, effect, tools, when, approvers, fields.text("reason"));
+    Optional<ApprovalPolicy> approval = ApprovalPolicyParser.parse(fields, approvers);
+    if (approval.isPresent() && (effect != Effect.ASK || !tools.isEmpty())) {
+      fields.addError(
+          "approval",
+          "is only for a rule that asks about localTools alone; a gateway tool has its own");
+    }
+    return new Rule(
+        id, effect, tools, when, approvers, fields.text("reason"), localTools, approval);
   }
 }

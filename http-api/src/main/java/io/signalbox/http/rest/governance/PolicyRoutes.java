@@ -10,6 +10,7 @@ import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
@@ -95,7 +96,11 @@ public final class PolicyRoutes {
   }
 
   private static PolicySimulation parseSimulation(JsonFieldReader fields) {
-    String tool = fields.requiredText("tool");
+    Optional<String> localTool = fields.text("localTool");
+    String tool = localTool.isPresent() ? "" : fields.requiredText("tool");
+    if (localTool.isPresent() && fields.text("tool").isPresent()) {
+      fields.addError("localTool", "cannot be combined with tool");
+    }
     var arguments = fields.object("arguments").orElseGet(Json::object);
     boolean isObject = fields.any("principal").filter(it -> it.isObject()).isPresent();
     JsonFieldReader principalFields = isObject ? fields.nestedObject("principal") : fields;
@@ -108,8 +113,15 @@ public final class PolicyRoutes {
     JsonFieldReader context =
         present ? fields.nestedObject("context") : JsonFieldReader.of(Json.object());
     Optional<String> agent = context.text("agent").or(() -> fields.text("agent"));
-    String namespace = context.text("namespace").orElse("default");
-    String workflow = context.text("workflow").orElse("simulation");
+    // A local call is decided in the run of its model call.
+    String namespace =
+        context
+            .text("namespace")
+            .orElse(localTool.isPresent() ? MessageOrigin.SYSTEM_NAMESPACE : "default");
+    String workflow =
+        context.text("workflow").orElse(localTool.isPresent() ? "ask-model" : "simulation");
+    Optional<String> workingDirectory =
+        context.text("workingDirectory").or(() -> fields.text("workingDirectory"));
     var labels = context.textMap("labels");
     var at = context.time("time");
     List<Policy> candidates = parseCandidates(fields);
@@ -125,6 +137,8 @@ public final class PolicyRoutes {
         workflow,
         labels,
         at,
-        candidates);
+        candidates,
+        localTool,
+        workingDirectory);
   }
 }

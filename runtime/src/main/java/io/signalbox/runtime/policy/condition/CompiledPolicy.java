@@ -1,12 +1,13 @@
 package io.signalbox.runtime.policy.condition;
 
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.policy.Policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** One version of a policy with its conditions compiled. */
 public final class CompiledPolicy {
@@ -56,27 +57,28 @@ public final class CompiledPolicy {
    * Returns whether any rule allows this tool under some condition. Other calls of the tool are
    * then denied.
    */
-  boolean allows(String tool) {
+  boolean allows(Predicate<Policy.Rule> namesTool) {
     return rules.stream()
-        .anyMatch(it -> it.rule().effect() == Policy.Effect.ALLOW && matchesTool(it.rule(), tool));
+        .anyMatch(it -> it.rule().effect() == Policy.Effect.ALLOW && namesTool.test(it.rule()));
   }
 
   /** Evaluates each rule that matches the tool. */
-  List<RuleEvaluation> evaluate(String tool, Map<String, Object> variables) {
+  List<RuleEvaluation> evaluate(
+      Predicate<Policy.Rule> namesTool, Supplier<Map<String, Object>> variables) {
     return rules.stream()
-        .filter(compiled -> matchesTool(compiled.rule(), tool))
+        .filter(compiled -> namesTool.test(compiled.rule()))
         .map(compiled -> evaluate(compiled, variables))
         .toList();
   }
 
-  private RuleEvaluation evaluate(CompiledRule compiled, Map<String, Object> variables) {
+  private RuleEvaluation evaluate(CompiledRule compiled, Supplier<Map<String, Object>> variables) {
     Policy.Rule rule = compiled.rule();
     String ruleName = policy.qualifiedName(rule);
     if (compiled.when().isEmpty()) {
       return new RuleEvaluation(ruleName, rule, policy.enforced(), true, Optional.empty());
     }
     try {
-      boolean holds = compiled.when().get().evaluate(variables);
+      boolean holds = compiled.when().get().evaluate(variables.get());
       return new RuleEvaluation(ruleName, rule, policy.enforced(), holds, Optional.empty());
     } catch (CelCondition.ConditionException e) {
       // Fail closed: a restricting rule applies, and an allowing rule does not.
@@ -84,9 +86,5 @@ public final class CompiledPolicy {
       return new RuleEvaluation(
           ruleName, rule, policy.enforced(), applies, Optional.of(e.reason()));
     }
-  }
-
-  private static boolean matchesTool(Policy.Rule rule, String tool) {
-    return rule.tools().stream().anyMatch(pattern -> GlobPattern.matches(pattern, tool));
   }
 }

@@ -1,8 +1,12 @@
 package io.signalbox.runtime.policy.condition;
 
+import com.google.common.base.Suppliers;
+import io.signalbox.protocol.policy.Policy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,18 +29,35 @@ public record PolicySet(List<CompiledPolicy> all) {
   /**
    * Evaluates every rule that matches the tool.
    *
-   * @param variables only called if there are policies
+   * @param variables called at most once, and only if such a rule has a condition
    */
-  public List<RuleEvaluation> evaluate(String tool, Supplier<Map<String, Object>> variables) {
+  public List<RuleEvaluation> evaluate(
+      Predicate<Policy.Rule> namesTool, Supplier<Map<String, Object>> variables) {
     if (all.isEmpty()) {
       return List.of();
     }
-    Map<String, Object> values = variables.get();
-    return all.stream().flatMap(policy -> policy.evaluate(tool, values).stream()).toList();
+    Supplier<Map<String, Object>> values = Suppliers.memoize(variables::get);
+    return all.stream().flatMap(policy -> policy.evaluate(namesTool, values).stream()).toList();
   }
 
   /** Whether the tool may only be called where a rule allows it. */
-  public boolean deniesByDefault(String tool, boolean enforced) {
-    return all.stream().anyMatch(it -> it.policy().enforced() == enforced && it.allows(tool));
+  public boolean deniesByDefault(Predicate<Policy.Rule> namesTool, boolean enforced) {
+    return all.stream().anyMatch(it -> it.policy().enforced() == enforced && it.allows(namesTool));
+  }
+
+  /** Returns all rules of the policies that are enforced, or of those in shadow mode. */
+  public Stream<Policy.Rule> rules(boolean enforced) {
+    return all.stream()
+        .map(CompiledPolicy::policy)
+        .filter(it -> it.enforced() == enforced)
+        .flatMap(it -> it.rules().stream());
+  }
+
+  /** Returns the rule with this qualified name. */
+  public Optional<Policy.Rule> findRule(String name) {
+    return all.stream()
+        .map(CompiledPolicy::policy)
+        .flatMap(it -> it.rules().stream().filter(rule -> it.qualifiedName(rule).equals(name)))
+        .findFirst();
   }
 }
