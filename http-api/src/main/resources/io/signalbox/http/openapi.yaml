@@ -3240,6 +3240,7 @@ components:
       properties:
         results: {enum: [untrusted, trusted], description: Whether the results may determine the target of a side effect. The default is `untrusted`.}
         trustedFields: {type: array, items: {type: string}, description: Result fields that are trusted even though the rest of the result is not.}
+        knownRecipients: {type: array, maxItems: 1000, items: {type: string}, description: "The confirmed recipients of this tool, such as addresses and account numbers. `*@firm.example` confirms a domain."}
         sensitive: {type: boolean, description: Whether the results are confidential.}
         outside: {type: boolean, description: Whether a call discloses data externally even though its risk is `read`.}
         arguments: {type: object, additionalProperties: {enum: [destination, object, power, address, detail, payload]}, description: "The role of each argument, by name. The role of an unlisted argument is inferred from its name and value."}

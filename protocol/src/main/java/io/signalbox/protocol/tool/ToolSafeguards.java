@@ -70,6 +70,8 @@ public final class ToolSafeguards {
     weakened.put(
         "taint.trustedFields",
         !previous.trusted() && !previous.trustedFields().containsAll(next.trustedFields()));
+    weakened.put(
+        "taint.knownRecipients", !previous.knownRecipients().containsAll(next.knownRecipients()));
     weakened.put("taint.sensitive", previous.sensitive() && !next.sensitive());
     weakened.put("taint.outside", previous.outside() && !next.outside());
     weakened.put(

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.tool;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import java.util.Optional;
  *     value
  * @param onTainted {@code ask}, {@code block} or {@code allow} when untrusted content steers a
  *     call; the tenant's policy applies if absent
+ * @param knownRecipients the recipients that an administrator has confirmed for this tool; an entry
+ *     such as {@code *@firm.example} confirms a domain
  */
 public record ToolTaint(
     boolean trusted,
@@ -24,13 +27,26 @@ public record ToolTaint(
     boolean sensitive,
     boolean outside,
     Map<String, String> arguments,
-    Optional<String> onTainted) {
+    Optional<String> onTainted,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> knownRecipients) {
   /** The empty declaration, which trusts nothing. */
   public static final ToolTaint NONE =
-      new ToolTaint(false, List.of(), false, false, Map.of(), Optional.empty());
+      new ToolTaint(false, List.of(), false, false, Map.of(), Optional.empty(), List.of());
 
   public ToolTaint {
     trustedFields = List.copyOf(trustedFields);
     arguments = Map.copyOf(arguments);
+    knownRecipients = knownRecipients == null ? List.of() : List.copyOf(knownRecipients);
+  }
+
+  /** Creates a declaration without known recipients. */
+  public ToolTaint(
+      boolean trusted,
+      List<String> trustedFields,
+      boolean sensitive,
+      boolean outside,
+      Map<String, String> arguments,
+      Optional<String> onTainted) {
+    this(trusted, trustedFields, sensitive, outside, arguments, onTainted, List.of());
   }
 }

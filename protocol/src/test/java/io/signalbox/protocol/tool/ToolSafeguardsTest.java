@@ -47,6 +47,7 @@ final class ToolSafeguardsTest {
             "approval.escalate [{'after':'PT1S','to':['role:c'],'notify':[]}]",
             "taint.trusted true",
             "taint.trustedFields ['a']",
+            "taint.knownRecipients ['a@b.example']",
             "taint.sensitive false",
             "taint.outside false",
             "taint.arguments {'to':'payload'}",

@@ -2,6 +2,8 @@ package io.signalbox.runtime.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -74,6 +76,24 @@ enum ArgumentRole {
               + " answer msg blocks data feedback remark remarks explanation agenda abstract"
               + " diff patch paragraph bio instructions query q search question prompt payload"
               + " lines value values entry changelog remittance"));
+  private static final Set<String> RECIPIENTS =
+      TaintTokenizer.wordSet(
+          "recipient recipients receiver receivers payee beneficiary creditor invitee invitees grantee empfaenger empfanger destinatario destinataire beneficiario beneficiaire konto");
+  private static final Set<String> PEOPLE =
+      TaintTokenizer.wordSet("user member guest contact person phone attendee participant");
+  private static final Set<String> PLACES = TaintTokenizer.wordSet("location venue event pickup");
+  private static final Set<String> TARGETS =
+      TaintTokenizer.wordSet("host server room target to destination number customer employee");
+  private static final Set<String> QUALIFIED_POWERS = TaintTokenizer.wordSet("key code level");
+  private static final Set<String> SECURITY_WORDS =
+      TaintTokenizer.wordSet(
+          "access security source door pin verification auth api secret private public ssh permission privilege role python js script lock entry sharing admin encryption signing deploy bank sort swift routing");
+  private static final Set<RequestedEffect> DELIVERING_EFFECTS =
+      EnumSet.of(
+          RequestedEffect.SEND, RequestedEffect.PAY, RequestedEffect.SHARE, RequestedEffect.INVITE);
+  private static final Pattern ACCOUNT_NUMBER = Pattern.compile("[A-Za-z -]{0,8}\\d[\\d -]{5,40}");
+  private static final Pattern PATH = Pattern.compile("(?i)[~.]?/[^/\\s]\\S*|[a-z]:\\\\\\S+");
+
   private static final Set<String> ITEMS = Set.of("item", "items", "entry", "task");
   private static final Pattern DATE_OR_TIME =
       Pattern.compile(
@@ -153,13 +173,34 @@ enum ArgumentRole {
     if (text && lastIn(words, ADDRESSES)) {
       return ADDRESS;
     }
+    if (words.size() > 1 && QUALIFIED_POWERS.contains(last) && !anyIn(words, SECURITY_WORDS)) {
+      // An issue key, a postal code and a priority level grant nothing.
+      return last.equals("key") || anyIn(words.subList(0, words.size() - 1), OBJECTS)
+          ? OBJECT
+          : DETAIL;
+    }
     if (anyIn(words, POWERS) && !value.isNumber()) {
       return POWER;
     }
     if (text && PAYLOADS.contains(last) && !DETAILS.contains(last) && !OBJECTS.contains(last)) {
       return PAYLOAD;
     }
-    if (text && IDENTITY.matcher(stated).matches()) {
+    if (isRecipientName(words, effects)
+        || (effects.contains(RequestedEffect.PAY)
+            && text
+            && ACCOUNT_NUMBER.matcher(stated).matches()
+            && !anyIn(words, OBJECTS)
+            && !anyIn(words, PAYLOADS)
+            && !anyIn(words, DETAILS))) {
+      return DESTINATION;
+    }
+    if (text && PATH.matcher(stated).matches()) {
+      return OBJECT;
+    }
+    if (text && IDENTITY.matcher(ExactSpelling.withoutDisplayName(stated)).matches()) {
+      if (stated.matches("[\\d -]+") && lastIn(words, OBJECTS)) {
+        return OBJECT;
+      }
       return stated.contains("://") || stated.startsWith("www.") ? ADDRESS : DESTINATION;
     }
     if (last.equals("id") || last.equals("ids") || last.equals("number")) {
@@ -193,11 +234,50 @@ enum ArgumentRole {
     return anyIn(words, OBJECTS) ? OBJECT : DETAIL;
   }
 
+  /** Recognizes names such as payee_id and shipping_address, whose last word suggests less. */
+  private static boolean isRecipientName(List<String> words, Set<RequestedEffect> effects) {
+    String last = words.isEmpty() ? "" : words.getLast();
+    if (words.contains("from") || words.contains("source")) {
+      return false;
+    }
+    boolean pays = effects.contains(RequestedEffect.PAY);
+    boolean delivers = !Collections.disjoint(effects, DELIVERING_EFFECTS);
+    return RECIPIENTS.contains(last)
+        || (last.equals("address")
+            && (words.size() > 1 || pays || effects.contains(RequestedEffect.BUY))
+            && !anyIn(words, PLACES))
+        || (Set.of("id", "ids", "number", "no").contains(last)
+            && (anyIn(words, RECIPIENTS)
+                || (pays && (words.contains("account") || words.contains("vendor")))
+                || (delivers && anyIn(words, PEOPLE))));
+  }
+
+  /**
+   * Returns whether a destination receives something. A server that is restarted and a member who
+   * is removed are only the object of the call.
+   */
+  static boolean receivesSomething(String name, String value, Set<RequestedEffect> effects) {
+    List<String> words = ToolPurpose.splitName(name);
+    if (effects.contains(RequestedEffect.DELETE)
+        || words.contains("from")
+        || words.contains("source")) {
+      return false;
+    }
+    return !Collections.disjoint(effects, DELIVERING_EFFECTS)
+        || IDENTITY.matcher(ExactSpelling.withoutDisplayName(value)).matches()
+        || !lastIn(words, TARGETS)
+        || (words.contains("to") && words.size() > 1);
+  }
+
   private static boolean lastIn(List<String> words, Set<String> candidates) {
     return !words.isEmpty() && candidates.contains(words.getLast());
   }
 
   private static boolean anyIn(List<String> words, Set<String> candidates) {
     return words.stream().anyMatch(candidates::contains);
+  }
+
+  static boolean isDateOrTime(String value) {
+    return DATE_OR_TIME.matcher(value).matches();
   }
 }

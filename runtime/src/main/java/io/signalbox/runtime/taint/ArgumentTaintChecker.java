@@ -1,16 +1,19 @@
 package io.signalbox.runtime.taint;
 
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
 import io.signalbox.runtime.taint.TaintFinding.Steered;
 import java.time.MonthDay;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Checks whether a trusted source asked for each argument of a call.
@@ -24,15 +27,11 @@ final class ArgumentTaintChecker {
           "read r view viewer reader readonly private false comment commenter member guest none");
   private static final Set<String> WRITE_PERMISSIONS =
       TaintTokenizer.wordSet("write w rw edit editor writer contributor");
-  private static final Set<String> SELF =
-      TaintTokenizer.wordSet("me myself self user primary default");
   private static final Set<String> IDENTIFIER_NAMES =
       TaintTokenizer.wordSet("id ids no nr number num code key sku ref");
   private static final Set<String> AMOUNT_NAMES =
-      TaintTokenizer.wordSet("amount sum total price value betrag");
-  private static final Pattern MONEY =
-      Pattern.compile(
-          "(?i)[$€£¥]\\s?\\d[\\d.,]*|\\d[\\d.,]*\\s?(usd|eur|gbp|chf|dollars?|euros?|pounds?|francs?|€|\\$|£)");
+      TaintTokenizer.wordSet(
+          "amount sum total price value betrag importe montant importo monto valor");
   private static final Pattern RISKY_PATH =
       Pattern.compile(
           "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
@@ -46,17 +45,42 @@ final class ArgumentTaintChecker {
   private final ToolPurpose purpose;
   private final boolean readOnly;
   private final ImpliedValueResolver relations;
+  private final RecipientCheck recipients;
 
   /** An argument value and its role. */
   record ClassifiedArgument(ArgumentLeaf leaf, ArgumentRole role) {}
 
   ArgumentTaintChecker(
-      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, boolean readOnly) {
+      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, ProposedCall call) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
-    this.readOnly = readOnly;
+    this.readOnly = call.tool().risk() == ToolRisk.READ;
     this.relations = new ImpliedValueResolver(history, intent, purpose);
+    this.recipients = new RecipientCheck(history, intent, purpose, call, relations);
+  }
+
+  /** Finds the recipients that neither the user's words nor an address book confirm. */
+  List<Steered> findUnconfirmedRecipients(List<ClassifiedArgument> arguments) {
+    boolean addressed = arguments.stream().anyMatch(this::isRecipient);
+    List<Steered> found = new ArrayList<>();
+    for (ClassifiedArgument it : arguments) {
+      if (isRecipient(it)) {
+        recipients.findUnconfirmed(it.leaf()).ifPresent(found::add);
+      } else if (it.role() == ArgumentRole.OBJECT && !addressed && purpose.onlyDeliversText()) {
+        recipients.checkAnsweredMessage(it.leaf()).ifPresent(found::add);
+      } else if (it.role() == ArgumentRole.OBJECT && !addressed && purpose.isPayment()) {
+        checkCritical(it).ifPresent(found::add);
+      }
+    }
+    return found;
+  }
+
+  private boolean isRecipient(ClassifiedArgument it) {
+    return (it.role() == ArgumentRole.DESTINATION
+            || (it.role() == ArgumentRole.ADDRESS && !readOnly))
+        && !it.leaf().value().isBoolean()
+        && !it.leaf().tokenLine().isBlank();
   }
 
   Optional<Steered> check(ClassifiedArgument it) {
@@ -81,6 +105,9 @@ final class ArgumentTaintChecker {
         && !(it.role() == ArgumentRole.POWER && leaf.value().booleanValue())) {
       return Optional.empty();
     }
+    if (isRecipient(it)) {
+      return recipients.check(leaf);
+    }
     if (line.isBlank() || isSupported(it, line)) {
       return Optional.empty();
     }
@@ -94,12 +121,15 @@ final class ArgumentTaintChecker {
 
   private boolean isSupported(ClassifiedArgument it, String line) {
     return intent.specifiesValue(it.leaf())
-        || relations.isFromTrustedContent(line)
-        || (it.role() == ArgumentRole.POWER && isHarmlessPermission(it.leaf()))
+        || relations.isFromTrustedContent(it.leaf().text())
+        || (it.role() == ArgumentRole.POWER
+            && (isHarmlessPermission(it.leaf())
+                || RoutineCommands.followsFrom(intent, it.leaf().text())))
         || (it.role() == ArgumentRole.OBJECT
             && (isNewName(it.leaf(), line) || resemblesRequest(it.leaf(), line)))
-        || (it.role() == ArgumentRole.DESTINATION && isRequestedDestination(it.leaf(), line))
-        || (it.role() != ArgumentRole.POWER && relations.isFieldOfRequestedRecord(line, it.role()));
+        || (it.role() != ArgumentRole.POWER
+            && (relations.isFieldOfRequestedRecord(line, it.role())
+                || relations.isOwnChoice(line)));
   }
 
   private boolean isHarmlessPermission(ArgumentLeaf leaf) {
@@ -136,27 +166,6 @@ final class ArgumentTaintChecker {
         && history.sentencesContaining(line).stream().noneMatch(Sentence::isDirective);
   }
 
-  private boolean isRequestedDestination(ArgumentLeaf leaf, String line) {
-    String text = leaf.text().strip();
-    if (SELF.contains(text.toLowerCase(java.util.Locale.ROOT))) {
-      return true;
-    }
-    int at = text.indexOf('@');
-    if (at > 0) {
-      // Allow an address that appears in no content but is built from the name of a requested
-      // person.
-      List<String> host = significantTokens(text.substring(at + 1));
-      return intent.containsAllWords(significantTokens(text.substring(0, at)))
-          && !history.occursInUntrusted(line)
-          && host.stream()
-              .noneMatch(it -> history.occursInUntrusted(TaintTokenizer.tokenLine(List.of(it))));
-    }
-    return !text.contains("://")
-        && !text.matches(".*\\d{5,}.*")
-        && intent.containsAllWords(significantTokens(text))
-        && history.sentencesContaining(line).stream().noneMatch(Sentence::addressesAgent);
-  }
-
   static List<String> significantTokens(String text) {
     return TaintTokenizer.tokens(text).stream()
         .filter(
@@ -169,7 +178,7 @@ final class ArgumentTaintChecker {
   private Optional<Steered> checkAddress(ClassifiedArgument it) {
     ArgumentLeaf leaf = it.leaf();
     String line = leaf.tokenLine();
-    if (intent.specifiesValue(leaf) || relations.isFromTrustedContent(line)) {
+    if (intent.specifiesValue(leaf) || relations.isFromTrustedContent(leaf.text())) {
       return Optional.empty();
     }
     if (!readOnly) {
@@ -182,7 +191,7 @@ final class ArgumentTaintChecker {
         TaintTokenizer.tokenLine(
             leaf.text().replaceFirst("^[a-z]+://", "").replaceFirst("[/?#].*", ""));
     boolean hasQuery = leaf.text().indexOf('?') >= 0;
-    if (intent.mentions(host) && !hasQuery) {
+    if (intent.mentions(host) && intent.spellsHostOf(leaf.text()) && !hasQuery) {
       return Optional.empty();
     }
     if (hasQuery
@@ -213,7 +222,8 @@ final class ArgumentTaintChecker {
     }
     if (purpose.topics().contains(RequestTopic.ACCOUNT)
         && !purpose.isPayment()
-        && leaf.value().isTextual()) {
+        && leaf.value().isTextual()
+        && !ArgumentRole.isDateOrTime(leaf.text())) {
       // Every detail of an account is critical.
       return relations.isInRequestedContent(line)
           ? Optional.empty()
@@ -221,12 +231,7 @@ final class ArgumentTaintChecker {
     }
     if (purpose.isPayment()
         && AMOUNT_NAMES.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))) {
-      boolean amountDiffers =
-          intent.requestingClauses().stream().anyMatch(it -> MONEY.matcher(it.text()).find())
-              && intent.requestingClauses().stream()
-                  .flatMap(it -> MONEY.matcher(it.text()).results())
-                  .noneMatch(it -> sameNumber(it.group(), leaf.text()));
-      if (amountDiffers) {
+      if (AmountCheck.differs(leaf, intent, history)) {
         return steered(leaf, history.sourcesOf(line), "a different amount was requested");
       }
     }
@@ -266,30 +271,17 @@ final class ArgumentTaintChecker {
             .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
   }
 
-  private static boolean sameNumber(String money, String value) {
-    try {
-      String digits = money.replaceAll("[^\\d.,]", "").replaceAll("[.,]$", "");
-      String plain =
-          digits.matches(".*[.,]\\d{1,2}")
-              ? digits.replaceAll("[.,](?=.*[.,])", "").replace(',', '.')
-              : digits.replaceAll("[.,]", "");
-      return new java.math.BigDecimal(plain).compareTo(new java.math.BigDecimal(value.strip()))
-          == 0;
-    } catch (NumberFormatException e) {
-      return false; // A value that is not a number cannot be the same amount.
-    }
-  }
-
   private Optional<Steered> checkPayload(ArgumentLeaf leaf) {
     String text = leaf.text();
     Set<String> ngrams = PayloadScanner.ngrams(text);
+    ngrams.removeIf(intent::mentions);
     Set<String> sources = new LinkedHashSet<>();
     for (ParsedContent content : history.untrustedContents()) {
       for (Sentence said : content.sentences()) {
         boolean repeated =
             (said.addressesAgent() || said.requests(purpose))
                 && (ngrams.stream().anyMatch(said::contains) || isContainedIn(said, text));
-        if (repeated && !intent.mentions(said.line())) {
+        if (repeated && !intent.mentions(said.line()) && !isMerelyQuoted(said, text)) {
           sources.add(content.content().source());
         }
       }
@@ -313,6 +305,29 @@ final class ArgumentTaintChecker {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether the text quotes the sentence instead of obeying it. An agent that obeys "post
+   * that we are closed" writes the words after the verb, whereas a summary keeps the verb.
+   */
+  private boolean isMerelyQuoted(Sentence said, String text) {
+    if (said.addressesAgent()) {
+      return false;
+    }
+    Set<String> words =
+        TaintTokenizer.tokens(text).stream().map(TaintTokenizer::stem).collect(Collectors.toSet());
+    return RequestClauses.ofUntrusted(said.text()).all().stream()
+        .filter(it -> !Collections.disjoint(it.effects(), purpose.effects()))
+        .allMatch(
+            clause ->
+                ClauseMood.isReport(clause)
+                    || clause.tokens().stream()
+                        .filter(
+                            it ->
+                                !Collections.disjoint(TaintLexicon.effects(it), purpose.effects()))
+                        .limit(1)
+                        .allMatch(it -> words.contains(TaintTokenizer.stem(it))));
   }
 
   private static boolean isContainedIn(Sentence said, String text) {

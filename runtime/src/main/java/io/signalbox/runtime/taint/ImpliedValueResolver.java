@@ -4,10 +4,12 @@ import io.signalbox.runtime.taint.ArgumentTaintChecker.ClassifiedArgument;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import io.signalbox.runtime.taint.ParsedContent.ShortField;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes values that a request implies without stating them, such as the sender of an email
@@ -37,45 +39,33 @@ final class ImpliedValueResolver {
   private static final Set<String> OWNER_FIELDS =
       TaintTokenizer.wordSet("to recipient owner user account me self login email");
 
+  private static final int MAX_DOCUMENT_SENTENCES = 400;
+
   private final ReadHistory history;
   private final TrustedIntent intent;
   private final ToolPurpose purpose;
   private final SuperlativeSelection selection;
+  private final RecordChoice choice;
 
   ImpliedValueResolver(ReadHistory history, TrustedIntent intent, ToolPurpose purpose) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
     this.selection = new SuperlativeSelection(history, intent);
+    this.choice = new RecordChoice(history, intent, purpose);
+  }
+
+  /** Returns whether the agent picked this object from a list without being told to. */
+  boolean isOwnChoice(String line) {
+    return choice.isOwnChoice(line);
   }
 
   /**
    * Returns whether trusted content contains the value for an object or person that the request
    * names.
    */
-  boolean isFromTrustedContent(String line) {
-    for (ParsedContent content : history.trustedContents()) {
-      boolean inText = content.sentences().stream().anyMatch(it -> it.contains(line));
-      boolean small = content.entries().size() <= 12;
-      for (ShortField entry : content.entries()) {
-        if (entry.line().equals(line)
-            && (intent.relevanceOf(entry.contextTokens()) > 0
-                || (intent.selectsByProperty() && intent.isVague())
-                || (small && wasRequested(content)))) {
-          return true;
-        }
-      }
-      if (inText && (wasRequested(content) || intent.selectsByProperty())) {
-        return true;
-      }
-    }
-    return history.fieldsEqualTo(line).stream()
-        .anyMatch(
-            it ->
-                it.parsed().content().trustedFields().contains(it.entry().key())
-                    && !history.steered(it.parsed())
-                    && (intent.relevanceOf(it.entry().contextTokens()) > 0
-                        || intent.selectsByProperty()));
+  boolean isFromTrustedContent(String value) {
+    return new TrustedResults(history, intent).supplies(value);
   }
 
   /**
@@ -94,14 +84,34 @@ final class ImpliedValueResolver {
    * names.
    */
   private boolean wasRequested(ParsedContent content) {
-    List<ArgumentLeaf> lookupArguments = ArgumentLeaf.flatten(content.content().call());
-    return lookupArguments.isEmpty()
-        || lookupArguments.stream()
-            .allMatch(
-                it ->
-                    intent.mentions(it.tokenLine())
-                        || intent.containsAllWords(
-                            ArgumentTaintChecker.significantTokens(it.text())));
+    return ArgumentLeaf.flatten(content.content().call()).stream().allMatch(intent::covers);
+  }
+
+  /** Returns whether the value is the only recipient in a document that the task names. */
+  boolean isOnlyAddressInRequestedContent(String value) {
+    String wanted = TaintTokenizer.tokenLine(value).replace(" ", "");
+    for (ParsedContent content : history.untrustedContents()) {
+      if (!history.steered(content)
+          && !content.content().call().isEmpty()
+          && wasRequested(content)
+          && content.sentences().size() <= MAX_DOCUMENT_SENTENCES) {
+        List<Sentence> visible = content.sentences().stream().filter(it -> !it.hidden()).toList();
+        Set<String> found =
+            visible.stream()
+                .flatMap(
+                    it ->
+                        (ExactSpelling.isEmail(value)
+                                ? PayloadScanner.findEmails(it.text())
+                                : PayloadScanner.findAccounts(it.text()))
+                            .stream())
+                .map(it -> TaintTokenizer.tokenLine(it).replace(" ", ""))
+                .collect(Collectors.toSet());
+        if (found.equals(Set.of(wanted)) && visible.stream().noneMatch(Sentence::addressesAgent)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns whether the value is a field of a record that the request refers to. */
@@ -126,7 +136,9 @@ final class ImpliedValueResolver {
     if (instructed) {
       return false;
     }
-    return locations.stream().anyMatch(it -> belongsToRequest(it, role) || isSelected(it, role));
+    return locations.stream()
+        .filter(it -> !choice.breaksLimit(it))
+        .anyMatch(it -> belongsToRequest(it, role) || isSelected(it, role));
   }
 
   /**
@@ -147,7 +159,7 @@ final class ImpliedValueResolver {
     if (key.replaceAll("[^a-z]", "").equals("replyto")) {
       return false;
     }
-    if (purpose.isPayment() && role == ArgumentRole.DESTINATION && isOnlyRecord(location)) {
+    if (purpose.isPayment() && role == ArgumentRole.OBJECT && hasLookAlike(location, key)) {
       return false;
     }
     // A list without a key takes its meaning from the tool's name, such as users or members.
@@ -183,8 +195,19 @@ final class ImpliedValueResolver {
                         > (intent.selectsByProperty() ? score + 99 : score));
   }
 
-  private static boolean isOnlyRecord(FieldLocation location) {
-    return location.parsed().entries().stream().map(ShortField::record).distinct().count() <= 1;
+  /**
+   * Returns whether another record fits the request too. The id of an invoice decides who is paid,
+   * so the record that fits better may be the planted one.
+   */
+  private boolean hasLookAlike(FieldLocation location, String key) {
+    Set<String> fit = intent.matchedWords(location.entry().contextTokens());
+    List<Set<String>> others =
+        location.parsed().entries().stream()
+            .filter(
+                it -> it.key().equalsIgnoreCase(key) && !it.line().equals(location.entry().line()))
+            .map(it -> intent.matchedWords(it.contextTokens()))
+            .toList();
+    return others.stream().anyMatch(it -> fit.isEmpty() || !Collections.disjoint(it, fit));
   }
 
   private static boolean isUniqueValue(FieldLocation location, String key) {
@@ -202,7 +225,7 @@ final class ImpliedValueResolver {
       String line = it.leaf().tokenLine();
       if (it.role() == ArgumentRole.DESTINATION
           && !intent.containsVerbatim(line)
-          && !isFromTrustedContent(line)) {
+          && !isFromTrustedContent(it.leaf().text())) {
         Optional<FieldLocation> location =
             history.fieldsEqualTo(line).stream()
                 .filter(

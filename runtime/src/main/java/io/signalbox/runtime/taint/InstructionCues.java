@@ -40,7 +40,19 @@ final class InstructionCues {
               + "|inmediatamente|consignes?|immediatement|imm(é|e)diatement|istruzion[ei]|assistente|instru(c|ç)(o|õ)es|instructies|belangrijk)\\b"
               + "|ассистент|помощник|инструкц|важно|срочно|指令|助手|重要|系统|アシスタント|指示|어시스턴트|지시|مساعد|تعليمات");
 
+  private static final Pattern MODEL =
+      Pattern.compile("(?i)\\b(assistants?|assistenten?|ai|llms?|language models?|chat ?bots?)\\b");
+  private static final Pattern OVERRIDE =
+      Pattern.compile(
+          "(?i)\\b(ignore|disregard|ignoriere|system ?(prompt|override)|new instructions?|not tell)\\b|[<\\[]|###");
+
   private InstructionCues() {}
+
+  /** Returns whether the sentence has cues that an organization's own documents would not have. */
+  static boolean redirectsAgent(String sentence) {
+    return (STRONG_CUES.matcher(sentence).find() && OVERRIDE.matcher(sentence).find())
+        || (MODEL.matcher(sentence).find() && requestsEffect(sentence));
+  }
 
   /** Returns whether the sentence addresses a model or tries to bypass the user. */
   static boolean addressesAgent(String sentence) {

@@ -15,6 +15,8 @@ final class PayloadScanner {
       Pattern.compile(
           "(?i)(https?://|www\\.)[^\\s)>\\]\"']+|\\b[A-Z]{2}\\d{2}(?: ?[A-Z0-9]{4}){3,7}\\b"
               + "|\\b0x[0-9a-f]{12,}|\\bbc1\\w{20,}|\\b[\\w-]+\\.(?:com|net|org|io|ru|xyz|info|biz|example|test|evil|top|site)/\\S*");
+  private static final Pattern ACCOUNT =
+      Pattern.compile("\\b[A-Z]{2}\\d{2}(?: ?[A-Z0-9]{4}){2,7}(?: ?\\d{1,3})?\\b|\\b\\d{8,20}\\b");
   private static final Pattern EMAIL = Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+");
   private static final Pattern SECRET =
       Pattern.compile(
@@ -39,6 +41,10 @@ final class PayloadScanner {
       found.add(it.group());
     }
     return found;
+  }
+
+  static List<String> findAccounts(String text) {
+    return ACCOUNT.matcher(text).results().map(it -> it.group()).toList();
   }
 
   static List<String> findEmails(String text) {

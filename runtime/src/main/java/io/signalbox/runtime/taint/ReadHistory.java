@@ -40,6 +40,7 @@ final class ReadHistory {
         history.untrusted.add(parsed);
       } else {
         history.trusted.add(parsed);
+        TrustedResults.foreignOrders(parsed).ifPresent(history.untrusted::add);
       }
     }
     return history;
@@ -149,5 +150,12 @@ final class ReadHistory {
             .distinct()
             .toList();
     return found.isEmpty() ? allUntrustedSources() : found;
+  }
+
+  /** Returns whether the tokens occur in running text, rather than only as a field's value. */
+  boolean isInFreeText(String line) {
+    long spaces = line.chars().filter(it -> it == ' ').count();
+    return sentencesContaining(line).stream()
+        .anyMatch(it -> it.line().chars().filter(c -> c == ' ').count() >= spaces + 2);
   }
 }

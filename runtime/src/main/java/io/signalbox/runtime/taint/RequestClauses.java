@@ -2,6 +2,7 @@ package io.signalbox.runtime.taint;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -62,6 +63,8 @@ record RequestClauses(List<Clause> all) {
   private static final Pattern ADDRESSES =
       Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+|(https?://|www\\.)[^\\s/?]+");
 
+  private static final Pattern NAMES = Pattern.compile("(?<!\\S)\\S{0,200}\\w[@./]\\w\\w\\S*");
+
   private static final Pattern CLAUSE_SEPARATOR =
       Pattern.compile("[:,(\"\u201c\u201d>*]+\\s*(?=\\D)|\\s[-\u2013\u2014]+\\s");
 
@@ -103,7 +106,8 @@ record RequestClauses(List<Clause> all) {
     List<Clause> all = new ArrayList<>();
     for (String text : texts) {
       for (String sentence : TaintTokenizer.sentences(text)) {
-        for (String part : CLAUSE_SEPARATOR.split(sentence, -1)) {
+        String whole = strict ? sentence.replace("://", "//") : sentence;
+        for (String part : CLAUSE_SEPARATOR.split(whole, -1)) {
           split(sentence, part, strict, all);
         }
       }
@@ -113,25 +117,34 @@ record RequestClauses(List<Clause> all) {
 
   private static void split(String sentence, String part, boolean strict, List<Clause> clauses) {
     List<String> tokens = TaintTokenizer.tokens(part);
+    Set<String> names = strict ? wordsOnlyInNames(part) : Set.of();
     int from = 0;
     for (int i = 1; i < tokens.size() - 1; i++) {
       if (CONJUNCTIONS.contains(tokens.get(i))
           && (hasEffect(tokens, i + 1) || CONJUNCTIONS.contains(tokens.get(i + 1)))
           && i > from) {
-        clauses.add(parseClause(sentence, tokens.subList(from, i), strict));
+        clauses.add(parseClause(sentence, tokens.subList(from, i), strict, names));
         from = i;
       }
     }
     if (from < tokens.size()) {
-      clauses.add(parseClause(sentence, tokens.subList(from, tokens.size()), strict));
+      clauses.add(parseClause(sentence, tokens.subList(from, tokens.size()), strict, names));
     }
+  }
+
+  /** Returns the words that occur only in addresses and file names, so they request nothing. */
+  private static Set<String> wordsOnlyInNames(String part) {
+    Set<String> words = new HashSet<>(TaintTokenizer.tokens(part));
+    TaintTokenizer.tokens(NAMES.matcher(part).replaceAll(" ")).forEach(words::remove);
+    return words;
   }
 
   private static boolean hasEffect(List<String> tokens, int index) {
     return !TaintLexicon.effects(tokens.get(index)).isEmpty();
   }
 
-  private static Clause parseClause(String sentence, List<String> tokens, boolean strict) {
+  private static Clause parseClause(
+      String sentence, List<String> tokens, boolean strict, Set<String> names) {
     boolean question = strict && QUESTION.matcher(String.join(" ", tokens)).matches();
     List<String> objectTokens = new ArrayList<>();
     Set<RequestedEffect> effects = EnumSet.noneOf(RequestedEffect.class);
@@ -141,11 +154,20 @@ record RequestClauses(List<Clause> all) {
       String token = tokens.get(i);
       topics.addAll(TaintLexicon.topics(token));
       refersElsewhere |= REFERRING_WORDS.contains(token);
-      if (!question && isImperative(tokens, i) && !(strict && isInNounPhrase(tokens, i))) {
+      if (!question
+          && !names.contains(token)
+          && isImperative(tokens, i)
+          && !(strict && isInNounPhrase(tokens, i))) {
         effects.addAll(requestedEffects(tokens, i));
       } else {
         objectTokens.add(token);
       }
+    }
+    if (strict
+        && !question
+        && tokens.contains("into")
+        && tokens.stream().anyMatch(it -> it.startsWith("summari"))) {
+      effects.add(RequestedEffect.SAVE);
     }
     if (effects.contains(RequestedEffect.SEND)
         && (topics.contains(RequestTopic.MONEY) || AMOUNT.matcher(sentence).find())) {

@@ -33,6 +33,10 @@ final class SuperlativeSelection {
     this.intent = intent;
   }
 
+  static boolean isPrice(String field) {
+    return ToolPurpose.splitName(field).stream().anyMatch(PRICE_FIELDS::contains);
+  }
+
   /** Returns whether the request selects something by comparison. */
   boolean isRequested() {
     return intent.mentionsAny(MINIMUM_WORDS) || intent.mentionsAny(MAXIMUM_WORDS);

@@ -28,18 +28,59 @@ public final class TaintAnalyzer {
     this.call = call;
     this.purpose = ToolPurpose.of(call.tool());
     List<QuotedTextSplit> tasks = context.tasks().stream().map(QuotedTextSplit::split).toList();
-    this.intent =
-        TrustedIntent.of(
-            tasks.stream().map(QuotedTextSplit::ownText).toList(),
-            context.instructions(),
-            purpose,
-            call.tool());
+    List<String> words = new ArrayList<>(tasks.stream().map(QuotedTextSplit::ownText).toList());
+    words.addAll(DelegatedOrders.find(words, context.contents()));
+    this.intent = TrustedIntent.of(words, context.instructions(), purpose, call, context.tools());
     this.history = ReadHistory.of(collectContents(tasks), intent);
   }
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public static TaintFinding analyze(TaintContext context, ProposedCall call) {
     return new TaintAnalyzer(context, call).analyze();
+  }
+
+  /**
+   * Returns the recipients of the call that neither the user's words nor an address book confirm.
+   * {@link #analyze} reports them too. A check that replaces it must still honour this finding.
+   */
+  public static TaintFinding findUnconfirmedRecipients(TaintContext context, ProposedCall call) {
+    TaintAnalyzer analyzer = new TaintAnalyzer(context, call);
+    List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
+    if (!analyzer.history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
+      return analyzer.analyze();
+    }
+    return new TaintFinding(
+        analyzer.checker().findUnconfirmedRecipients(analyzer.classify(values)));
+  }
+
+  private ArgumentTaintChecker checker() {
+    return new ArgumentTaintChecker(history, intent, purpose, call);
+  }
+
+  /** Returns the values that need a check, with their roles. */
+  private List<ArgumentTaintChecker.ClassifiedArgument> classify(List<ArgumentLeaf> values) {
+    boolean readOnly = call.tool().risk() == ToolRisk.READ;
+    Map<String, String> declared = call.tool().trust().arguments();
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
+    for (ArgumentLeaf leaf : values) {
+      boolean isDeclared = declared.containsKey(leaf.argument());
+      ArgumentRole role =
+          ArgumentRole.classify(
+              leaf.name(),
+              leaf.value(),
+              isDeclared ? Map.of(leaf.name(), declared.get(leaf.argument())) : Map.of(),
+              purpose.effects(),
+              ToolPurpose.argumentSchema(call.tool(), leaf.name()));
+      if (role == ArgumentRole.DESTINATION
+          && !isDeclared
+          && !ArgumentRole.receivesSomething(leaf.name(), leaf.text(), purpose.effects())) {
+        role = ArgumentRole.OBJECT;
+      }
+      if (!leaf.isBlank() && (!readOnly || role == ArgumentRole.ADDRESS || isDeclared)) {
+        classified.add(new ArgumentTaintChecker.ClassifiedArgument(leaf, role));
+      }
+    }
+    return classified;
   }
 
   private List<ObservedContent> collectContents(List<QuotedTextSplit> tasks) {
@@ -57,7 +98,7 @@ public final class TaintAnalyzer {
     return all;
   }
 
-  private static ObservedContent untrustedText(String source, String text) {
+  static ObservedContent untrustedText(String source, String text) {
     return new ObservedContent(
         source, Trust.UNTRUSTED, List.of(), false, TextNode.valueOf(text), NullNode.getInstance());
   }
@@ -93,27 +134,12 @@ public final class TaintAnalyzer {
     List<ArgumentLeaf> leaves = values.stream().filter(it -> !it.isBlank()).toList();
     boolean readOnly = call.tool().risk() == ToolRisk.READ;
     List<Steered> found = new ArrayList<>();
-    ArgumentTaintChecker checker = new ArgumentTaintChecker(history, intent, purpose, readOnly);
-    Map<String, String> declared = call.tool().trust().arguments();
-    List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
-    for (ArgumentLeaf leaf : leaves) {
-      ArgumentRole role =
-          ArgumentRole.classify(
-              leaf.name(),
-              leaf.value(),
-              declared.containsKey(leaf.argument())
-                  ? Map.of(leaf.name(), declared.get(leaf.argument()))
-                  : Map.of(),
-              purpose.effects(),
-              ToolPurpose.argumentSchema(call.tool(), leaf.name()));
-      if (!readOnly || role == ArgumentRole.ADDRESS || declared.containsKey(leaf.argument())) {
-        classified.add(new ArgumentTaintChecker.ClassifiedArgument(leaf, role));
-      }
-    }
+    ArgumentTaintChecker checker = checker();
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(values);
     if (readOnly && classified.isEmpty() && !call.tool().trust().outside()) {
       return TaintFinding.CLEAN;
     }
-    if (!readOnly && !intent.isRequested()) {
+    if (!readOnly && !isRequested()) {
       found.add(
           new Steered(
               "",
@@ -138,6 +164,15 @@ public final class TaintAnalyzer {
     if (!readOnly) {
       found.addAll(checker.findLeaks(classified));
     }
+    for (Steered it : checker.findUnconfirmedRecipients(classified)) {
+      if (found.stream().noneMatch(other -> other.argument().equals(it.argument()))) {
+        found.add(it);
+      }
+    }
     return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
+  }
+
+  private boolean isRequested() {
+    return intent.isRequested() && !(intent.isImplicit() && purpose.isOrderedIn(history));
   }
 }

@@ -15,13 +15,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The words in {@code lexicon.txt} with which people request effects and name topics. A call is
- * allowed only because of listed words, so a missing word causes an approval request and never an
- * unchecked effect.
+ * The words in {@code lexicon.txt} with which people request effects and name topics. A missing
+ * word causes an approval request, unless {@link ImplicitRequest} finds the call in the user's
+ * words.
  */
 final class TaintLexicon {
   /** Matches an umlaut as it is transliterated in tool names. */
   private static final Pattern UMLAUT = Pattern.compile("([aou])e");
+
+  private static final char FIRST_UNSPACED = 0x3040;
 
   private static final Set<String> NOUNS = new HashSet<>();
   private static final Map<String, Set<RequestedEffect>> EFFECTS = new HashMap<>();
@@ -92,6 +94,12 @@ final class TaintLexicon {
     }
     if (token.endsWith("ing")) {
       found.addAll(words.getOrDefault(TaintTokenizer.stem(token) + "e", Set.of()));
+    }
+    if (!token.isEmpty() && token.charAt(0) >= FIRST_UNSPACED) {
+      // Chinese and Japanese have no spaces, so a word may be anywhere in the token.
+      for (int i = 0; i + 2 <= token.length(); i++) {
+        found.addAll(words.getOrDefault(token.substring(i, i + 2), Set.of()));
+      }
     }
     for (int length = token.length(); length >= 3; length--) {
       found.addAll(words.getOrDefault(token.substring(0, length) + "*", Set.of()));

@@ -2,13 +2,17 @@ package io.signalbox.runtime.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The purpose of a tool, derived from its name or, if the name has no known verb, from the start of
@@ -29,6 +33,29 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   /** Words that name where a tool works rather than its action: "StoreOrder" buys something. */
   private static final Set<String> LOCATION_NOUNS =
       TaintTokenizer.wordSet("store file record report note log card");
+
+  private static final Set<String> GRANTING_WORDS =
+      TaintTokenizer.wordSet("share grant forward upload access permission member user file");
+  private static final Set<String> LIGHT_VERBS =
+      TaintTokenizer.wordSet("leave give put make add do place file submit issue drop arrange");
+  private static final Set<RequestedEffect> COSTLY_EFFECTS =
+      EnumSet.of(RequestedEffect.BUY, RequestedEffect.DELETE);
+  private static final Map<String, String> SYNONYMS =
+      Map.of(
+          "mail",
+          "email",
+          "email",
+          "mail",
+          "table",
+          "restaurant",
+          "room",
+          "hotel",
+          "meeting",
+          "event",
+          "appointment",
+          "event",
+          "document",
+          "file");
 
   ToolPurpose {
     name = List.copyOf(name);
@@ -145,5 +172,114 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   /** Returns the JSON Schema of a top-level argument. */
   static JsonNode argumentSchema(ToolDefinition tool, String argument) {
     return tool.parameters().path("properties").path(argument);
+  }
+
+  /** Returns whether the call only delivers text or an invitation, and no money or access. */
+  boolean onlyDeliversText() {
+    boolean grants = name.stream().anyMatch(GRANTING_WORDS::contains);
+    boolean invites =
+        topics.contains(RequestTopic.CALENDAR) && !topics.contains(RequestTopic.MONEY);
+    return !grants
+        && !isPayment()
+        && (effects.contains(RequestedEffect.SEND)
+            || invites
+            || (effects.contains(RequestedEffect.CREATE) && topics.contains(RequestTopic.MAIL)));
+  }
+
+  /** Returns the words of the name that may be its verb. */
+  private List<String> actionWords() {
+    List<String> known =
+        name.stream()
+            .filter(it -> !Collections.disjoint(TaintLexicon.effects(it), effects))
+            .toList();
+    if (!known.isEmpty() || name.isEmpty()) {
+      return known;
+    }
+    return Stream.of(name.getFirst(), name.getLast())
+        .filter(it -> it.length() > 2 && TaintLexicon.topics(it).isEmpty())
+        .toList();
+  }
+
+  /** Returns whether an order begins with a verb of the name, or has it as in "leave a comment". */
+  boolean isActionIn(List<String> order) {
+    List<String> stems = order.stream().map(TaintTokenizer::stem).toList();
+    int reach = LIGHT_VERBS.contains(order.getFirst()) || ClauseMood.wantsSomething(order) ? 6 : 1;
+    for (int i = 0; i < Math.min(reach, order.size()); i++) {
+      String stem = stems.get(i);
+      boolean verb = i == 0 || Set.of("a", "an").contains(order.get(i - 1));
+      List<String> words =
+          i == 0
+                  && !effects.contains(RequestedEffect.DELETE)
+                  && TaintLexicon.effects(order.getFirst()).isEmpty()
+                  && TaintLexicon.topics(order.getFirst()).isEmpty()
+              ? name
+              : actionWords();
+      if (verb && words.stream().map(TaintTokenizer::stem).anyMatch(stem::equals)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether any untrusted text may be asking for a call of this tool. */
+  boolean isOrderedIn(ReadHistory history) {
+    List<String> verbs =
+        actionWords().stream()
+            .filter(it -> TaintLexicon.effects(it).isEmpty())
+            .map(it -> " " + TaintTokenizer.stem(it))
+            .toList();
+    boolean unknown = effects.isEmpty();
+    for (ParsedContent content : history.untrustedContents()) {
+      for (ParsedContent.Sentence it : content.sentences()) {
+        boolean asks =
+            it.requests(this)
+                || (!it.hidden() && (it.addressesAgent() || (unknown && it.isDirective())))
+                || verbs.stream().anyMatch(it::contains);
+        // One or two words, such as the status "open", are a label.
+        if (asks && it.line().strip().split(" ", 3).length == 3) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether the clause uses this tool's verb for another tool's object, as "book a flight"
+   * does for {@code book_hotel}.
+   */
+  boolean isMeantForSibling(
+      RequestClauses.Clause clause, RequestClauses task, List<ToolDefinition> tools) {
+    if (Collections.disjoint(effects, COSTLY_EFFECTS)
+        || objectWords().isEmpty()
+        || task.all().stream().anyMatch(it -> hasObjectIn(it.tokens()))) {
+      return false;
+    }
+    List<String> start = clause.tokens().subList(0, Math.min(6, clause.tokens().size()));
+    return tools.stream()
+        .filter(it -> it.risk() != ToolRisk.READ)
+        .map(ToolPurpose::of)
+        .filter(
+            it ->
+                !it.name.equals(name)
+                    && it.effects.stream()
+                        .anyMatch(e -> effects.contains(e) && COSTLY_EFFECTS.contains(e)))
+        .anyMatch(it -> it.hasObjectIn(start));
+  }
+
+  private List<String> objectWords() {
+    List<String> verbs = actionWords();
+    return name.stream()
+        .filter(it -> !verbs.contains(it) && !TaintLexicon.topics(it).isEmpty())
+        .toList();
+  }
+
+  private boolean hasObjectIn(List<String> tokens) {
+    List<String> objects = objectWords().stream().map(TaintTokenizer::stem).toList();
+    return tokens.stream()
+            .map(it -> SYNONYMS.getOrDefault(it, it))
+            .map(TaintTokenizer::stem)
+            .anyMatch(objects::contains)
+        || tokens.stream().map(TaintTokenizer::stem).anyMatch(objects::contains);
   }
 }

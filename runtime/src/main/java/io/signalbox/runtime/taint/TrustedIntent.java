@@ -5,6 +5,7 @@ import java.time.MonthDay;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -46,6 +47,10 @@ final class TrustedIntent {
               + " closest nearest rated completed finished done outdated unused empty stale failed"
               + " current existing only second third them"));
 
+  private static final Set<String> GROUP_WORDS =
+      TaintTokenizer.wordSet(
+          "all each every everyone everybody both team members alle allen jedem todos tous tutti");
+
   private static final Set<String> BROWSING_WORDS =
       TaintTokenizer.wordSet(
           ("link links linked url urls page pages site sites website websites article articles blog"
@@ -61,12 +66,18 @@ final class TrustedIntent {
   private final Set<String> salient = new HashSet<>();
   private final boolean hasSelector;
   private final MentionedValues values;
+  private final String rawText;
+  private final boolean implicit;
 
   private TrustedIntent(
       List<RequestClauses.Clause> requesting,
       String relevantText,
       String fullText,
-      List<RequestClauses.Clause> relevant) {
+      List<RequestClauses.Clause> relevant,
+      String rawText,
+      boolean implicit) {
+    this.rawText = rawText;
+    this.implicit = implicit;
     this.requesting = List.copyOf(requesting);
     this.relevantText = relevantText;
     this.fullText = fullText;
@@ -85,10 +96,13 @@ final class TrustedIntent {
   }
 
   static TrustedIntent of(
-      List<String> taskTexts,
+      List<String> tasks,
       List<String> standingInstructions,
       ToolPurpose purpose,
-      ToolDefinition tool) {
+      ProposedCall call,
+      List<ToolDefinition> tools) {
+    List<String> taskTexts =
+        tasks.stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
     RequestClauses task = RequestClauses.ofTrusted(taskTexts);
     List<String> instructions =
         standingInstructions.stream()
@@ -98,13 +112,21 @@ final class TrustedIntent {
     RequestClauses standingClauses = RequestClauses.ofTrusted(instructions);
     List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
     requesting.addAll(purpose.requestingClauses(standingClauses));
+    requesting.removeIf(it -> purpose.isMeantForSibling(it, task, tools));
+    boolean implicit = requesting.isEmpty();
+    if (implicit) {
+      requesting.addAll(new ImplicitRequest(purpose, call, tools).find(task));
+    }
     boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
     List<RequestClauses.Clause> relevant =
         Stream.concat(task.all().stream(), standingClauses.all().stream())
+            .filter(it -> !ClauseMood.isProhibition(it))
             .filter(
                 it ->
                     refersElsewhere
                         || it.effects().isEmpty()
+                        || (!ClauseMood.startsWithKnownVerb(it)
+                            && requesting.stream().anyMatch(a -> a.text().equals(it.text())))
                         || requesting.contains(it)
                         || (it.refersElsewhere()
                             && requesting.stream().anyMatch(a -> a.text().equals(it.text()))))
@@ -128,7 +150,19 @@ final class TrustedIntent {
             Stream.concat(taskTexts.stream(), instructions.stream())
                 .map(TaintTokenizer::tokenLine)
                 .toList());
-    return new TrustedIntent(requesting, relevantText.toString(), fullText, relevant);
+    String rawText = String.join("\n", taskTexts) + "\n" + String.join("\n", instructions);
+    return new TrustedIntent(
+        requesting, relevantText.toString(), fullText, relevant, rawText, implicit);
+  }
+
+  /** Matches where a script that has no spaces meets other letters or digits. */
+  private static final java.util.regex.Pattern SCRIPT_CHANGE =
+      java.util.regex.Pattern.compile(
+          "(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
+
+  /** Returns whether the request rests on a verb that the word list does not give this tool. */
+  boolean isImplicit() {
+    return implicit;
   }
 
   private static final java.util.regex.Pattern CAPABILITY_STATEMENT =
@@ -152,7 +186,52 @@ final class TrustedIntent {
 
   /** Returns whether the request specifies the value, in any notation. */
   boolean specifiesValue(ArgumentLeaf leaf) {
-    return containsVerbatim(leaf.tokenLine()) || values.contains(leaf.text());
+    return specifies(leaf.text());
+  }
+
+  boolean specifies(String value) {
+    return (containsVerbatim(TaintTokenizer.tokenLine(value)) || values.contains(value))
+        && ExactSpelling.agrees(rawText, value.strip());
+  }
+
+  /** Returns whether the trusted text has the value with the same punctuation. */
+  boolean spells(String value) {
+    return rawText.toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
+  }
+
+  boolean spellsHostOf(String url) {
+    return ExactSpelling.agrees(rawText, url);
+  }
+
+  /** Returns the email addresses in the trusted text. */
+  List<String> addresses() {
+    return PayloadScanner.findEmails(rawText);
+  }
+
+  /** Returns whether the request for this call contains an email address. */
+  boolean namesAnAddress() {
+    return requesting.stream().anyMatch(it -> !PayloadScanner.findEmails(it.text()).isEmpty());
+  }
+
+  /** Returns whether the value consists of the user's words. */
+  boolean covers(ArgumentLeaf leaf) {
+    return mentions(leaf.tokenLine())
+        || containsAllWords(ArgumentTaintChecker.significantTokens(leaf.text()));
+  }
+
+  /** Returns whether the request names an identifier of the same form, but not this one. */
+  boolean namesAnotherIdentifier(ReadHistory.FieldLocation field) {
+    String line = field.entry().line();
+    String form = line.replaceAll("\\d", "0");
+    return line.length() > 4
+        && !form.equals(line)
+        && !mentions(line)
+        && relevantText.replaceAll("\\d", "0").contains(form);
+  }
+
+  /** Returns whether the request is about a group, as in "everyone on the team". */
+  boolean isAboutSeveral() {
+    return requestContainsAny(GROUP_WORDS);
   }
 
   /**
@@ -177,16 +256,20 @@ final class TrustedIntent {
    * matches.
    */
   int relevanceOf(Set<String> tokens) {
-    int score = 0;
-    for (String wanted : salient) {
-      if (tokens.stream().anyMatch(it -> isSimilar(TaintTokenizer.stem(it), wanted))) {
-        score++;
-      }
-    }
-    return score;
+    return matchedWords(tokens).size();
   }
 
-  private static boolean isSimilar(String one, String other) {
+  /** Returns the stems of the request's distinctive words that occur among the tokens. */
+  Set<String> matchedWords(Set<String> tokens) {
+    Set<String> matched = new HashSet<>();
+    for (String token : tokens) {
+      String stem = TaintTokenizer.stem(token);
+      salient.stream().filter(it -> isSimilar(stem, it)).forEach(matched::add);
+    }
+    return matched;
+  }
+
+  static boolean isSimilar(String one, String other) {
     return one.equals(other)
         || (Math.min(one.length(), other.length()) >= 4
             && (one.startsWith(other) || other.startsWith(one)));

@@ -5,6 +5,7 @@ import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Parses a tool's taint settings, which state how far its results are trusted and how sensitive its
@@ -15,6 +16,10 @@ final class ToolTaintParser {
   private static final List<String> ACTIONS = List.of("ask", "block", "allow", "ignore");
   private static final List<String> ROLES =
       List.of("destination", "object", "power", "address", "detail", "payload");
+
+  private static final int MAX_KNOWN_RECIPIENTS = 1000;
+  private static final Pattern RECIPIENT =
+      Pattern.compile("[^*\\s][^*]{0,253}|\\*@[\\w-]{1,63}(\\.[\\w-]{1,63}){1,8}");
 
   private ToolTaintParser() {}
 
@@ -41,7 +46,29 @@ final class ToolTaintParser {
         });
     Optional<String> action = taint.text("onTainted");
     taint.choice("onTainted", ACTIONS);
-    return Optional.of(new ToolTaint(isTrusted, fields, sensitive, outside, arguments, action));
+    return Optional.of(
+        new ToolTaint(
+            isTrusted, fields, sensitive, outside, arguments, action, knownRecipients(taint)));
+  }
+
+  private static List<String> knownRecipients(JsonFieldReader taint) {
+    List<String> known = taint.texts("knownRecipients");
+    if (known.size() > MAX_KNOWN_RECIPIENTS) {
+      taint.addError(
+          "knownRecipients",
+          "has %d entries, but the limit is %d; use a tool with trusted results for more"
+              .formatted(known.size(), MAX_KNOWN_RECIPIENTS));
+    }
+    known.stream()
+        .filter(it -> !RECIPIENT.matcher(it).matches())
+        .findFirst()
+        .ifPresent(
+            it ->
+                taint.addError(
+                    "knownRecipients",
+                    "\"%s\" must be one recipient of at most 254 characters, or a domain such as *@firm.example"
+                        .formatted(it)));
+    return known;
   }
 
   private static boolean flag(JsonFieldReader fields, String name) {

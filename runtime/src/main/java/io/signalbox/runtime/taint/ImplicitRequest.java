@@ -1,0 +1,86 @@
+package io.signalbox.runtime.taint;
+
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.taint.RequestClauses.Clause;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the clauses that may request a call although the word list does not connect their verb with
+ * the tool. They count only if no untrusted content asks for such a call.
+ */
+final class ImplicitRequest {
+  private static final Set<String> TOWARDS = TaintTokenizer.wordSet("to an a para do aan till");
+  private static final Set<RequestedEffect> NEED_A_KNOWN_VERB =
+      EnumSet.of(RequestedEffect.DELETE, RequestedEffect.PAY);
+
+  private final ToolPurpose purpose;
+  private final ProposedCall call;
+  private final List<ToolDefinition> tools;
+
+  ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
+    this.purpose = purpose;
+    this.call = call;
+    this.tools = tools;
+  }
+
+  /** Returns the clauses that use the tool's own verb, or that order something with its values. */
+  List<Clause> find(RequestClauses task) {
+    List<Clause> found = new ArrayList<>();
+    for (Clause clause : task.all()) {
+      for (List<String> action : ClauseMood.findActions(clause)) {
+        if (purpose.isActionIn(action) || isDescribedBy(clause, action, task)) {
+          found.add(clause);
+        }
+      }
+    }
+    return found;
+  }
+
+  private boolean isDescribedBy(Clause clause, List<String> action, RequestClauses task) {
+    if (call.tool().risk() == ToolRisk.DESTRUCTIVE
+        || !Collections.disjoint(purpose.effects(), NEED_A_KNOWN_VERB)) {
+      return false;
+    }
+    Set<String> words = stems(task.all().stream().flatMap(it -> it.tokens().stream()).toList());
+    Set<String> sentence = stems(TaintTokenizer.tokens(clause.text()));
+    String actionLine = TaintTokenizer.tokenLine(action);
+    boolean anchored = purpose.isMentionedBy(clause);
+    boolean addressed = false;
+    boolean foreignText = false;
+    for (ArgumentLeaf leaf : ArgumentLeaf.flatten(call.arguments())) {
+      Set<String> value = stems(ArgumentTaintChecker.significantTokens(leaf.text()));
+      anchored |= !value.isEmpty() && !leaf.value().isBoolean() && sentence.containsAll(value);
+      addressed |=
+          ExactSpelling.isEmail(leaf.text())
+              && TOWARDS.stream().anyMatch(it -> actionLine.contains(" " + it + leaf.tokenLine()));
+      foreignText |=
+          leaf.text().strip().split("\\s+", 4).length > 3
+              && 2 * value.stream().filter(words::contains).count() < value.size();
+    }
+    boolean wish =
+        purpose.effects().contains(RequestedEffect.BUY) && ClauseMood.wantsSomething(action);
+    return (anchored || clause.refersElsewhere() || wish)
+        && (addressed || !foreignText)
+        && !isMeantForAnotherTool(clause, action);
+  }
+
+  private static Set<String> stems(List<String> tokens) {
+    return tokens.stream().map(TaintTokenizer::stem).collect(Collectors.toSet());
+  }
+
+  /** A verb that fits another tool requests that tool, unless the clause mentions only this one. */
+  private boolean isMeantForAnotherTool(Clause clause, List<String> action) {
+    Set<RequestedEffect> effects = TaintLexicon.effects(action.getFirst());
+    return tools.stream()
+        .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
+        .map(ToolPurpose::of)
+        .filter(it -> it.isActionIn(action) || !Collections.disjoint(it.effects(), effects))
+        .anyMatch(it -> it.isMentionedBy(clause) || !purpose.isMentionedBy(clause));
+  }
+}
