@@ -52,6 +52,11 @@ final class AnthropicStreamDecoder implements StreamDecoder {
     };
   }
 
+  /** A new kind of call counts too, because the client might execute it. */
+  static boolean isClientCall(String blockType) {
+    return blockType.endsWith("tool_use") && !HOSTED_CALLS.contains(blockType);
+  }
+
   /** A call that the provider's code execution makes arrives whole, in the first event. */
   private Release start(JsonNode started, Listener listener) {
     started.properties().forEach(it -> message.set(it.getKey(), it.getValue().deepCopy()));
@@ -163,11 +168,8 @@ final class AnthropicStreamDecoder implements StreamDecoder {
       type = fields.path("type").asText();
     }
 
-    /** A new kind of call is held too, because the client might execute it. */
     Release release() {
-      return type.endsWith("tool_use") && !HOSTED_CALLS.contains(type)
-          ? Release.AFTER_JOURNAL
-          : Release.NOW;
+      return isClientCall(type) ? Release.AFTER_JOURNAL : Release.NOW;
     }
 
     void announce(JsonNode piece, Listener listener) {

@@ -23,6 +23,13 @@ final class ResponsesEventWriter {
     this.enabled = enabled;
   }
 
+  /** Creates a writer that continues a stream at this sequence number. */
+  static ResponsesEventWriter from(int sequence) {
+    ResponsesEventWriter writer = new ResponsesEventWriter(true);
+    writer.sequence = sequence;
+    return writer;
+  }
+
   /** The place of a content part or a summary part in the response. */
   record PartPosition(int outputIndex, String itemId, boolean summary, int partIndex) {
     ObjectNode toEvent() {

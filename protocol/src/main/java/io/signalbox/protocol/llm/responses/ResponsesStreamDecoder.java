@@ -189,7 +189,26 @@ final class ResponsesStreamDecoder implements StreamDecoder {
     if (objects(body, "output").isEmpty() || (!complete && error.isEmpty() && !items.isEmpty())) {
       ArrayNode output = body.putArray("output");
       items.values().forEach(it -> output.add(it.toJson()));
+    } else {
+      addOmittedCalls(body);
     }
     return body;
+  }
+
+  /** Some clients execute the calls that were streamed, even if the final event lacks them. */
+  private void addOmittedCalls(ObjectNode body) {
+    List<ObjectNode> streamed =
+        items.values().stream()
+            .filter(ResponsesStreamedItem::isClientCall)
+            .map(ResponsesStreamedItem::toJson)
+            .toList();
+    List<ObjectNode> output = objects(body, "output");
+    List<ObjectNode> listed = output.stream().filter(ResponsesHostedTools::isClientCall).toList();
+    if (streamed.size() > listed.size()) {
+      Set<String> ids = listed.stream().map(it -> string(it, "call_id")).collect(Collectors.toSet());
+      body.putArray("output")
+          .addAll(output)
+          .addAll(streamed.stream().filter(it -> !ids.contains(string(it, "call_id"))).toList());
+    }
   }
 }

@@ -227,7 +227,7 @@ final class ResponsesStreamEncoder implements StreamEncoder {
     return messageId;
   }
 
-  private static ObjectNode message(String itemId, String status, List<ObjectNode> parts) {
+  static ObjectNode message(String itemId, String status, List<ObjectNode> parts) {
     ObjectNode item =
         Json.object()
             .put("id", itemId)
@@ -238,7 +238,7 @@ final class ResponsesStreamEncoder implements StreamEncoder {
     return item;
   }
 
-  private static ObjectNode textPart(String text) {
+  static ObjectNode textPart(String text) {
     return typed(OUTPUT_TEXT).put("text", text).set("annotations", Json.MAPPER.createArrayNode());
   }
 }

@@ -1,0 +1,64 @@
+package io.signalbox.protocol.llm.codec;
+
+/**
+ * Finds the working directory that a coding agent states at the beginning of its conversation. Tool
+ * results and later messages are not read, because outsiders can write them.
+ */
+public final class WorkingDirectoryFinder {
+
+  private static final int MAX_MESSAGES = 16;
+  private static final String PATH = "((?:/|[A-Za-z]:[\\\\/])[^\\n<]{0,1000})";
+
+  /** Claude Code and OpenCode state it among their instructions. */
+  private static final Pattern IN_INSTRUCTIONS =
+      Pattern.compile("(?m)^[ -]{0,8}(?:Primary working|Working) directory: " + PATH + "$");
+
+  /** Codex and Gemini CLI state it in a user message of their own. */
+  private static final Pattern IN_CONTEXT =
+      Pattern.compile(
+          "(?s)\\s{0,8}(?:<environment_context>.{0,2000}?<cwd>"
+              + "|<session_context>.{0,2000}?Workspace Directories:\\W{1,12}- )"
+              + PATH);
+
+  private WorkingDirectoryFinder() {}
+
+  public static Optional<String> find(ClientRequest request) {
+    Optional<String> found = inInstructions(request.body().field(request.api().systemField()));
+    RequestMessages messages = RequestMessages.of(request);
+    for (int i = 0; found.isEmpty() && i < Math.min(messages.size(), MAX_MESSAGES); i++) {
+      String kind = messages.kind(i);
+      if (RequestMessages.isFromModel(kind)) {
+        break;
+      }
+      if (kind.equals("system") || kind.equals("developer")) {
+        found = inInstructions(messages.parse(i));
+      } else if (kind.equals("user") && messages.contains(i, "_context")) {
+        found = first(messages.parse(i), IN_CONTEXT, Matcher::lookingAt);
+      }
+    }
+    return found;
+  }
+
+  private static Optional<String> inInstructions(JsonNode content) {
+    return first(content, IN_INSTRUCTIONS, Matcher::find);
+  }
+
+  private static Optional<String> first(
+      JsonNode content, Pattern pattern, Predicate<Matcher> matches) {
+    return texts(content)
+        .filter(it -> it.contains("orking directory: ") || it.contains("_context>"))
+        .map(pattern::matcher)
+        .filter(matches)
+        .map(it -> it.group(1).strip())
+        .findFirst();
+  }
+
+  private static Stream<String> texts(JsonNode content) {
+    if (content.isObject()) {
+      return Stream.of("content", "parts", "text").flatMap(it -> texts(content.path(it)));
+    }
+    return content.isTextual()
+        ? Stream.of(content.textValue())
+        : content.valueStream().flatMap(WorkingDirectoryFinder::texts);
+  }
+}
