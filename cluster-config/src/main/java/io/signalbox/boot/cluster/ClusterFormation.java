@@ -39,10 +39,10 @@ public final class ClusterFormation {
     Map<String, Object> overrides = new HashMap<>();
     // During an upgrade, shards then move directly to new nodes instead of to other old ones.
     BuildInfo.version().ifPresent(version -> overrides.put("pekko.cluster.app-version", version));
-    // Nodes of earlier versions are recognized by their lack of the last role.
+    // Nodes of earlier versions are recognized by their lack of the last roles.
     overrides.put(
         "pekko.cluster.roles",
-        Stream.concat(settings.roles().stream().sorted(), Stream.of(LiveExchanges.CLUSTER_ROLE))
+        Stream.concat(settings.roles().stream().sorted(), LiveExchanges.VERSION_ROLES.stream())
             .toList());
     DiscoverySettings discovery = settings.discovery();
     overrides.put(

@@ -104,6 +104,16 @@ public final class ClientConnections implements Extension {
             });
   }
 
+  /** Inspects the request's connection at once, and returns whether its client has closed it. */
+  public boolean hasClosed(HttpRequest request) {
+    try {
+      return !findEnded(findEnded(channelOf(request).map(Set::of).orElse(Set.of()))).isEmpty();
+    } catch (IOException e) {
+      LOG.warn("The connection of a waiting client could not be checked: {}", e.toString());
+      return false;
+    }
+  }
+
   /** Returns an id of the request's connection that no other connection has, even on its port. */
   public Optional<String> identify(HttpRequest request) {
     return channelOf(request).map(it -> ids.computeIfAbsent(it, _ -> UUID.randomUUID().toString()));

@@ -8,6 +8,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.llm.exchange.HeldReplyTenants;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.http.llm.exchange.ModelExchangeService;
 import io.signalbox.http.runs.FreezeGuard;
@@ -43,10 +44,18 @@ public final class ModelEndpoints {
       InstantSource clock) {
     this.exchanges =
         new ModelExchangeService(
-            jobs, threads, LiveExchanges.of(system), ClientConnections.of(system), clock);
+            jobs,
+            threads,
+            LiveExchanges.of(system),
+            ClientConnections.of(system),
+            directory,
+            new HeldReplyTenants(system, threads.heldReplies()),
+            clock);
     this.authorizer = new ModelAuthorizer(directory);
     this.listing = new ModelListing(jobs.modules(), authorizer);
-    this.history = new ResponsesHistoryResolver(threads, new InlineExchangeFinder(jobs.modules()));
+    this.history =
+        new ResponsesHistoryResolver(
+            threads, new InlineExchangeFinder(jobs.modules()), jobs.modules().runs());
     this.streamLimiter = streamLimiter;
   }
 
@@ -95,7 +104,8 @@ public final class ModelEndpoints {
       FreezeGuard.requireUnfrozenAgent(
           rules.limits(), qualified.substring(AdmittedRequest.AGENT_PREFIX.length()));
     }
-    ClientRequest resolved = history.resolve(call, parsed.request(), qualified);
+    ClientRequest resolved =
+        history.resolve(call, parsed.request(), qualified, rules.governsLocalCalls());
     if (resolved != parsed.request()) {
       authorizer.authorizeProviderTools(call, resolved);
     }

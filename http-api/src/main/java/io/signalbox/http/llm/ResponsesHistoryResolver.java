@@ -1,13 +1,17 @@
 package io.signalbox.http.llm;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
+import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.responses.ResponsesBareItems;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.ThreadStore;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +23,17 @@ import java.util.function.Function;
  * account at a provider, so a caller may refer only to responses that it received itself. Methods
  * block.
  */
-record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inlineExchanges) {
+record ResponsesHistoryResolver(
+    ThreadStore threads, InlineExchangeFinder inlineExchanges, RunEntityClient runs) {
 
   /**
    * Returns the request to send. Its references stay in place if the provider that is about to be
    * asked holds them, and are otherwise replaced with their content.
+   *
+   * @param isGoverned whether one of the tenant's rules can change or hold a local call
    */
-  ClientRequest resolve(ApiCall call, ClientRequest request, String qualifiedModel) {
+  ClientRequest resolve(
+      ApiCall call, ClientRequest request, String qualifiedModel, boolean isGoverned) {
     if (request.api() != ModelApi.RESPONSES) {
       return request;
     }
@@ -39,9 +47,27 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
         id ->
             found.computeIfAbsent(
                 id, _ -> threads.findByClientId(call.tenant(), call.caller().id(), id));
+    DeliveredResponseFinder delivered =
+        new DeliveredResponseFinder(
+            threads.heldReplies(),
+            runs,
+            Suppliers.memoize(() -> new String(request.body().bytes(), StandardCharsets.UTF_8)),
+            isGoverned);
+    Map<String, Optional<JsonNode>> changes = new HashMap<>();
+    Function<String, Optional<JsonNode>> findChanged =
+        id ->
+            changes.computeIfAbsent(
+                id,
+                _ ->
+                    find.apply(id)
+                        .flatMap(
+                            it -> delivered.findChanged(it, ids.contains(id) && hasCalls(id))));
+    // The provider holds a changed response as its model wrote it.
     if (ids.stream()
         .allMatch(
-            id -> find.apply(id).filter(it -> isHeldBy(qualifiedModel, id, it)).isPresent())) {
+            id ->
+                find.apply(id).filter(it -> isHeldBy(qualifiedModel, id, it)).isPresent()
+                    && findChanged.apply(id).isEmpty())) {
       return request;
     }
     return request.withBody(
@@ -49,9 +75,14 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
             request.body(),
             id ->
                 find.apply(id)
-                    .flatMap(ResponsesHistoryResolver::content)
+                    .flatMap(it -> content(it, findChanged.apply(id)))
                     .or(() -> inlineExchanges.find(call, id))
                     .orElseThrow(ModelProblems::previousResponseNotFound)));
+  }
+
+  /** Returns whether an id can stand for a call, unlike that of a message or of reasoning. */
+  private static boolean hasCalls(String id) {
+    return !id.startsWith("msg_") && !id.startsWith("rs_");
   }
 
   /** Items without content stay as they are, so the provider will look them up by their ids. */
@@ -83,9 +114,13 @@ record ResponsesHistoryResolver(ThreadStore threads, InlineExchangeFinder inline
         && isStored;
   }
 
-  private static Optional<ResponsesHistory.Past> content(ThreadStore.PastCall past) {
+  private static Optional<ResponsesHistory.Past> content(
+      ThreadStore.PastCall past, Optional<JsonNode> changed) {
     return past.request()
         .flatMap(
-            request -> past.response().map(it -> new ResponsesHistory.Past(request.body(), it)));
+            request ->
+                changed
+                    .or(past::response)
+                    .map(it -> new ResponsesHistory.Past(request.body(), it)));
   }
 }

@@ -33,6 +33,12 @@ public final class FreezeGuard {
         limits, RunStarter.StartRequest.builtin("ask-agent", Json.object().put("agent", agent)));
   }
 
+  /** Fails with 503 if a freeze covers calls of the tool. */
+  public static void requireUnfrozenTool(TenantLimits limits, String tool) {
+    requireUnfrozen(
+        limits, RunStarter.StartRequest.builtin("call-tool", Json.object().put("tool", tool)));
+  }
+
   private static void refuse(Optional<Freeze> freeze) {
     if (freeze.isPresent()) {
       throw ProblemException.notReady(freeze.get().describeRefusal(), RETRY_AFTER)

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.local;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
@@ -10,9 +12,24 @@ import java.util.Optional;
  * @param rule the deciding rule, such as {@code policy:NAME/RULE} or {@code freeze:ID}
  * @param reason why the call is denied, for the agent to read; empty if it is allowed
  * @param editedArguments the arguments that an approver put in place of the model's
+ * @param approved whether a person has approved the call, which is then handed out only once
  */
 public record LocalCallDecision(
-    String id, boolean allowed, String rule, String reason, Optional<JsonNode> editedArguments) {
+    String id,
+    boolean allowed,
+    String rule,
+    String reason,
+    Optional<JsonNode> editedArguments,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean approved) {
+
+  @JsonCreator
+  public LocalCallDecision {}
+
+  /** Creates a decision for which no person was asked. */
+  public LocalCallDecision(
+      String id, boolean allowed, String rule, String reason, Optional<JsonNode> editedArguments) {
+    this(id, allowed, rule, reason, editedArguments, false);
+  }
 
   /** Allows the call as the model wrote it. */
   public static LocalCallDecision allow(String id, String rule) {
@@ -22,6 +39,11 @@ public record LocalCallDecision(
   /** Denies the call. */
   public static LocalCallDecision deny(String id, String rule, String reason) {
     return new LocalCallDecision(id, false, rule, reason, Optional.empty());
+  }
+
+  /** Returns a copy that says whether a person has approved the call. */
+  public LocalCallDecision withApproved(boolean isApproved) {
+    return new LocalCallDecision(id, allowed, rule, reason, editedArguments, isApproved);
   }
 
   /** Returns whether the client must get something other than what the model wrote. */

@@ -13,6 +13,11 @@ public final class LocalCallDecisions {
 
   private LocalCallDecisions() {}
 
+  /** Returns whether a person has approved one of the calls. */
+  public static boolean hasApproval(List<LocalCallDecision> decisions) {
+    return decisions.stream().anyMatch(it -> it.allowed() && it.approved());
+  }
+
   /**
    * Returns one decision for each call of the {@link LocalCallReport}, in the same order. It is
    * empty if the reply has no local calls, or if a node of an earlier version handled the call.

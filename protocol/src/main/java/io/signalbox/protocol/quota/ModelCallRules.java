@@ -11,17 +11,28 @@ import java.util.Optional;
  * @param routes the model routes by name
  * @param metadataOnly whether the tenant stores the content of none of its model calls
  * @param guardrails all guardrails by name, for the calls that no run selects them for
+ * @param hasLocalRules whether a policy or taint rule applies to the calls that clients execute
  */
 public record ModelCallRules(
     TenantLimits limits,
     Map<String, ModelRoute> routes,
     boolean metadataOnly,
-    Map<String, Guardrail> guardrails) {
+    Map<String, Guardrail> guardrails,
+    boolean hasLocalRules) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {
     routes = Map.copyOf(routes);
     guardrails = Map.copyOf(guardrails);
+  }
+
+  /** Creates the rules of a tenant without rules for local tool calls. */
+  public ModelCallRules(
+      TenantLimits limits,
+      Map<String, ModelRoute> routes,
+      boolean metadataOnly,
+      Map<String, Guardrail> guardrails) {
+    this(limits, routes, metadataOnly, guardrails, false);
   }
 
   /** Creates the rules of a tenant without guardrails. */
@@ -32,6 +43,11 @@ public record ModelCallRules(
   /** Creates the rules of a tenant that keeps content unless a route says otherwise. */
   public ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes) {
     this(limits, routes, false);
+  }
+
+  /** Returns whether a rule or a freeze may deny or hold a local tool call. */
+  public boolean governsLocalCalls() {
+    return hasLocalRules || !limits.freezes().isEmpty();
   }
 
   /** Returns the route that a caller named as {@code NAME} or {@code route/NAME}, if it exists. */

@@ -83,6 +83,9 @@ public interface ThreadStore {
    */
   Optional<JsonNode> loadResponse(String tenant, String thread, String responseId);
 
+  /** Returns the store of the replies whose local tool calls were held or changed. */
+  HeldReplyStore heldReplies();
+
   /** Returns those client ids for which {@link #findByClientId} would find no call. */
   List<String> findUnknownClientIds(String tenant, String caller, List<String> clientIds);
 

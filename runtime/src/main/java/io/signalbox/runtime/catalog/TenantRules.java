@@ -55,7 +55,9 @@ public record TenantRules(
 
   /** Returns the rules that apply to model calls. */
   public ModelCallRules forModelCalls(boolean metadataOnly) {
-    return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails);
+    boolean hasLocalRules =
+        accessRules.policies().rules(true).anyMatch(it -> !it.localTools().isEmpty());
+    return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails, hasLocalRules);
   }
 
   /** Creates rules without stored secrets and providers. */

@@ -6,6 +6,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -288,6 +289,11 @@ public final class PostgresThreadStore implements ThreadStore {
                           false)
                       .map(CallLog.PastResponse::body)));
         });
+  }
+
+  @Override
+  public HeldReplyStore heldReplies() {
+    return new PostgresHeldReplyStore(database);
   }
 
   @Override

@@ -211,12 +211,20 @@ public final class ModelCallExecutor {
     Outcome outcome =
         output.refusal().isPresent()
             ? report.failed(output.refusal().get(), attempts.log())
-            : report.succeeded(
-                isUnchanged ? answered : answered.withBody(output.content()),
-                attempts.log(),
-                output.report());
+            : localCalls(context)
+                .addTo(
+                    report.succeeded(
+                        isUnchanged ? answered : answered.withBody(output.content()),
+                        attempts.log(),
+                        output.report()),
+                    output.content());
     return performed(
         call, outcome, GuardedCallExecutor.mergeReports(input.report(), output.report()));
+  }
+
+  private LocalCallReporter localCalls(ModelCallContext context) {
+    return new LocalCallReporter(
+        context, context.reference().filter(exchanges::appliesDecisions).isPresent());
   }
 
   private long heldInputTokens(ModelCallContext context) {

@@ -53,7 +53,7 @@ final class InlineModelCalls {
     return (ObjectNode) RequestBodyReader.parse(RawJson.serialize(input));
   }
 
-  private static ProblemException unavailable(String subject) {
+  static ProblemException unavailable(String subject) {
     return ProblemException.notReady(
         subject
             + " cannot be served while the cluster has a node of an earlier version. Retry when"

@@ -5,12 +5,14 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.HeldReplyStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,14 +30,20 @@ final class ModelCallFollower {
   private final RunId run;
   private final AdmittedRequest admitted;
   private final ModelExchange exchange;
+  private final HeldReplyWait hold;
   private final long startNanos = System.nanoTime();
 
   ModelCallFollower(
-      RunEntityClient runs, RunId run, AdmittedRequest admitted, ModelExchange exchange) {
+      RunEntityClient runs,
+      RunId run,
+      AdmittedRequest admitted,
+      ModelExchange exchange,
+      HeldReplyWait hold) {
     this.runs = runs;
     this.run = run;
     this.admitted = admitted;
     this.exchange = exchange;
+    this.hold = hold;
   }
 
   /** Follows a run of its own, given the stage that completes when it has ended or waits. */
@@ -46,10 +54,12 @@ final class ModelCallFollower {
       exchange.keepAlive(false);
     }
     RunView view = Blocking.await(future);
-    return view.output().isPresent()
-        ? new Outcome.Succeeded(
-            Blocking.await(runs.loadBlobs(run, view)).output().orElseThrow(), view.usage())
-        : followCall(new RunReply.IsCall(0, false, "", Optional.empty(), Optional.empty()));
+    if (view.output().isPresent()) {
+      return new Outcome.Succeeded(
+          Blocking.await(runs.loadBlobs(run, view)).output().orElseThrow(), view.usage());
+    }
+    view.waitingFor().forEach(it -> noteHold(0, it));
+    return followCall(new RunReply.IsCall(0, false, "", Optional.empty(), Optional.empty()));
   }
 
   /** Follows one call of a job, or call 0, which is the whole run. */
@@ -63,9 +73,10 @@ final class ModelCallFollower {
             "The model did not respond within %d minutes. Run %s continues."
                 .formatted(ChatFormat.MAX_CALL_DURATION.toMinutes(), run.id()));
       }
-      exchange.requireClient();
-      exchange.keepAlive(holdsStream(state));
       RunReply.IsCall known = state;
+      known.waitsFor().ifPresent(it -> noteHold(known.call(), it));
+      requireClient();
+      exchange.keepAlive(holdsStream(state));
       state =
           runs.askCall(
                   run,
@@ -76,6 +87,29 @@ final class ModelCallFollower {
               .orElse(known);
     }
     return state.outcome().get();
+  }
+
+  /** Records the wait if a person is to decide on one of the reply's local tool calls. */
+  private void noteHold(long call, RunView.WaitingFor waitingFor) {
+    Optional<String> responseId =
+        exchange.result().map(ExchangeResult::responseId).filter(it -> !it.isEmpty());
+    if (waitingFor.kind().equals("approval") && responseId.isPresent()) {
+      hold.begin(new HeldReplyStore.Call(run, call), responseId);
+    }
+  }
+
+  /** A reply that is not stored is lost with its client, so nobody should be asked about it. */
+  private void requireClient() {
+    try {
+      exchange.requireClient();
+    } catch (ProblemException e) {
+      if (hold.hasBegun() && hold.isOnlyChance()) {
+        Blocking.await(
+            runs.cancel(run, "system:models", "The client has left, and the reply is not stored."));
+        hold.forget(new HeldReplyStore.Call(run, 0));
+      }
+      throw e;
+    }
   }
 
   /**
@@ -90,6 +124,9 @@ final class ModelCallFollower {
       return false;
     }
     RunView.WaitingFor waitingFor = state.waitsFor().get();
+    if (hold.hasBegun()) {
+      return true;
+    }
     if (state.call() == 0) {
       throw cancelBlockedRun(waitingFor);
     }

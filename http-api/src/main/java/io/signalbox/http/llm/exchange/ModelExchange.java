@@ -156,6 +156,10 @@ final class ModelExchange implements ExchangeChannel {
     agentRun = run;
   }
 
+  String id() {
+    return identity.id();
+  }
+
   Optional<RunId> agentRun() {
     return agentRun;
   }

@@ -1,11 +1,11 @@
 package io.signalbox.http.llm.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
+import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
@@ -18,31 +18,30 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.codec.ClientResponses;
-import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.local.LocalCallDecisions;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
-import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.TimeOrderedIds;
+import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Starts model and agent calls, either inside a job or as runs of their own, and delivers their
@@ -54,7 +53,12 @@ public record ModelExchangeService(
     ThreadStore threads,
     LiveExchanges live,
     ClientConnections connections,
+    ModelDirectory directory,
+    HeldReplyTenants heldTenants,
     InstantSource clock) {
+
+  /** A job can have the same approved reply made anew this often. */
+  private static final int MAX_REPETITIONS = 100;
 
   /**
    * Serves one request on a virtual thread, which lives until the call has ended. The stage
@@ -87,10 +91,15 @@ public record ModelExchangeService(
         inJob
             ? Delivery.JOB
             : call.seed().isPresent() && !counts ? Delivery.IDEMPOTENT : Delivery.ONCE;
+    HeldReplyWait wait =
+        new HeldReplyWait(threads.heldReplies(), heldTenants, call, admitted, delivery);
+    Optional<RunId> joined = wait.findRunToJoin(jobs.modules().runs());
     RunId run =
         inJob
             ? JobService.runId(call)
-            : jobs.starter().newRunId(call.tenant(), call.seed().filter(_ -> !counts), true);
+            : joined.orElseGet(
+                () ->
+                    jobs.starter().newRunId(call.tenant(), call.seed().filter(_ -> !counts), true));
     String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
     ModelExchange exchange =
         new ModelExchange(
@@ -99,14 +108,16 @@ public record ModelExchangeService(
             response,
             delivery);
     exchange.addHeader("Signalbox-Run", run.id());
-    exchange.addHeader("Signalbox-Recalled", "false");
+    exchange.addHeader("Signalbox-Recalled", String.valueOf(joined.isPresent()));
     Target target = new Target(run, id, delivery);
 
     Optional<ModelRequestHold> hold =
         inJob ? ModelRequestHold.find(jobs, threads, call, admitted.request()) : Optional.empty();
     // A request that is held can be stored only when it has its tool results.
     Optional<JsonNode> input =
-        hold.isEmpty() ? Optional.of(store(call, admitted, target, exchange)) : Optional.empty();
+        hold.isEmpty() && joined.isEmpty()
+            ? Optional.of(store(call, admitted, target, exchange))
+            : Optional.empty();
 
     CompletionStage<Done> closed = exchange.closed();
     live.register(run, id, exchange, exchange::abort, closed);
@@ -114,21 +125,25 @@ public record ModelExchangeService(
     boolean hasOutcome = false;
     try {
       AdmittedRequest complete = hold.map(it -> await(it, admitted, exchange)).orElse(admitted);
-      JsonNode with = input.orElseGet(() -> store(call, complete, target, exchange));
+      Supplier<JsonNode> with =
+          () -> input.orElseGet(() -> store(call, complete, target, exchange));
       // A request with an idempotency key joins its run, so it can be resent until that has ended.
       if (admitted.isForAgent() && delivery != Delivery.IDEMPOTENT) {
         exchange.setAgentRun(Optional.of(run));
       }
       Concluded concluded =
           inJob
-              ? askInJob(call, complete, with, exchange)
-              : askInOwnRun(call, run, complete, with, exchange);
+              ? askInJob(call, complete, with.get(), exchange, wait)
+              : joined.isPresent()
+                  ? join(run, complete, exchange, wait)
+                  : askInOwnRun(call, run, complete, with.get(), exchange, wait);
       hasOutcome = true;
       if (admitted.isForAgent()) {
-        exchange.setAgentRun(Optional.of(agentRun(run, concluded.call())));
+        exchange.setAgentRun(Optional.of(ReplyDelivery.agentRun(run, concluded.call())));
       }
       exchange.cancel();
-      deliver(run, complete, concluded, exchange);
+      new ReplyDelivery(this, call, complete, exchange, wait)
+          .deliver(new HeldReplyStore.Call(run, concluded.call()), concluded.outcome());
     } catch (RuntimeException | Error e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       if ((!hasOutcome && AgentFailures.isRefusal(problem))
@@ -162,6 +177,9 @@ public record ModelExchangeService(
       ApiCall call, AdmittedRequest admitted, Target target, ModelExchange exchange) {
     boolean counts = admitted.form() == AdmittedRequest.Form.TOKEN_COUNT;
     boolean inline = !admitted.isForAgent() && !live.isSupportedByAllNodes();
+    if (inline && Blocking.await(directory.rules(call.tenant())).hasLocalRules()) {
+      throw InlineModelCalls.unavailable("A call to which rules for local tools apply");
+    }
     ThreadStore.Receipt receipt =
         counts || inline || admitted.isForAgent()
             ? new ThreadStore.Receipt(
@@ -206,37 +224,72 @@ public record ModelExchangeService(
   /** The journalled outcome of a call, and its number in its job, or 0. */
   private record Concluded(Outcome outcome, long call) {}
 
+  /** Waits for the held reply to an earlier copy of the request. */
+  private Concluded join(
+      RunId run, AdmittedRequest admitted, ModelExchange exchange, HeldReplyWait wait) {
+    wait.begin(new HeldReplyStore.Call(run, 0), Optional.empty());
+    CompletionStage<RunView> current = jobs.modules().runs().get(run);
+    return new Concluded(follower(run, admitted, exchange, wait).followRun(current), 0);
+  }
+
   private Concluded askInOwnRun(
-      ApiCall call, RunId run, AdmittedRequest admitted, JsonNode input, ModelExchange exchange) {
+      ApiCall call,
+      RunId run,
+      AdmittedRequest admitted,
+      JsonNode input,
+      ModelExchange exchange,
+      HeldReplyWait wait) {
     CompletionStage<RunView> settled =
         jobs.starter()
             .startAs(
                 call, run, workflow(admitted, input), Optional.of(ChatFormat.MAX_CALL_DURATION));
-    return new Concluded(follower(run, admitted, exchange).followRun(settled), 0);
+    return new Concluded(follower(run, admitted, exchange, wait).followRun(settled), 0);
   }
 
   private Concluded askInJob(
-      ApiCall call, AdmittedRequest admitted, JsonNode input, ModelExchange exchange) {
+      ApiCall call,
+      AdmittedRequest admitted,
+      JsonNode input,
+      ModelExchange exchange,
+      HeldReplyWait wait) {
     ModelRequestFingerprint fingerprint =
         ModelRequestFingerprint.of(admitted.request(), clock.instant());
-    RunReply.IsCall accepted =
-        jobs.submit(
-            call,
-            new JobRequest.Model(
-                admitted.request().model(),
-                fingerprint.digest(),
-                admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
-                fingerprint.recentCalls(),
-                fingerprint.formerDigest(),
-                Optional.of(fingerprint.conversation()),
-                Optional.empty()),
-            JobService.FAILOVER_TIMEOUT);
+    BiFunction<String, Optional<String>, RunReply.IsCall> submit =
+        (digest, formerDigest) ->
+            jobs.submit(
+                call,
+                new JobRequest.Model(
+                    admitted.request().model(),
+                    digest,
+                    admitted.isForAgent() ? workflow(admitted, input).toChildWorkflowJson() : input,
+                    fingerprint.recentCalls(),
+                    formerDigest,
+                    Optional.of(fingerprint.conversation()),
+                    Optional.empty()),
+                JobService.FAILOVER_TIMEOUT);
+    RunReply.IsCall accepted = submit.apply(fingerprint.digest(), fingerprint.formerDigest());
+    // An approval is good for one execution, so its reply is not recalled a second time.
+    for (int i = 1; i <= MAX_REPETITIONS && hasSpentApproval(call, accepted); i++) {
+      String digest = HexDigests.sha256(fingerprint.digest(), String.valueOf(i));
+      accepted = submit.apply(digest, Optional.empty());
+    }
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
     if (admitted.isForAgent()) {
-      exchange.setAgentRun(Optional.of(agentRun(JobService.runId(call), accepted.call())));
+      exchange.setAgentRun(
+          Optional.of(ReplyDelivery.agentRun(JobService.runId(call), accepted.call())));
     }
     return new Concluded(
-        follower(JobService.runId(call), admitted, exchange).followCall(accepted), accepted.call());
+        follower(JobService.runId(call), admitted, exchange, wait).followCall(accepted),
+        accepted.call());
+  }
+
+  private boolean hasSpentApproval(ApiCall call, RunReply.IsCall state) {
+    return state.outcome().orElse(null) instanceof Outcome.Succeeded ok
+        && LocalCallDecisions.find(ok.result()).filter(LocalCallDecisions::hasApproval).isPresent()
+        && StoredResponse.find(ok.result())
+            .map(it -> threads.heldReplies().findState(call.tenant(), it.id()))
+            .filter(it -> it instanceof HeldReplyStore.State.HandedOut out && out.isUsedUp())
+            .isPresent();
   }
 
   private static RunStarter.StartRequest workflow(AdmittedRequest admitted, JsonNode input) {
@@ -245,76 +298,8 @@ public record ModelExchangeService(
         : RunStarter.StartRequest.builtin("ask-model", input);
   }
 
-  private ModelCallFollower follower(RunId run, AdmittedRequest admitted, ModelExchange exchange) {
-    return new ModelCallFollower(jobs.modules().runs(), run, admitted, exchange);
-  }
-
-  private void deliver(
-      RunId run, AdmittedRequest admitted, Concluded concluded, ModelExchange exchange) {
-    if (!(concluded.outcome() instanceof Outcome.Succeeded ok)) {
-      throw ModelProblems.fromOutcome(
-          concluded.outcome(), exchange.result().flatMap(ExchangeResult::failure));
-    }
-    Optional<StoredResponse> stored = StoredResponse.find(ok.result());
-    Optional<ExchangeResult> own =
-        exchange
-            .result()
-            .filter(it -> stored.map(StoredResponse::id).equals(Optional.of(it.responseId())));
-    if (own.isPresent()) {
-      exchange.complete(own.get().headers(), own.get().remainder());
-      return;
-    }
-    if (exchange.hasSentEvents()) {
-      throw ModelProblems.streamBroken(ModelExchange.REPEATED);
-    }
-    ClientRequest request = admitted.request();
-    ResponseIdentity identity =
-        new ResponseIdentity(
-            InlineExchangeFinder.exchangeId(run, concluded.call()),
-            request.model(),
-            clock.instant());
-    JsonNode body =
-        stored.isPresent()
-            ? load(run, stored.get(), ok.result())
-            : admitted.isForAgent()
-                ? AgentExchanges.completion(
-                    identity, ok.result(), agentUsage(run, concluded.call()))
-                : ok.result();
-    byte[] bytes =
-        ClientResponses.replay(
-            request, identity, stored.map(StoredResponse::api).orElse(ModelApi.CHAT), body);
-    exchange.complete(Map.of(), ByteString.fromArrayUnsafe(bytes));
-  }
-
-  private JsonNode load(RunId run, StoredResponse stored, JsonNode result) {
-    JsonNode body =
-        threads
-            .loadResponse(run.tenant(), stored.thread(), stored.id())
-            .orElseThrow(
-                () ->
-                    ProblemException.of(
-                        410,
-                        "gone",
-                        "The model has answered this request, but the response was not kept or"
-                            + " has been erased. Use a new job or idempotency key to ask again."));
-    boolean showsMetadata = stored.api() == ModelApi.CHAT || stored.api() == ModelApi.EMBEDDINGS;
-    return showsMetadata && body instanceof ObjectNode it
-        ? Json.object().<ObjectNode>setAll(it).set("signalbox", result.get("signalbox"))
-        : body;
-  }
-
-  /** In a job, an agent works in a child run that is named after the call. */
-  private static RunId agentRun(RunId run, long call) {
-    return call == 0 ? run : new RunId(run.tenant(), run.id() + "-" + call);
-  }
-
-  /** An agent's reply has no usage, so that of its run is reported. */
-  private Usage agentUsage(RunId run, long call) {
-    return Blocking.await(
-        jobs.modules()
-            .runs()
-            .get(agentRun(run, call))
-            .thenApply(RunView::usage)
-            .exceptionally(_ -> Usage.NONE));
+  private ModelCallFollower follower(
+      RunId run, AdmittedRequest admitted, ModelExchange exchange, HeldReplyWait wait) {
+    return new ModelCallFollower(jobs.modules().runs(), run, admitted, exchange, wait);
   }
 }

@@ -131,7 +131,7 @@ public final class ClusterRoutes {
           "roles",
           Json.tree(
               member.getRoles().stream()
-                  .filter(it -> !it.equals(LiveExchanges.CLUSTER_ROLE))
+                  .filter(it -> !LiveExchanges.VERSION_ROLES.contains(it))
                   .toList()));
     }
     ArrayNode shards = body.putArray("shards");

@@ -1,5 +1,17 @@
 package io.signalbox.protocol.llm.anthropic;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
 /** The local calls of a message, including those of the bash, text editor and computer tools. */
 public final class AnthropicLocalCalls implements LocalCallFormat {
 

@@ -3,6 +3,17 @@ package io.signalbox.protocol.llm.chat;
 import static io.signalbox.protocol.llm.chat.ChatParts.elements;
 import static io.signalbox.protocol.llm.chat.ChatParts.string;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
 /** The local calls of a chat completion: functions, custom tools and the legacy function call. */
 public final class ChatLocalCalls implements LocalCallFormat {
 
@@ -36,7 +47,9 @@ public final class ChatLocalCalls implements LocalCallFormat {
     if (isCustom(call)) {
       JsonNode input = call.at("/custom/input");
       return LocalToolCall.freeForm(
-          id, string(call.at("/custom/name")), input.isTextual() ? string(input) : input.toString());
+          id,
+          string(call.at("/custom/name")),
+          input.isTextual() ? string(input) : input.toString());
     }
     return ChatToolCalls.isNamed(call.path("function"))
         ? readFunction(id, call.path("function"))

@@ -1,5 +1,18 @@
 package io.signalbox.protocol.llm.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.anthropic.AnthropicLocalCalls;
+import io.signalbox.protocol.llm.chat.ChatLocalCalls;
+import io.signalbox.protocol.llm.gemini.GeminiLocalCalls;
+import io.signalbox.protocol.llm.responses.ResponsesLocalCalls;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
 /** Finds the calls that a client executes itself in a reply of any API. All methods are pure. */
 public final class LocalCallFormats {
 

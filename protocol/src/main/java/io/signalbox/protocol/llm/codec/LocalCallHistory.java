@@ -1,5 +1,20 @@
 package io.signalbox.protocol.llm.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.LocalToolResult;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Reads what the end of a request says about earlier local calls. All methods are pure. */
 public final class LocalCallHistory {
 

@@ -1,5 +1,18 @@
 package io.signalbox.protocol.llm.codec;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Ascii;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.local.LocalCallDecision;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
 /**
  * Applies the decisions on a reply's local calls: it removes denied calls, says why, and puts an
  * approver's arguments in place. All methods are pure, and fail if the reply does not have one call
@@ -47,7 +60,7 @@ public record ReplyRewriter(
   }
 
   private String id() {
-    return HexDigests.sha256(responseId).substring(0, ID_LENGTH);
+    return JsonDigest.of(TextNode.valueOf(responseId)).substring(0, ID_LENGTH);
   }
 
   /** Returns a changed copy of a whole response body. */
@@ -96,7 +109,8 @@ public record ReplyRewriter(
       } else if (!decision.editedArguments().map(it -> format.edit(site, it)).orElse(true)) {
         denied.add(site);
         lines.add(
-            explain(site.call(), decision.rule(), "The approver's arguments do not fit this tool."));
+            explain(
+                site.call(), decision.rule(), "The approver's arguments do not fit this tool."));
       }
     }
     if (denied.isEmpty()) {

@@ -1,5 +1,13 @@
 package io.signalbox.protocol.llm.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * Finds the working directory that a coding agent states at the beginning of its conversation. Tool
  * results and later messages are not read, because outsiders can write them.

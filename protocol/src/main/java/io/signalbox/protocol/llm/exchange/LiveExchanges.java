@@ -3,6 +3,7 @@ package io.signalbox.protocol.llm.exchange;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
 import io.signalbox.protocol.thread.ModelCallReference;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,12 @@ import org.slf4j.LoggerFactory;
 public final class LiveExchanges implements Extension {
   /** The cluster role of every node that understands a {@link ModelCallReference}. */
   public static final String CLUSTER_ROLE = "model-exchanges";
+
+  /** The cluster role of every node whose exchanges apply the decisions on local tool calls. */
+  public static final String LOCAL_CALLS_ROLE = "local-calls";
+
+  /** The roles that only tell the nodes of this version from earlier ones. */
+  public static final List<String> VERSION_ROLES = List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -77,6 +84,16 @@ public final class LiveExchanges implements Extension {
   /** Returns whether every node that may run or replay a call understands references. */
   public boolean isSupportedByAllNodes() {
     return members().allMatch(it -> it.hasRole(CLUSTER_ROLE) || isSelf(it));
+  }
+
+  /**
+   * Returns whether every node that may deliver the call's response applies the decisions on its
+   * local tool calls. A client that can come back may do so at any node.
+   */
+  public boolean appliesDecisions(ModelCallReference reference) {
+    boolean staysHere =
+        reference.delivery() == ModelCallReference.Delivery.ONCE && reference.node().equals(node);
+    return staysHere || members().allMatch(it -> it.hasRole(LOCAL_CALLS_ROLE) || isSelf(it));
   }
 
   /**

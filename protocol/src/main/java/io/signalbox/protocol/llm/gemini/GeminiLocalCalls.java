@@ -1,5 +1,16 @@
 package io.signalbox.protocol.llm.gemini;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
 /** The function calls of all candidates of a response. */
 public final class GeminiLocalCalls implements LocalCallFormat {
 

@@ -6,6 +6,21 @@ import static io.signalbox.protocol.llm.responses.ResponsesJson.shallowCopy;
 import static io.signalbox.protocol.llm.responses.ResponsesJson.string;
 import static io.signalbox.protocol.llm.responses.ResponsesJson.typed;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.llm.wire.LocalCallFormat;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
 /** The local calls among a response's items. A call of an unknown kind is named after its type. */
 public final class ResponsesLocalCalls implements LocalCallFormat {
 
@@ -22,8 +37,6 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
             .toList();
     return sites.isEmpty() ? List.of() : List.of(new CallGroup(body, sites));
   }
-
-  
 
   private static LocalToolCall read(JsonNode item) {
     String id = optionalString(item, "call_id").orElse(string(item, "id"));

@@ -11,10 +11,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Reads a provider's event stream. The response in the final event is the body. The items that were
@@ -205,7 +208,8 @@ final class ResponsesStreamDecoder implements StreamDecoder {
     List<ObjectNode> output = objects(body, "output");
     List<ObjectNode> listed = output.stream().filter(ResponsesHostedTools::isClientCall).toList();
     if (streamed.size() > listed.size()) {
-      Set<String> ids = listed.stream().map(it -> string(it, "call_id")).collect(Collectors.toSet());
+      Set<String> ids =
+          listed.stream().map(it -> string(it, "call_id")).collect(Collectors.toSet());
       body.putArray("output")
           .addAll(output)
           .addAll(streamed.stream().filter(it -> !ids.contains(string(it, "call_id"))).toList());

@@ -1,5 +1,15 @@
 package io.signalbox.protocol.llm.wire;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.local.LocalToolCall;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
 /**
  * Finds and changes the calls that a client executes itself, in the replies of one API. It reads
  * what the client would read, so it also covers calls that the neutral model cannot express.

@@ -1,6 +1,13 @@
 package io.signalbox.protocol.llm.wire;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Formats and reads Server-Sent Events. */
 public final class ServerSentEvents {
