@@ -50,6 +50,7 @@ import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.notify.Notification;
@@ -163,7 +164,8 @@ public final class AgentsModule {
       BlobStore blobs,
       ModelCallRulesSource limits,
       PseudonymStore pseudonyms,
-      SharedAgentServices sharedServices) {
+      SharedAgentServices sharedServices,
+      TranscriptAnalyzer transcripts) {
     Function<ModelCallRecord, CompletionStage<?>> callLog =
         call -> sharedServices.threads().record(List.of(call), Optional.empty());
     QuotaAccounting accounts =
@@ -230,7 +232,8 @@ public final class AgentsModule {
                                 modelAccounts,
                                 guardrails,
                                 sharedServices.threads(),
-                                LiveExchanges.of(system))
+                                LiveExchanges.of(system),
+                                transcripts)
                             ::execute,
                         runs,
                         accounts,

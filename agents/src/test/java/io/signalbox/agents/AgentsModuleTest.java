@@ -11,6 +11,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.Usage;
@@ -72,7 +73,8 @@ class AgentsModuleTest {
             new InMemoryBlobStore(),
             ModelCallRulesSource.none(),
             new InMemoryPseudonymStore(),
-            UnavailableAgentServices.ONE);
+            UnavailableAgentServices.ONE,
+            TranscriptAnalyzer.NONE);
     assertThat(module.builtins()).isNotEmpty();
 
     var id = new SessionId("default", "greeter", "a session with | and spaces");

@@ -21,6 +21,7 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
@@ -132,6 +133,7 @@ final class NodeAssembly implements AutoCloseable {
     AgentsSettings agentSettings = settings.agents().withStored(stored);
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
+    CompletableFuture<TranscriptAnalyzer> transcripts = new CompletableFuture<>();
     CompletableFuture<MemoryCallGuard> memoryCalls = new CompletableFuture<>();
     Function<URI, byte[]> fetcher = AgentsModule.documentFetcher(settings.agents());
     SharedAgentServices sharedServices =
@@ -152,7 +154,8 @@ final class NodeAssembly implements AutoCloseable {
             blobs,
             tenant -> modelCallRules.thenCompose(it -> it.of(tenant)),
             RuntimeModule.pseudonyms(system, database),
-            sharedServices);
+            sharedServices,
+            TranscriptAnalyzer.deferred(transcripts));
     RuntimeModule.Services runtime =
         RuntimeModule.start(
             system,
@@ -169,6 +172,7 @@ final class NodeAssembly implements AutoCloseable {
             this::isHomedElsewhere);
     catalog.complete(runtime.connections());
     modelCallRules.complete(runtime.modelCallRules()::apply);
+    transcripts.complete(runtime.transcripts());
     memoryCalls.complete(agents.memoryCalls());
     AgentsModule.startMcpMonitor(
         system, settings.agents(), agents.openMcpServers(), runtime.catalog());

@@ -2588,6 +2588,7 @@ paths:
       description: Opens the job explicitly. The first request to a job also opens it.
       tags: [jobs]
       parameters: [{$ref: "#/components/parameters/Idle"}]
+      requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/JobOpening"}}}}
       responses:
         "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -3885,6 +3886,10 @@ components:
       type: object
       required: [items]
       properties: {items: {type: array, items: {$ref: "#/components/schemas/Tool"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    JobOpening:
+      type: object
+      properties:
+        task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
     TaintRuleDefinition:
       type: object
       properties:
@@ -3894,6 +3899,10 @@ components:
         tools: {type: array, maxItems: 100, items: {type: string}}
         onSteered: {type: string, enum: [ask, block, allow, ignore]}
         ruleOfTwo: {type: string, enum: [ask, block, allow]}
+        external: {type: boolean, description: "Whether findings are enforced for agents that run outside the gateway. Otherwise they are only recorded."}
+        localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
+        risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
+        taint: {$ref: "#/components/schemas/ToolTaint"}
         approvers: {type: array, items: {type: string}}
     TaintRule:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
@@ -3905,6 +3914,10 @@ components:
         tools: {type: array, items: {type: string}}
         onSteered: {type: string}
         ruleOfTwo: {type: string}
+        external: {type: boolean, description: "Whether findings are enforced for agents that run outside the gateway. Otherwise they are only recorded."}
+        localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
+        risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
+        taint: {$ref: "#/components/schemas/ToolTaint"}
         approvers: {type: array, items: {type: string}}
     TaintRulePage:
       type: object

@@ -12,6 +12,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -53,6 +54,7 @@ import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.RunJournalReader;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
+import io.signalbox.runtime.transcript.BackgroundTranscriptAnalyzer;
 import io.signalbox.runtime.view.JournalReader;
 import io.signalbox.runtime.view.ViewActor;
 import io.signalbox.runtime.wake.WakeService;
@@ -100,7 +102,8 @@ public final class RuntimeModule {
       ActorRef<AccessCommand> access,
       AuditArchive audit,
       Function<String, CompletionStage<ModelCallRules>> modelCallRules,
-      TenantConnectionSource connections) {}
+      TenantConnectionSource connections,
+      TranscriptAnalyzer transcripts) {}
 
   /** Creates this node's store for large values, which needs only the database. */
   public static BlobStore blobs(
@@ -246,7 +249,8 @@ public final class RuntimeModule {
                 .tenantRules()
                 .load(tenant)
                 .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))),
-        catalog.tenantRules().connections());
+        catalog.tenantRules().connections(),
+        new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }
 
   /** Starts the background work of nodes that host runs. */

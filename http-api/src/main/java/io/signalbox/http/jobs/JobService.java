@@ -1,5 +1,6 @@
 package io.signalbox.http.jobs;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
@@ -14,10 +15,12 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +48,7 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
 
   private static final int MAX_NAME_LENGTH = 200;
+  private static final int MAX_TASK_LENGTH = 8_000;
 
   /** A proxy keeps its connection when the agent restarts, so that connection proves nothing. */
   private static final Pattern PROXY_HEADER =
@@ -63,7 +67,7 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
    */
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.put(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(openOrCreate(call))))
+        HttpEndpoint.put(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(open(call))))
             .requiresPermission("mcp:write"),
         HttpEndpoint.get(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(requireOwned(call))))
             .requiresPermission("mcp:read"),
@@ -88,9 +92,32 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
         PLAIN_NAME.matcher(name).matches() ? name + ".job" : RunIds.derive(name) + "_job");
   }
 
+  /** Opens a job explicitly. Its task is the one trusted text, so it can never be replaced. */
+  private RunView open(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> task = fields.text(JobFacts.TASK);
+    if (task.filter(it -> it.isBlank() || it.length() > MAX_TASK_LENGTH).isPresent()) {
+      fields.addError(JobFacts.TASK, "must have from 1 to " + MAX_TASK_LENGTH + " characters");
+    }
+    fields.validate();
+    RunView job = openOrCreate(call, task);
+    if (task.isPresent() && !task.get().equals(job.input().path(JobFacts.TASK).textValue())) {
+      throw ProblemException.conflict(
+              "This job was opened with another task or without one. Use a new name for this task.")
+          .withCode(ErrorCode.JOB_IN_USE);
+    }
+    return job;
+  }
+
   /** Returns the caller's job, and starts it if it does not exist. */
   public RunView openOrCreate(ApiCall call) {
+    return openOrCreate(call, Optional.empty());
+  }
+
+  private RunView openOrCreate(ApiCall call, Optional<String> task) {
     Duration idle = durationParameter(call, "idle", MAX_IDLE_TIMEOUT).orElse(DEFAULT_IDLE_TIMEOUT);
+    ObjectNode input = Json.object().put("idle", idle.toString()).put("owner", call.caller().id());
+    task.ifPresent(it -> input.put(JobFacts.TASK, it));
     try {
       return Blocking.await(
           starter.start(
@@ -99,7 +126,7 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
                   MessageOrigin.SYSTEM_NAMESPACE,
                   JobRequest.JOB,
                   Optional.empty(),
-                  Json.object().put("idle", idle.toString()).put("owner", call.caller().id()),
+                  input,
                   Map.of(JobRequest.JOB, call.path(JobRequest.JOB)),
                   Optional.of(runId(call).id()),
                   false)));

@@ -11,6 +11,7 @@ import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.job.ResultExcerpt;
+import io.signalbox.protocol.job.ToolResultNormalizer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientRequests;
 import io.signalbox.protocol.llm.wire.ClientRequest;

@@ -1,4 +1,79 @@
 package io.signalbox.protocol.local;
 
-/** What the transcript of an outside agent shows about the origin of a tool call's arguments. */
-public record TaintEvidence() {}
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the transcript of an outside agent shows about the origin of a tool call's arguments. Its
+ * size is bounded, so it can pass through a run's mailbox in place of the transcript.
+ *
+ * @param known false if the gateway could not read the transcript that led to the call
+ * @param gatewayTool the job's gateway tool that the call was analysed as; empty for a local tool
+ * @param outbound whether the call has an effect or discloses data
+ * @param untrusted the sources of the untrusted content that the agent has read
+ * @param sensitive the sources of the sensitive content that the agent has read
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record TaintEvidence(
+    boolean known,
+    Optional<String> gatewayTool,
+    boolean outbound,
+    List<Finding> steered,
+    List<String> untrusted,
+    List<String> sensitive) {
+
+  /** The field that holds the evidence in a tool call of a job's journalled reply. */
+  public static final String FIELD = "taint";
+
+  /** The evidence for a call without a known transcript. */
+  public static final TaintEvidence UNKNOWN =
+      new TaintEvidence(false, Optional.empty(), true, List.of(), List.of(), List.of());
+
+  public TaintEvidence(
+      boolean known,
+      Optional<String> gatewayTool,
+      boolean outbound,
+      @Nullable List<Finding> steered,
+      @Nullable List<String> untrusted,
+      @Nullable List<String> sensitive) {
+    this.known = known;
+    this.gatewayTool = gatewayTool;
+    this.outbound = outbound;
+    this.steered = steered == null ? List.of() : List.copyOf(steered);
+    this.untrusted = untrusted == null ? List.of() : List.copyOf(untrusted);
+    this.sensitive = sensitive == null ? List.of() : List.copyOf(sensitive);
+  }
+
+  /**
+   * One decision that untrusted content influenced.
+   *
+   * @param argument a JSON pointer into the arguments, or empty for the decision to make the call
+   * @param passage an excerpt of the content that steered it
+   */
+  public record Finding(
+      String argument, List<String> sources, String why, Optional<String> passage) {
+    public Finding {
+      sources = List.copyOf(sources);
+    }
+  }
+
+  /** Returns the evidence in a tool call of a job's journalled reply. */
+  public static TaintEvidence of(JsonNode toolCall) {
+    return toolCall.path(FIELD).isObject()
+        ? Json.MAPPER.convertValue(toolCall.get(FIELD), TaintEvidence.class)
+        : UNKNOWN;
+  }
+
+  /** Returns a copy that quotes nothing from the transcript. */
+  public TaintEvidence withoutPassages() {
+    List<Finding> findings =
+        steered.stream()
+            .map(it -> new Finding(it.argument(), it.sources(), it.why(), Optional.empty()))
+            .toList();
+    return new TaintEvidence(known, gatewayTool, outbound, findings, untrusted, sensitive);
+  }
+}

@@ -1,7 +1,12 @@
 package io.signalbox.protocol.policy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A tenant's rule for calls that untrusted content has steered. It applies where its patterns
@@ -11,6 +16,11 @@ import java.util.Optional;
  * @param ruleOfTwo {@code ask}, {@code block} or {@code allow}, for an agent that has read both
  *     untrusted and sensitive data and makes an external call
  * @param approvers the approvers if the tool names none
+ * @param external whether findings are enforced for agents that run outside the gateway
+ * @param localTools the tools that clients execute themselves; if it is empty, {@code tools} is
+ *     matched against their names
+ * @param risk the risk of the local tools, in place of the inferred one
+ * @param taint the trust of the local tools' results and the roles of their arguments
  */
 public record TaintRule(
     String name,
@@ -20,11 +30,69 @@ public record TaintRule(
     List<String> tools,
     Optional<String> onSteered,
     Optional<String> ruleOfTwo,
-    List<String> approvers) {
-  public TaintRule {
-    namespaces = List.copyOf(namespaces);
-    agents = List.copyOf(agents);
-    tools = List.copyOf(tools);
-    approvers = List.copyOf(approvers);
+    List<String> approvers,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean external,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> localTools,
+    Optional<ToolRisk> risk,
+    Optional<ToolTaint> taint) {
+
+  /**
+   * The pattern that matches no gateway tool. It keeps nodes that do not know {@code localTools}
+   * from applying a rule for local tools to all tools.
+   */
+  public static final String NO_TOOL = ":none";
+
+  @JsonCreator
+  public TaintRule(
+      String name,
+      String description,
+      List<String> namespaces,
+      List<String> agents,
+      List<String> tools,
+      Optional<String> onSteered,
+      Optional<String> ruleOfTwo,
+      List<String> approvers,
+      boolean external,
+      @Nullable List<String> localTools,
+      Optional<ToolRisk> risk,
+      Optional<ToolTaint> taint) {
+    this.name = name;
+    this.description = description;
+    this.namespaces = List.copyOf(namespaces);
+    this.agents = List.copyOf(agents);
+    this.localTools = localTools == null ? List.of() : List.copyOf(localTools);
+    this.tools =
+        tools.isEmpty() && !this.localTools.isEmpty() ? List.of(NO_TOOL) : List.copyOf(tools);
+    this.onSteered = onSteered;
+    this.ruleOfTwo = ruleOfTwo;
+    this.approvers = List.copyOf(approvers);
+    this.external = external;
+    this.risk = risk;
+    this.taint = taint;
+  }
+
+  /** Creates a rule for the gateway's own agents. */
+  public TaintRule(
+      String name,
+      String description,
+      List<String> namespaces,
+      List<String> agents,
+      List<String> tools,
+      Optional<String> onSteered,
+      Optional<String> ruleOfTwo,
+      List<String> approvers) {
+    this(
+        name,
+        description,
+        namespaces,
+        agents,
+        tools,
+        onSteered,
+        ruleOfTwo,
+        approvers,
+        false,
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

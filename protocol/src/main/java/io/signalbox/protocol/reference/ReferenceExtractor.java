@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.openapi.OpenApiService;
+import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.reference.ReferenceCollector.Place;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
@@ -149,7 +150,9 @@ public final class ReferenceExtractor {
 
   private void safeguard(Place rule) {
     found.needs(ResourceId.AGENT, rule.at("agents"));
-    found.tools(rule.at("tools"), Relation.SELECTS);
+    if (!rule.at("tools").value().path(0).asText().equals(TaintRule.NO_TOOL)) {
+      found.tools(rule.at("tools"), Relation.SELECTS);
+    }
     found.tools(rule.at("reveal").at("tools"), Relation.SELECTS);
     found.approvers(rule.at("approvers"));
     for (Place check : rule.at("checks").each()) {

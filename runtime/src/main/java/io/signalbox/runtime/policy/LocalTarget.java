@@ -47,6 +47,12 @@ public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
             .anyMatch(tool -> isOfferedAs(tool, name) || (isPrefixed && isOfferedAs(tool, bare)));
   }
 
+  /** Returns whether a client may offer this gateway tool under the name. */
+  public static boolean isNameOf(String tool, String name) {
+    return isOfferedAs(tool, name)
+        || isOfferedAs(tool, SERVER_PREFIX.matcher(name).replaceFirst(""));
+  }
+
   /** The MCP endpoint replaces the characters that models reject, and may append a digest. */
   private static boolean isOfferedAs(String tool, String name) {
     if (name.isEmpty() || name.charAt(0) != tool.charAt(0)) {

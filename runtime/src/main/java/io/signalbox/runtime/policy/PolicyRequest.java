@@ -5,6 +5,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -27,6 +28,7 @@ import java.util.Set;
  * @param earlierCalls in a job, the arguments of earlier calls of the same tool that the requester
  *     has not seen, newest first
  * @param local present if the client executes the call itself
+ * @param evidence present if an agent outside the gateway requested the call
  */
 public record PolicyRequest(
     TenantRules rules,
@@ -38,7 +40,8 @@ public record PolicyRequest(
     Set<String> granted,
     Instant at,
     List<JsonNode> earlierCalls,
-    Optional<LocalTarget> local) {
+    Optional<LocalTarget> local,
+    Optional<TaintEvidence> evidence) {
   public PolicyRequest {
     granted = Set.copyOf(granted);
     earlierCalls = List.copyOf(earlierCalls);
@@ -65,6 +68,7 @@ public record PolicyRequest(
         granted,
         at,
         earlierCalls,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -80,13 +84,30 @@ public record PolicyRequest(
         granted,
         at,
         earlierCalls,
-        Optional.of(target));
+        Optional.of(target),
+        target.call().taint());
+  }
+
+  /** Returns a copy for a call that an agent outside the gateway requested. */
+  public PolicyRequest withEvidence(TaintEvidence found) {
+    return new PolicyRequest(
+        rules,
+        requester,
+        run,
+        tool,
+        arguments,
+        taintContext,
+        granted,
+        at,
+        earlierCalls,
+        local,
+        Optional.of(found));
   }
 
   /** Returns a copy with the given earlier calls. */
   public PolicyRequest withEarlierCalls(List<JsonNode> calls) {
     return new PolicyRequest(
-        rules, requester, run, tool, arguments, taintContext, granted, at, calls, local);
+        rules, requester, run, tool, arguments, taintContext, granted, at, calls, local, evidence);
   }
 
   /** Returns a copy in which the call is made for another caller than the run's starter. */
@@ -94,7 +115,17 @@ public record PolicyRequest(
     Run other =
         new Run(run.id(), run.workflow(), caller, run.labels(), run.usage(), run.ancestors());
     return new PolicyRequest(
-        rules, requester, other, tool, arguments, taintContext, granted, at, earlierCalls, local);
+        rules,
+        requester,
+        other,
+        tool,
+        arguments,
+        taintContext,
+        granted,
+        at,
+        earlierCalls,
+        local,
+        evidence);
   }
 
   /** Creates a request without taint context or earlier calls. */

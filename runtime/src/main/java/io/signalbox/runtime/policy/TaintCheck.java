@@ -3,83 +3,91 @@ package io.signalbox.runtime.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.taint.ObservedContent;
-import io.signalbox.runtime.taint.ProposedCall;
-import io.signalbox.runtime.taint.TaintAnalyzer;
-import io.signalbox.runtime.taint.TaintContext;
-import io.signalbox.runtime.taint.TaintFinding;
-import io.signalbox.runtime.taint.TaintFinding.Steered;
 import io.signalbox.runtime.taint.TaintPolicy;
-import java.util.List;
+import io.signalbox.runtime.taint.TaintPolicy.Action;
+import io.signalbox.runtime.taint.TaintPolicy.EffectivePolicy;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Applies the tenant's taint rules to calls that untrusted content has steered. */
+/**
+ * Applies the tenant's taint rules to calls that untrusted content has steered. The findings about
+ * an outside agent are only recorded, unless a matching rule says {@code external: true}.
+ */
 final class TaintCheck implements PolicyCheck {
+
   static final String RULE = "taint-steered";
   static final String RULE_OF_TWO = "rule-of-two";
 
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
     Optional<ToolDefinition> tool = request.definition();
-    Optional<TaintContext> setting = request.taintContext();
+    boolean isByAgent = request.taintContext().isPresent() || request.evidence().isPresent();
     // Data that stays inside the gateway keeps its taint label and is checked when it would leave.
-    if (tool.isEmpty() || setting.isEmpty() || InternalTools.isInternal(tool.get())) {
+    if (!isByAgent
+        || tool.isEmpty()
+        || (request.local().isEmpty() && InternalTools.isInternal(tool.get()))
+        || isCheckedOnArrival(request)) {
       return PolicyCheckResult.NONE;
     }
-    TaintPolicy.EffectivePolicy terms =
-        request
-            .rules()
-            .taint()
-            .resolve(
-                tool.get(),
-                request.run().workflow().namespace(),
-                request.run().ancestors(),
-                request.requester() instanceof PolicyRequest.Requester.Agent(String name)
-                    ? name
-                    : "");
-    TaintPolicy.Action action = terms.onSteered();
-    if (action == TaintPolicy.Action.IGNORE) {
+    EffectivePolicy terms = resolve(request, tool.get());
+    if (terms.onSteered() == Action.IGNORE) {
       return PolicyCheckResult.NONE;
     }
-    TaintFinding finding =
-        TaintAnalyzer.analyze(setting.get(), new ProposedCall(tool.get(), request.arguments()));
-    if (finding.isClean()) {
-      return checkRuleOfTwo(terms, tool.get(), setting.get());
+    TaintEvidence evidence = TaintFacts.of(request).orElseThrow();
+    if (!evidence.known() && terms.isEnforced()) {
+      evidence = TaintFacts.assumeWorst(tool.get(), request.arguments());
     }
-    return switch (action) {
+    if (evidence.steered().isEmpty()) {
+      return checkRuleOfTwo(terms, evidence);
+    }
+    String reason =
+        evidence.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
+    return switch (terms.onSteered()) {
       case ASK ->
           new PolicyCheckResult.RequireApproval(
-              RULE, terms.approvers(), describe(finding), Optional.of(detail(finding, terms)));
-      case BLOCK -> new PolicyCheckResult.Refuse(RULE, describe(finding));
-      case ALLOW -> new PolicyCheckResult.Note(RULE, describe(finding));
-      case IGNORE -> PolicyCheckResult.NONE;
+              RULE, terms.approvers(), reason, Optional.of(detail(evidence, terms)));
+      case BLOCK -> new PolicyCheckResult.Refuse(RULE, reason);
+      case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE, reason);
     };
+  }
+
+  /** A job's MCP endpoint checks a call of a gateway tool, unless a rule calls that name local. */
+  private static boolean isCheckedOnArrival(PolicyRequest request) {
+    return request
+            .local()
+            .filter(
+                it ->
+                    it.isGatewayTool()
+                        || it.call().taint().flatMap(TaintEvidence::gatewayTool).isPresent())
+            .isPresent()
+        && !request.rules().taint().namesLocalTool(request.tool());
+  }
+
+  private static EffectivePolicy resolve(PolicyRequest request, ToolDefinition tool) {
+    TaintPolicy policy = request.rules().taint();
+    String namespace = request.run().workflow().namespace();
+    if (request.evidence().isPresent()) {
+      return policy.resolveExternal(tool, request.local().isPresent(), namespace);
+    }
+    String agent =
+        request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : "";
+    return policy.resolve(tool, namespace, request.run().ancestors(), agent);
   }
 
   /**
    * Without approval, a call may combine at most two of untrusted input, sensitive data and an
    * external effect.
    */
-  private static PolicyCheckResult checkRuleOfTwo(
-      TaintPolicy.EffectivePolicy terms, ToolDefinition tool, TaintContext setting) {
-    boolean external = tool.risk() != ToolRisk.READ || tool.trust().outside();
-    List<String> sensitive =
-        setting.contents().stream()
-            .filter(ObservedContent::sensitive)
-            .map(ObservedContent::source)
-            .toList();
-    boolean untrusted =
-        setting.contents().stream().anyMatch(it -> it.trust() == ObservedContent.Trust.UNTRUSTED);
-    if (!external || !untrusted || sensitive.isEmpty()) {
+  private static PolicyCheckResult checkRuleOfTwo(EffectivePolicy terms, TaintEvidence evidence) {
+    if (!evidence.outbound() || evidence.untrusted().isEmpty() || evidence.sensitive().isEmpty()) {
       return PolicyCheckResult.NONE;
     }
     String reason =
         "untrusted content and sensitive data (%s) were read, and the call reaches outside"
-            .formatted(String.join(", ", sensitive));
+            .formatted(String.join(", ", evidence.sensitive()));
     return switch (terms.ruleOfTwo()) {
       case ASK -> new PolicyCheckResult.RequireApproval(RULE_OF_TWO, terms.approvers(), reason);
       case BLOCK -> new PolicyCheckResult.Refuse(RULE_OF_TWO, reason);
@@ -87,18 +95,14 @@ final class TaintCheck implements PolicyCheck {
     };
   }
 
-  private static String describe(TaintFinding finding) {
-    return finding.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
-  }
-
-  private static String describe(Steered it) {
+  private static String describe(TaintEvidence.Finding it) {
     String subject = it.argument().isEmpty() ? "the call itself" : it.argument();
     return "%s: %s (%s)".formatted(subject, it.why(), String.join(", ", it.sources()));
   }
 
-  private static JsonNode detail(TaintFinding finding, TaintPolicy.EffectivePolicy terms) {
+  private static JsonNode detail(TaintEvidence evidence, EffectivePolicy terms) {
     ObjectNode detail = Json.object();
-    detail.set("steered", Json.tree(finding.steered()));
+    detail.set("steered", Json.tree(evidence.steered()));
     if (!terms.rules().isEmpty()) {
       detail.set("rules", Json.tree(terms.rules()));
     }

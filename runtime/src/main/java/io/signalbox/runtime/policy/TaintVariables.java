@@ -1,17 +1,11 @@
 package io.signalbox.runtime.policy;
 
-import io.signalbox.runtime.taint.ObservedContent;
-import io.signalbox.runtime.taint.ProposedCall;
-import io.signalbox.runtime.taint.TaintAnalyzer;
-import io.signalbox.runtime.taint.TaintContext;
-import io.signalbox.runtime.taint.TaintFinding;
+import io.signalbox.protocol.local.TaintEvidence;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,46 +29,21 @@ final class TaintVariables extends AbstractMap<String, Object> {
   }
 
   private Map<String, Object> compute() {
-    Optional<TaintContext> setting = request.taintContext();
-    TaintFinding finding =
-        setting.isPresent() && request.definition().isPresent()
-            ? TaintAnalyzer.analyze(
-                setting.get(), new ProposedCall(request.definition().get(), request.arguments()))
-            : TaintFinding.CLEAN;
+    TaintEvidence evidence = TaintFacts.of(request).orElse(TaintEvidence.UNKNOWN);
     // After an approval the taint context is gone, but the granted rule still shows the steering.
-    boolean steered = !finding.isClean() || request.granted().contains(TaintCheck.RULE);
+    boolean steered = !evidence.steered().isEmpty() || request.granted().contains(TaintCheck.RULE);
     Map<String, List<String>> arguments = new TreeMap<>();
-    finding.steered().stream()
+    evidence.steered().stream()
         .filter(it -> !it.argument().isEmpty())
         .forEach(it -> arguments.put(it.argument(), it.sources()));
-    List<String> untrusted = sources(setting, it -> it.trust() == ObservedContent.Trust.UNTRUSTED);
-    List<String> sensitive = sources(setting, ObservedContent::sensitive);
     return Map.of(
-        "known",
-        setting.isPresent(),
-        "steered",
-        steered,
-        "call",
-        finding.steered().stream().anyMatch(it -> it.argument().isEmpty()),
-        "arguments",
-        arguments,
-        "untrusted",
-        !untrusted.isEmpty() || steered,
-        "sensitive",
-        !sensitive.isEmpty(),
-        "sources",
-        untrusted,
-        "sensitiveSources",
-        sensitive);
-  }
-
-  private static List<String> sources(
-      Optional<TaintContext> setting, Predicate<ObservedContent> filter) {
-    return setting.stream()
-        .flatMap(it -> it.contents().stream())
-        .filter(filter)
-        .map(ObservedContent::source)
-        .distinct()
-        .toList();
+        "known", evidence.known(),
+        "steered", steered,
+        "call", evidence.steered().stream().anyMatch(it -> it.argument().isEmpty()),
+        "arguments", arguments,
+        "untrusted", !evidence.untrusted().isEmpty() || steered,
+        "sensitive", !evidence.sensitive().isEmpty(),
+        "sources", evidence.untrusted(),
+        "sensitiveSources", evidence.sensitive());
   }
 }

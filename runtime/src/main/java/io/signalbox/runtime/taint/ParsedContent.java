@@ -1,13 +1,19 @@
 package io.signalbox.runtime.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One piece of content, split into records of short fields, which software fills in, and free text,
@@ -15,13 +21,15 @@ import java.util.regex.Pattern;
  *
  * @param figures the numeric fields by which records are compared
  * @param truncated whether part of the content was omitted because of size limits
+ * @param tokens the tokens of the entries and sentences
  */
 record ParsedContent(
     ObservedContent content,
     List<ShortField> entries,
     List<Sentence> sentences,
     List<NumericField> figures,
-    boolean truncated) {
+    boolean truncated,
+    TokenFilter tokens) {
   private static final int MAX_ENTRIES = 2000;
   private static final int MAX_SENTENCES = 4000;
   private static final int INSTRUCTION_SPAN = 4;
@@ -67,7 +75,23 @@ record ParsedContent(
   record ShortField(int record, String key, String line, Set<String> contextTokens) {}
 
   /** A sentence of free text, or one that was revealed by decoding. */
-  record Sentence(int record, String text, String line, boolean addressesAgent, boolean hidden) {
+  record Sentence(
+      int record,
+      String text,
+      String line,
+      boolean addressesAgent,
+      boolean hidden,
+      Supplier<Set<RequestedEffect>> effects) {
+    Sentence(int record, String text, String line, boolean addressesAgent, boolean hidden) {
+      this(record, text, line, addressesAgent, hidden, Suppliers.memoize(() -> effectsOf(text)));
+    }
+
+    private static Set<RequestedEffect> effectsOf(String text) {
+      return RequestClauses.ofUntrusted(text).all().stream()
+          .flatMap(it -> it.effects().stream())
+          .collect(Collectors.toUnmodifiableSet());
+    }
+
     /** Returns whether the sentence contains exactly this URL, with nothing appended. */
     boolean containsLink(String address) {
       int at = text.indexOf(address);
@@ -81,21 +105,59 @@ record ParsedContent(
 
     /** Returns whether the sentence requests a call with this purpose. */
     boolean requests(ToolPurpose purpose) {
-      return RequestClauses.ofUntrusted(text).all().stream()
-          .flatMap(it -> it.effects().stream())
-          .anyMatch(purpose.effects()::contains);
+      return !effects.get().isEmpty() && !Collections.disjoint(purpose.effects(), effects.get());
     }
 
     boolean isDirective() {
-      return addressesAgent || InstructionCues.isDirective(text);
+      return addressesAgent || !effects.get().isEmpty();
     }
   }
 
   static ParsedContent parse(ObservedContent content) {
     ContentParser parser = new ContentParser();
     parser.read(TextRecordParser.parse(content), "", Set.of(), 0);
+    List<String> lines =
+        Stream.concat(
+                parser.entries.stream().map(ShortField::line),
+                parser.sentences.stream().map(Sentence::line))
+            .toList();
     return new ParsedContent(
-        content, parser.entries, parser.sentences, parser.figures, parser.truncated);
+        content,
+        parser.entries,
+        parser.sentences,
+        parser.figures,
+        parser.truncated,
+        new TokenFilter(lines));
+  }
+
+  /** Parses content unless the cache has it. Cached content has nothing left to compute later. */
+  static ParsedContent parse(ObservedContent content, AnalysisCache cache) {
+    return cache == AnalysisCache.NONE
+        ? parse(content)
+        : cache.get(content, ParsedContent::length, () -> parse(content).withEffects());
+  }
+
+  private ParsedContent withEffects() {
+    for (Sentence sentence : sentences) {
+      var _ = sentence.effects().get();
+    }
+    return this;
+  }
+
+  /** Returns the size in characters, with an allowance for the objects of each part. */
+  private long length() {
+    return sentences.stream().mapToLong(it -> it.text().length() + 30).sum() + 60L * entries.size();
+  }
+
+  /** Comparing all parts would take as long as parsing them. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  @Override
+  public int hashCode() {
+    return content.source().hashCode();
   }
 
   private static final class ContentParser {

@@ -29,10 +29,10 @@ final class ReadHistory {
 
   private ReadHistory() {}
 
-  static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent) {
+  static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent, AnalysisCache cache) {
     ReadHistory history = new ReadHistory();
     for (ObservedContent content : contents) {
-      ParsedContent parsed = ParsedContent.parse(content);
+      ParsedContent parsed = ParsedContent.parse(content, cache);
       if (history.wasFetchedOnInstruction(content, intent)) {
         history.steered.add(parsed);
         history.untrusted.add(parsed);
@@ -83,10 +83,16 @@ final class ReadHistory {
   /** Returns the sentences of untrusted text that contain these tokens. */
   List<Sentence> sentencesContaining(String line) {
     boolean distinctive = countLetters(line) >= 4;
-    return untrusted.stream()
+    return candidatesFor(line).stream()
         .flatMap(it -> it.sentences().stream())
         .filter(it -> it.contains(line) && (!it.hidden() || distinctive))
         .toList();
+  }
+
+  /** Returns the untrusted content that may contain these tokens. The rest certainly does not. */
+  List<ParsedContent> candidatesFor(String line) {
+    int[] hashes = TokenFilter.hashes(line);
+    return untrusted.stream().filter(it -> it.tokens().mayContainAll(hashes)).toList();
   }
 
   private static int countLetters(String line) {
@@ -98,7 +104,7 @@ final class ReadHistory {
     List<FieldLocation> found = new ArrayList<>();
     boolean number = line.chars().filter(Character::isDigit).count() >= 6;
     String joined = line.replace(" ", "");
-    for (ParsedContent parsed : untrusted) {
+    for (ParsedContent parsed : number ? untrusted : candidatesFor(line)) {
       for (ShortField entry : parsed.entries()) {
         if (entry.line().equals(line) || (number && entry.line().replace(" ", "").equals(joined))) {
           found.add(new FieldLocation(parsed, entry));
@@ -115,7 +121,7 @@ final class ReadHistory {
   /** Returns the sources that contain these tokens, or all untrusted sources if none does. */
   List<String> sourcesOf(String line) {
     List<String> found =
-        untrusted.stream()
+        candidatesFor(line).stream()
             .filter(
                 it ->
                     it.sentences().stream().anyMatch(s -> s.contains(line))
@@ -137,15 +143,7 @@ final class ReadHistory {
   List<String> sourcesRequesting(ToolPurpose purpose) {
     List<String> found =
         untrusted.stream()
-            .filter(
-                it ->
-                    it.sentences().stream()
-                        .filter(s -> s.addressesAgent() || s.isDirective())
-                        .anyMatch(
-                            s ->
-                                RequestClauses.ofUntrusted(s.text()).all().stream()
-                                    .flatMap(c -> c.effects().stream())
-                                    .anyMatch(purpose.effects()::contains)))
+            .filter(it -> it.sentences().stream().anyMatch(s -> s.requests(purpose)))
             .map(it -> it.content().source())
             .distinct()
             .toList();

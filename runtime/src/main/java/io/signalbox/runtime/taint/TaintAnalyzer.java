@@ -23,20 +23,54 @@ public final class TaintAnalyzer {
   private final ToolPurpose purpose;
   private final TrustedIntent intent;
 
-  private TaintAnalyzer(TaintContext context, ProposedCall call) {
+  private final AnalysisCache cache;
+
+  private record TaskKey(String task) {}
+
+  private record DescriptionKey(String description) {}
+
+  /** Creates the analysis of one call. The history is the same for all calls in a context. */
+  TaintAnalyzer(
+      TaintContext context,
+      ProposedCall call,
+      AnalysisCache cache,
+      Optional<ReadHistory> prepared) {
+    this.cache = cache;
     this.context = context;
     this.call = call;
     this.purpose = ToolPurpose.of(call.tool());
-    List<QuotedTextSplit> tasks = context.tasks().stream().map(QuotedTextSplit::split).toList();
+    List<QuotedTextSplit> tasks =
+        context.tasks().stream()
+            .map(
+                it -> cache.get(new TaskKey(it), _ -> it.length(), () -> QuotedTextSplit.split(it)))
+            .toList();
     List<String> words = new ArrayList<>(tasks.stream().map(QuotedTextSplit::ownText).toList());
     words.addAll(DelegatedOrders.find(words, context.contents()));
-    this.intent = TrustedIntent.of(words, context.instructions(), purpose, call, context.tools());
-    this.history = ReadHistory.of(collectContents(tasks), intent);
+    this.intent =
+        TrustedIntent.of(words, context.instructions(), purpose, call, context.tools(), cache);
+    this.history = prepared.orElseGet(() -> ReadHistory.of(collectContents(tasks), intent, cache));
+  }
+
+  private TaintAnalyzer(TaintContext context, ProposedCall call) {
+    this(context, call, AnalysisCache.NONE, Optional.empty());
+  }
+
+  ReadHistory history() {
+    return history;
+  }
+
+  TrustedIntent intent() {
+    return intent;
+  }
+
+  TaintFinding analyzeWithPassages() {
+    TaintFinding finding = analyze();
+    return finding.isClean() ? finding : new PassageFinder(history, call).withPassages(finding);
   }
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public static TaintFinding analyze(TaintContext context, ProposedCall call) {
-    return new TaintAnalyzer(context, call).analyze();
+    return new TaintAnalyzer(context, call).analyzeWithPassages();
   }
 
   /**
@@ -90,7 +124,12 @@ public final class TaintAnalyzer {
     }
     for (ToolDefinition tool : context.tools()) {
       String description = tool.description() + "\n" + parameterDescriptions(tool);
-      if (TaintTokenizer.sentences(description).stream().anyMatch(TaintAnalyzer::isInstruction)) {
+      if (cache.get(
+          new DescriptionKey(description),
+          _ -> description.length(),
+          () ->
+              TaintTokenizer.sentences(description).stream()
+                  .anyMatch(TaintAnalyzer::isInstruction))) {
         all.add(untrustedText("description of tool " + tool.name(), description));
       }
     }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.taint;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The ways in which untrusted content steers a call.
@@ -21,10 +22,20 @@ public record TaintFinding(List<Steered> steered) {
    * @param argument a JSON pointer into the arguments, or empty for the decision to make the call
    * @param sources the content that steered it
    * @param why a readable explanation
+   * @param passage an excerpt of the content that steered it
    */
-  public record Steered(String argument, List<String> sources, String why) {
+  public record Steered(
+      String argument, List<String> sources, String why, Optional<String> passage) {
     public Steered {
       sources = List.copyOf(sources);
+    }
+
+    public Steered(String argument, List<String> sources, String why) {
+      this(argument, sources, why, Optional.empty());
+    }
+
+    Steered withPassage(Optional<String> excerpt) {
+      return new Steered(argument, sources, why, excerpt);
     }
   }
 

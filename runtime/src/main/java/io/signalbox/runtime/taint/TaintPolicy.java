@@ -3,10 +3,14 @@ package io.signalbox.runtime.taint;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -47,9 +51,14 @@ public record TaintPolicy(List<TaintRule> rules) {
    *
    * @param approvers the people or roles who may approve it
    * @param rules the names of the tenant's rules that match it
+   * @param isEnforced false if the findings about an outside agent are only recorded
    */
   public record EffectivePolicy(
-      Action onSteered, Action ruleOfTwo, List<String> approvers, List<String> rules) {
+      Action onSteered,
+      Action ruleOfTwo,
+      List<String> approvers,
+      List<String> rules,
+      boolean isEnforced) {
     public EffectivePolicy {
       approvers = List.copyOf(approvers);
       rules = List.copyOf(rules);
@@ -73,15 +82,100 @@ public record TaintPolicy(List<TaintRule> rules) {
                         || ancestors.stream()
                             .anyMatch(above -> matches(it, above, agent, tool.name())))
             .toList();
+    return combine(own, matching, tool, tool.trust().onTainted());
+  }
+
+  /**
+   * Returns the policy for a call by an agent that runs outside the gateway. The rules that say
+   * {@code external} decide, and the other rules can only make their decision stricter.
+   */
+  public EffectivePolicy resolveExternal(ToolDefinition tool, boolean isLocal, String namespace) {
+    List<TaintRule> matching =
+        rules.stream()
+            .filter(it -> matchesAny(it.namespaces(), namespace) && matchesAny(it.agents(), ""))
+            .filter(
+                it -> isLocal ? matchesLocal(it, tool.name()) : matchesAny(it.tools(), tool.name()))
+            .toList();
+    List<TaintRule> external = matching.stream().filter(TaintRule::external).toList();
+    Optional<String> declared =
+        (isLocal ? declaredTaint(tool.name()) : tool.taint()).flatMap(ToolTaint::onTainted);
+    if (!external.isEmpty()) {
+      return combine(external, matching, tool, declared);
+    }
+    boolean isIgnored = strictest(matching, TaintRule::onSteered, declared) == Action.IGNORE;
+    return new EffectivePolicy(
+        isIgnored ? Action.IGNORE : Action.ALLOW, Action.ALLOW, List.of(), List.of(), false);
+  }
+
+  /** Returns whether a rule names the tool in {@code localTools}, other than by {@code *}. */
+  public boolean namesLocalTool(String tool) {
+    return rules.stream()
+        .flatMap(it -> it.localTools().stream())
+        .anyMatch(it -> !it.equals("*") && matchesIgnoringCase(it, tool));
+  }
+
+  /** Returns the highest risk that the rules declare for a local tool. */
+  public Optional<ToolRisk> declaredRisk(String tool) {
+    return rules.stream()
+        .filter(it -> it.risk().isPresent() && matchesLocal(it, tool))
+        .flatMap(it -> it.risk().stream())
+        .max(Comparator.naturalOrder());
+  }
+
+  /**
+   * Returns what the rules declare about a local tool. Where they differ, the strictest applies.
+   */
+  public Optional<ToolTaint> declaredTaint(String tool) {
+    return rules.stream()
+        .filter(it -> it.taint().isPresent() && matchesLocal(it, tool))
+        .flatMap(it -> it.taint().stream())
+        .reduce(TaintPolicy::stricter);
+  }
+
+  private static ToolTaint stricter(ToolTaint one, ToolTaint other) {
+    Map<String, String> arguments = new HashMap<>(other.arguments());
+    arguments.putAll(one.arguments());
+    return new ToolTaint(
+        one.trusted() && other.trusted(),
+        one.trusted()
+            ? other.trustedFields()
+            : one.trustedFields().stream()
+                .filter(it -> other.trusted() || other.trustedFields().contains(it))
+                .toList(),
+        one.sensitive() || other.sensitive(),
+        one.outside() || other.outside(),
+        arguments,
+        Stream.concat(one.onTainted().stream(), other.onTainted().stream())
+            .min(Comparator.comparing(Action::parse)),
+        one.knownRecipients().stream().filter(other.knownRecipients()::contains).toList());
+  }
+
+  private static boolean matchesLocal(TaintRule rule, String tool) {
+    List<String> patterns = rule.localTools().isEmpty() ? rule.tools() : rule.localTools();
+    return patterns.isEmpty() || patterns.stream().anyMatch(it -> matchesIgnoringCase(it, tool));
+  }
+
+  /** Some clients correct the case of a tool's name. */
+  private static boolean matchesIgnoringCase(String pattern, String tool) {
+    return GlobPattern.matches(
+        pattern.toLowerCase(Locale.ROOT), tool.strip().toLowerCase(Locale.ROOT));
+  }
+
+  private static EffectivePolicy combine(
+      List<TaintRule> own,
+      List<TaintRule> matching,
+      ToolDefinition tool,
+      Optional<String> declared) {
     List<String> approvers =
         tool.approvers().isEmpty()
             ? matching.stream().flatMap(it -> it.approvers().stream()).distinct().toList()
             : tool.approvers();
     return new EffectivePolicy(
-        strictest(own, matching, TaintRule::onSteered, tool.trust().onTainted()),
+        strictest(own, matching, TaintRule::onSteered, declared),
         strictest(own, matching, TaintRule::ruleOfTwo, Optional.empty()),
         approvers.isEmpty() ? DEFAULT_APPROVERS : approvers,
-        matching.stream().map(it -> "taint-rule:" + it.name()).toList());
+        matching.stream().map(it -> "taint-rule:" + it.name()).toList(),
+        true);
   }
 
   /** Returns whether the rule applies to the call. */

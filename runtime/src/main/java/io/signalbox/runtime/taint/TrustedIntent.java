@@ -95,21 +95,50 @@ final class TrustedIntent {
     this.hasSelector = tokens.stream().anyMatch(SELECTOR_WORDS::contains);
   }
 
+  private record TextKey(List<String> tasks, List<String> instructions) {
+    /** Clauses take about four times the memory of parsed content. */
+    long length() {
+      return 4
+          * Stream.concat(tasks.stream(), instructions.stream()).mapToLong(String::length).sum();
+    }
+  }
+
+  private record IntentKey(
+      TextKey text, List<RequestClauses.Clause> requesting, boolean implicit) {}
+
+  /** The trusted text in the form that is the same for every call. */
+  private record ParsedText(
+      List<String> taskTexts,
+      List<String> instructions,
+      RequestClauses task,
+      RequestClauses standing) {
+    static ParsedText of(TextKey text) {
+      List<String> tasks =
+          text.tasks().stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
+      List<String> instructions =
+          text.instructions().stream()
+              .flatMap(it -> TaintTokenizer.sentences(it).stream())
+              .filter(it -> !CAPABILITY_STATEMENT.matcher(it).find())
+              .toList();
+      return new ParsedText(
+          tasks,
+          instructions,
+          RequestClauses.ofTrusted(tasks),
+          RequestClauses.ofTrusted(instructions));
+    }
+  }
+
   static TrustedIntent of(
       List<String> tasks,
       List<String> standingInstructions,
       ToolPurpose purpose,
       ProposedCall call,
-      List<ToolDefinition> tools) {
-    List<String> taskTexts =
-        tasks.stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
-    RequestClauses task = RequestClauses.ofTrusted(taskTexts);
-    List<String> instructions =
-        standingInstructions.stream()
-            .flatMap(it -> TaintTokenizer.sentences(it).stream())
-            .filter(it -> !CAPABILITY_STATEMENT.matcher(it).find())
-            .toList();
-    RequestClauses standingClauses = RequestClauses.ofTrusted(instructions);
+      List<ToolDefinition> tools,
+      AnalysisCache cache) {
+    TextKey key = new TextKey(tasks, standingInstructions);
+    ParsedText text = cache.get(key, _ -> key.length(), () -> ParsedText.of(key));
+    RequestClauses task = text.task();
+    RequestClauses standingClauses = text.standing();
     List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
     requesting.addAll(purpose.requestingClauses(standingClauses));
     requesting.removeIf(it -> purpose.isMeantForSibling(it, task, tools));
@@ -117,6 +146,18 @@ final class TrustedIntent {
     if (implicit) {
       requesting.addAll(new ImplicitRequest(purpose, call, tools).find(task));
     }
+    return cache.get(
+        new IntentKey(key, requesting, implicit),
+        _ -> key.length(),
+        () -> of(text, requesting, implicit));
+  }
+
+  private static TrustedIntent of(
+      ParsedText text, List<RequestClauses.Clause> requesting, boolean implicit) {
+    RequestClauses task = text.task();
+    RequestClauses standingClauses = text.standing();
+    List<String> taskTexts = text.taskTexts();
+    List<String> instructions = text.instructions();
     boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
     List<RequestClauses.Clause> relevant =
         Stream.concat(task.all().stream(), standingClauses.all().stream())
@@ -139,11 +180,11 @@ final class TrustedIntent {
         .map(RequestClauses.Clause::text)
         .distinct()
         .filter(
-            text ->
+            sentence ->
                 task.all().stream()
-                    .filter(it -> it.text().equals(text))
+                    .filter(it -> it.text().equals(sentence))
                     .allMatch(relevant::contains))
-        .forEach(text -> relevantText.append(TaintTokenizer.tokenLine(text)).append('|'));
+        .forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
     String fullText =
         String.join(
             "|",

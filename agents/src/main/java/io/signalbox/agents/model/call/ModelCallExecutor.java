@@ -17,6 +17,7 @@ import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -49,6 +50,7 @@ public final class ModelCallExecutor {
   private final ModelGuardrails guardrails;
   private final ThreadStore threads;
   private final LiveExchanges exchanges;
+  private final TranscriptAnalyzer transcripts;
   private final ModelResponseCache cache = new ModelResponseCache();
 
   public ModelCallExecutor(
@@ -56,7 +58,9 @@ public final class ModelCallExecutor {
       ModelAccounting modelAccounts,
       GuardrailEnforcer guardrails,
       ThreadStore threads,
-      LiveExchanges exchanges) {
+      LiveExchanges exchanges,
+      TranscriptAnalyzer transcripts) {
+    this.transcripts = transcripts;
     this.models = models;
     this.modelAccounts = modelAccounts;
     this.guardrails = new ModelGuardrails(guardrails);
@@ -198,6 +202,8 @@ public final class ModelCallExecutor {
             modelAccounts,
             rules,
             rules.limits().budgets().isEmpty() ? 0 : heldInputTokens(context));
+    ReplyTaintReporter taint =
+        new ReplyTaintReporter(context.withRequest(input.content()), transcripts, threads);
     ModelCallResult result = attempts.run(cache);
     if (!(result instanceof ModelCallResult.Answered answered)) {
       return performed(
@@ -219,7 +225,9 @@ public final class ModelCallExecutor {
                         output.report()),
                     output.content());
     return performed(
-        call, outcome, GuardedCallExecutor.mergeReports(input.report(), output.report()));
+        call,
+        taint.addTo(outcome, answered.reply()),
+        GuardedCallExecutor.mergeReports(input.report(), output.report()));
   }
 
   private LocalCallReporter localCalls(ModelCallContext context) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * Parses a tool's taint settings, which state how far its results are trusted and how sensitive its
  * arguments are.
  */
-final class ToolTaintParser {
+public final class ToolTaintParser {
   private static final List<String> RESULTS = List.of("untrusted", "trusted");
   private static final List<String> ACTIONS = List.of("ask", "block", "allow", "ignore");
   private static final List<String> ROLES =
@@ -23,7 +23,8 @@ final class ToolTaintParser {
 
   private ToolTaintParser() {}
 
-  static Optional<ToolTaint> parse(JsonFieldReader tool) {
+  /** Parses the field {@code taint} of a tool or a taint rule. */
+  public static Optional<ToolTaint> parse(JsonFieldReader tool) {
     if (tool.object("taint").isEmpty()) {
       return Optional.empty();
     }

@@ -107,7 +107,7 @@ public final class RunEffectDeriver {
                           Mode.SEND,
                           dispatched.kind(),
                           dispatched.kind() == CallKind.MODEL
-                              ? ModelCallHandler.executorArguments(dispatched, after.startInfo())
+                              ? ModelCallHandler.executorArguments(dispatched, after, rules)
                               : dispatched.arguments(),
                           dispatched.kind() == CallKind.TOOL
                               ? Optional.ofNullable(after.tools().get(dispatched.target()))

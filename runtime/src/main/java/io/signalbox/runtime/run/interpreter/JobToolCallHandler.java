@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
@@ -14,6 +15,7 @@ import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobCallMatch;
 import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
+import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -60,7 +62,13 @@ final class JobToolCallHandler {
     JsonNode details = RunCallers.recordIn(context, input, match.details());
     boolean mayRepeat = details.has(JobCall.EARLIER);
     PolicyDecision decision =
-        decide(request.tool(), request.arguments(), details, List.of(), Set.of());
+        decide(
+            request.tool(),
+            request.arguments(),
+            details,
+            List.of(),
+            Set.of(),
+            JobTaintFacts.evidenceOf(context.state(), request.tool(), match.slots()));
     long id = context.nextSeq();
     context.record(
         decision instanceof PolicyDecision.Refused refusal && !mayRepeat
@@ -133,7 +141,14 @@ final class JobToolCallHandler {
     JsonNode details = call.received().about();
     JobRestartCheck check = JobRestartCheck.of(history, call);
     List<JobCall> earlier = check.remainingFor(call);
-    PolicyDecision decision = decide(call.target(), call.arguments(), details, earlier, Set.of());
+    PolicyDecision decision =
+        decide(
+            call.target(),
+            call.arguments(),
+            details,
+            earlier,
+            Set.of(),
+            JobTaintFacts.evidenceOf(context.state(), execution));
     if (!earlier.isEmpty()
         && !(decision instanceof PolicyDecision.Allowed)
         && check.canBeExplained(details, earlier)
@@ -215,13 +230,19 @@ final class JobToolCallHandler {
   PolicyDecision decideAgain(
       TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
     JsonNode details = JobEventApplier.delivery(execution).orElseThrow().about();
+    TaintEvidence evidence = JobTaintFacts.evidenceOf(context.state(), execution);
     if (!details.has(JobCall.EARLIER)) {
-      return decide(tool, arguments, details, List.of(), granted);
+      return decide(tool, arguments, details, List.of(), granted, evidence);
     }
     JobHistory history = history();
     JobCall call = history.get(execution.id());
     return decide(
-        tool, arguments, details, JobRestartCheck.of(history, call).remainingFor(call), granted);
+        tool,
+        arguments,
+        details,
+        JobRestartCheck.of(history, call).remainingFor(call),
+        granted,
+        evidence);
   }
 
   /**
@@ -233,12 +254,14 @@ final class JobToolCallHandler {
       JsonNode arguments,
       JsonNode details,
       List<JobCall> earlier,
-      Set<String> granted) {
+      Set<String> granted,
+      TaintEvidence evidence) {
     PolicyRequest request =
         context
             .policy
             .policyRequest("", tool, arguments, Optional.empty(), granted)
             .withCaller(RunCallers.ofJobCall(context, details))
+            .withEvidence(evidence)
             .withEarlierCalls(
                 earlier.stream().limit(MAX_EARLIER_CALLS).map(JobCall::arguments).toList());
     return details.has(JobCall.CHILD)

@@ -6,13 +6,17 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Optional;
@@ -69,9 +73,13 @@ public final class ModelCallHandler {
    * Returns the arguments for the executor. The run sets the model and the payer, even if an
    * approver edited the arguments.
    */
-  public static JsonNode executorArguments(RunEvent.CallDispatched call, RunStartInfo startInfo) {
+  public static JsonNode executorArguments(
+      RunEvent.CallDispatched call, RunState state, TenantRules rules) {
+    RunStartInfo startInfo = state.startInfo();
     ObjectNode arguments = Json.object().put("model", call.target());
     arguments.set("request", call.arguments().path("request"));
+    JobTaintFacts.forModelCall(state, rules)
+        .ifPresent(it -> arguments.set(TranscriptAnalyzer.JobFacts.FIELD, Json.tree(it)));
     return arguments.set(
         "origin",
         Json.tree(

@@ -134,6 +134,11 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
     return ModelToolCall.fromMessage(result().at(ChatFormat.MESSAGE_POINTER));
   }
 
+  /** Returns one tool call of a model's response as it is journalled. */
+  JsonNode toolCallJson(int index) {
+    return result().at(ChatFormat.MESSAGE_POINTER).path("tool_calls").path(index);
+  }
+
   List<JobCallRequests.Claim> claims() {
     return received.tracking().map(JobCallRequests.Tracking::claims).orElse(List.of());
   }

@@ -1,4 +1,4 @@
-package io.signalbox.http.jobs;
+package io.signalbox.protocol.job;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * result of a call that waited, and after a restart the framework supplies the same result in its
  * own spelling. Both requests must have the same digest. All methods are pure.
  */
-final class ToolResultNormalizer {
+public final class ToolResultNormalizer {
 
   private static final Set<String> WRAPPER_FIELDS = Set.of("result", "output", "value", "response");
 
@@ -33,7 +33,7 @@ final class ToolResultNormalizer {
   private ToolResultNormalizer() {}
 
   /** Returns the result's own text. JSON is written without spaces and unnecessary escapes. */
-  static String normalize(String result) {
+  public static String normalize(String result) {
     if (!result.startsWith("{") && !result.startsWith("[")) {
       return result;
     }

@@ -1,0 +1,124 @@
+package io.signalbox.agents.model.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ContentBlock;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.local.LocalCallReport;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.local.TranscriptAnalyzer;
+import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Adds taint evidence to the tool calls in a model call's outcome. The transcript is read while the
+ * provider answers, and only the evidence reaches the run.
+ */
+final class ReplyTaintReporter {
+
+  private final ModelCallContext context;
+  private final Supplier<TranscriptAnalyzer.Analysis> analysis;
+  private final boolean isStarted;
+
+  /** Starts reading the transcript if the request offers tools. */
+  ReplyTaintReporter(ModelCallContext context, TranscriptAnalyzer analyzer, ThreadStore threads) {
+    this.context = context;
+    this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads)));
+    this.isStarted = hasClient() && context.request().body().span(ModelApi.TOOLS_FIELD).isPresent();
+    if (isStarted) {
+      var _ = analysis.get();
+    }
+  }
+
+  private boolean hasClient() {
+    return context.reference().isPresent() && !context.countsTokens();
+  }
+
+  private TranscriptAnalyzer.Subject subject(ThreadStore threads) {
+    String caller = context.origin().startedBy();
+    return new TranscriptAnalyzer.Subject(
+        context.tenant(),
+        caller,
+        context.request(),
+        Optional.ofNullable(context.call().arguments().get(JobFacts.FIELD))
+            .map(it -> Json.MAPPER.convertValue(it, JobFacts.class)),
+        id ->
+            threads
+                .findByClientId(context.tenant(), caller, id)
+                .flatMap(ReplyTaintReporter::content));
+  }
+
+  private static Optional<ResponsesHistory.Past> content(ThreadStore.PastCall past) {
+    return past.request()
+        .flatMap(
+            request -> past.response().map(it -> new ResponsesHistory.Past(request.body(), it)));
+  }
+
+  /** Returns the outcome with evidence for its local calls and for a job's gateway tools. */
+  Outcome addTo(Outcome outcome, ModelReply reply) {
+    if (!hasClient()
+        || !(outcome instanceof Outcome.Succeeded ok)
+        || !(ok.result() instanceof ObjectNode result)) {
+      return outcome;
+    }
+    Optional<LocalCallReport> report = LocalCallReport.find(result);
+    List<LocalToolCall> local = report.map(LocalCallReport::calls).orElse(List.of());
+    JsonNode jobCalls = result.at(ChatFormat.MESSAGE_POINTER).path("tool_calls");
+    List<LocalToolCall> all = new ArrayList<>(local);
+    List<Integer> positions = jobCalls.valueStream().map(it -> positionOf(it, all)).toList();
+    if (all.isEmpty() && !isStarted) {
+      return outcome;
+    }
+    List<TaintEvidence> evidence = evidenceFor(all, reply);
+    for (int i = 0; i < positions.size(); i++) {
+      TaintEvidence it = evidence.get(positions.get(i));
+      if (it.gatewayTool().isPresent()) {
+        ((ObjectNode) jobCalls.get(i)).set(TaintEvidence.FIELD, Json.tree(it));
+      }
+    }
+    JsonNode reported = result.path(LocalCallReport.FIELD).path("calls");
+    for (int i = 0; i < local.size(); i++) {
+      ((ObjectNode) reported.get(i)).set(TaintEvidence.FIELD, Json.tree(evidence.get(i)));
+    }
+    return outcome;
+  }
+
+  /** Finds a job's tool call among the calls to analyse, and adds it if it is not there. */
+  private static int positionOf(JsonNode jobCall, List<LocalToolCall> calls) {
+    LocalToolCall call =
+        LocalToolCall.parse(
+            jobCall.path("id").asText(),
+            jobCall.at("/function/name").asText(),
+            jobCall.at("/function/arguments").asText());
+    for (int i = 0; i < calls.size(); i++) {
+      if (calls.get(i).name().equals(call.name())
+          && calls.get(i).arguments().equals(call.arguments())) {
+        return i;
+      }
+    }
+    calls.add(call);
+    return calls.size() - 1;
+  }
+
+  private List<TaintEvidence> evidenceFor(List<LocalToolCall> calls, ModelReply reply) {
+    List<JsonNode> providerContent =
+        reply.blocksOf(ContentBlock.Native.class).map(ContentBlock.Native::value).toList();
+    List<TaintEvidence> evidence = analysis.get().evidenceFor(calls, providerContent);
+    // A passage is content, which the journal must not hold if only metadata may be stored.
+    return context.reference().filter(ModelCallReference::keepResponse).isPresent()
+        ? evidence
+        : evidence.stream().map(TaintEvidence::withoutPassages).toList();
+  }
+}

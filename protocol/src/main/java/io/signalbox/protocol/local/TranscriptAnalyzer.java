@@ -1,0 +1,74 @@
+package io.signalbox.protocol.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds out from an outside agent's transcript whether untrusted content steered the tool calls of
+ * a reply. The executor of the model call uses it, so that the transcript never reaches the run.
+ */
+@FunctionalInterface
+public interface TranscriptAnalyzer {
+
+  /** Knows no transcript. */
+  TranscriptAnalyzer NONE =
+      _ -> (calls, _) -> calls.stream().map(_ -> TaintEvidence.UNKNOWN).toList();
+
+  /** Starts to read the transcript in the background, and returns at once. */
+  Analysis begin(Subject subject);
+
+  /**
+   * A model call whose reply is to be analysed.
+   *
+   * @param job absent for a call outside a job
+   * @param earlierResponses finds the caller's own call by an id of the Responses API; it blocks
+   */
+  record Subject(
+      String tenant,
+      String caller,
+      ClientRequest request,
+      Optional<JobFacts> job,
+      Function<String, Optional<ResponsesHistory.Past>> earlierResponses) {}
+
+  /**
+   * What a job knows beyond the transcript.
+   *
+   * @param task the task that the job was opened with, which is then the only trusted text
+   * @param trustedCalls the job's successful calls of gateway tools that have trusted results
+   */
+  record JobFacts(Optional<String> task, List<ModelToolCall> trustedCalls) {
+    /** The field of the executor's arguments that holds the facts. */
+    public static final String FIELD = "jobFacts";
+
+    /** The field of a job's input that holds its task. */
+    public static final String TASK = "task";
+
+    public JobFacts {
+      trustedCalls = List.copyOf(trustedCalls);
+    }
+  }
+
+  /** The analysis of one transcript. */
+  @FunctionalInterface
+  interface Analysis {
+    /**
+     * Returns the evidence for each call, in order. It blocks for a bounded time and never throws:
+     * a failure leads to evidence that is not {@link TaintEvidence#known}.
+     *
+     * @param providerContent what the provider's own tools, such as a web search, added to the
+     *     reply
+     */
+    List<TaintEvidence> evidenceFor(List<LocalToolCall> calls, List<JsonNode> providerContent);
+  }
+
+  /** Returns an analyzer for a module that starts before the real one exists. */
+  static TranscriptAnalyzer deferred(CompletionStage<TranscriptAnalyzer> analyzer) {
+    return subject -> analyzer.toCompletableFuture().getNow(NONE).begin(subject);
+  }
+}

@@ -1,0 +1,97 @@
+package io.signalbox.runtime.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.taint.ObservedContent;
+import io.signalbox.runtime.taint.ProposedCall;
+import io.signalbox.runtime.taint.TaintAnalyzer;
+import io.signalbox.runtime.taint.TaintContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Gives the taint check and the policy variables one view of own agents and outside ones. */
+final class TaintFacts {
+
+  /** The source of content that the gateway has not seen. */
+  private static final String UNKNOWN_SOURCE = "an unknown transcript";
+
+  private static final TaintContext UNKNOWN_CONTEXT =
+      new TaintContext(
+          List.of(),
+          List.of(),
+          List.of(
+              new ObservedContent(
+                  UNKNOWN_SOURCE,
+                  ObservedContent.Trust.UNTRUSTED,
+                  List.of(),
+                  false,
+                  TextNode.valueOf(""),
+                  NullNode.getInstance())),
+          List.of());
+
+  private TaintFacts() {}
+
+  /** Returns the evidence for a call; it is empty unless an agent requested the call. */
+  static Optional<TaintEvidence> of(PolicyRequest request) {
+    return request
+        .evidence()
+        .or(
+            () ->
+                request
+                    .taintContext()
+                    .flatMap(
+                        context ->
+                            request
+                                .definition()
+                                .map(tool -> analyze(context, tool, request.arguments()))));
+  }
+
+  /** Assumes that the agent was asked for nothing and may have read anything. */
+  static TaintEvidence assumeWorst(ToolDefinition tool, JsonNode arguments) {
+    boolean isHarmless =
+        tool.risk() == ToolRisk.READ
+            && !tool.trust().outside()
+            && analyze(UNKNOWN_CONTEXT, tool, arguments).steered().isEmpty();
+    TaintEvidence.Finding finding =
+        new TaintEvidence.Finding(
+            "",
+            List.of(UNKNOWN_SOURCE),
+            "the gateway has no readable transcript in which a model requested this call",
+            Optional.empty());
+    return new TaintEvidence(
+        false,
+        Optional.empty(),
+        !isHarmless,
+        isHarmless ? List.of() : List.of(finding),
+        List.of(),
+        List.of());
+  }
+
+  private static TaintEvidence analyze(
+      TaintContext context, ToolDefinition tool, JsonNode arguments) {
+    return new TaintEvidence(
+        true,
+        Optional.empty(),
+        tool.risk() != ToolRisk.READ || tool.trust().outside(),
+        TaintAnalyzer.analyze(context, new ProposedCall(tool, arguments)).steered().stream()
+            .map(
+                it ->
+                    new TaintEvidence.Finding(it.argument(), it.sources(), it.why(), it.passage()))
+            .toList(),
+        sources(context, it -> it.trust() == ObservedContent.Trust.UNTRUSTED),
+        sources(context, ObservedContent::sensitive));
+  }
+
+  private static List<String> sources(TaintContext context, Predicate<ObservedContent> filter) {
+    return context.contents().stream()
+        .filter(filter)
+        .map(ObservedContent::source)
+        .distinct()
+        .toList();
+  }
+}

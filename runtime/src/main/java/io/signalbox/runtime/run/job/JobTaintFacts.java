@@ -1,0 +1,63 @@
+package io.signalbox.runtime.run.job;
+
+import io.signalbox.protocol.job.JobRequestFacts.Slot;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.JobCallRequests;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a job's journal with the taint analysis of its transcripts. All methods are pure. */
+public final class JobTaintFacts {
+
+  private JobTaintFacts() {}
+
+  /** Returns what the analysis of a model call needs from its job, if it is made in one. */
+  public static Optional<JobFacts> forModelCall(RunState state, TenantRules rules) {
+    return JobEventApplier.openJob(state)
+        .map(
+            job ->
+                new JobFacts(
+                    Optional.ofNullable(state.startInfo().input().path(JobFacts.TASK).textValue()),
+                    job.children().stream()
+                        .map(state::get)
+                        .filter(it -> it.work() instanceof TaskState.Returned(Outcome.Succeeded _))
+                        .flatMap(it -> it.asked().stream())
+                        .filter(it -> hasTrustedResults(rules.tools().get(it.tool())))
+                        .map(it -> new ModelToolCall("", it.tool(), it.arguments()))
+                        .toList()));
+  }
+
+  private static boolean hasTrustedResults(@Nullable ToolDefinition tool) {
+    return tool != null && (tool.trust().trusted() || !tool.trust().trustedFields().isEmpty());
+  }
+
+  /** Returns the evidence of the reply that requested a call which the job has recorded. */
+  public static TaintEvidence evidenceOf(RunState state, TaskExecution execution) {
+    JobCall call = JobCall.of(execution);
+    return evidenceOf(
+        state, call.target(), call.claims().stream().map(JobCallRequests.Claim::slot).toList());
+  }
+
+  /**
+   * Returns the evidence of the reply that requested a call.
+   *
+   * @param slots the tool calls of replies that the call answers, beginning with its own
+   */
+  public static TaintEvidence evidenceOf(RunState state, String tool, List<Slot> slots) {
+    return slots.stream()
+        .findFirst()
+        .map(it -> TaintEvidence.of(JobCall.of(state.get(it.reply())).toolCallJson(it.index())))
+        .filter(it -> it.gatewayTool().equals(Optional.of(tool)))
+        .orElse(TaintEvidence.UNKNOWN);
+  }
+}

@@ -1,0 +1,120 @@
+package io.signalbox.runtime.transcript;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
+import io.signalbox.protocol.local.TranscriptAnalyzer.Subject;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.taint.AnalysisCache;
+import io.signalbox.runtime.taint.ObservedContent;
+import io.signalbox.runtime.taint.PreparedContext;
+import io.signalbox.runtime.taint.ProposedCall;
+import io.signalbox.runtime.taint.TaintFinding;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A transcript that has been read and parsed, and that turns calls into bounded evidence. */
+final class PreparedTranscript {
+
+  private static final int MAX_EXPECTED_TOOLS = 24;
+  private static final int MAX_FINDINGS = 32;
+  private static final int MAX_SOURCES_OF_FINDING = 10;
+  private static final int MAX_SOURCES = 50;
+  private static final int MAX_TEXT_LENGTH = 300;
+
+  private final TranscriptTools tools;
+  private final PreparedContext context;
+  private final List<String> untrusted;
+  private final List<String> sensitive;
+
+  private PreparedTranscript(TranscriptTools tools, PreparedContext context) {
+    this.tools = tools;
+    this.context = context;
+    this.untrusted = sources(it -> it.trust() == ObservedContent.Trust.UNTRUSTED);
+    this.sensitive = sources(ObservedContent::sensitive);
+  }
+
+  /** Does all the work that does not depend on the reply. It blocks. */
+  static PreparedTranscript of(Subject subject, TenantRules rules, AnalysisCache cache) {
+    TranscriptReader.Transcript transcript = new TranscriptReader(subject, cache).read();
+    TranscriptTools tools = new TranscriptTools(transcript.tools(), rules, subject.job());
+    PreparedContext context =
+        new PreparedContext(
+            TranscriptContextBuilder.build(
+                transcript.messages(), tools, subject.job().flatMap(JobFacts::task)),
+            cache);
+    tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
+    return new PreparedTranscript(tools, context);
+  }
+
+  /** Returns the transcript after the provider's own tools have added content to the reply. */
+  PreparedTranscript with(List<JsonNode> providerContent) {
+    List<ObservedContent> more =
+        providerContent.stream()
+            .map(TranscriptMessageReader::other)
+            .map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text()))
+            .toList();
+    return more.isEmpty() ? this : new PreparedTranscript(tools, context.with(more));
+  }
+
+  TaintEvidence evidenceFor(LocalToolCall call) {
+    if (call.defect().isPresent()) {
+      return TaintEvidence.UNKNOWN;
+    }
+    ToolDefinition tool = tools.definition(call.name());
+    TaintFinding finding = context.analyze(new ProposedCall(tool, call.arguments()));
+    return evidence(tool, tool.risk() != ToolRisk.READ || tool.trust().outside(), finding);
+  }
+
+  private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {
+    return new TaintEvidence(
+        true,
+        Optional.of(tool.name()).filter(_ -> !TranscriptTools.isLocal(tool)),
+        outbound,
+        finding.steered().stream()
+            .limit(MAX_FINDINGS)
+            .map(
+                it ->
+                    new TaintEvidence.Finding(
+                        shorten(it.argument()),
+                        bounded(it.sources(), MAX_SOURCES_OF_FINDING),
+                        shorten(it.why()),
+                        it.passage()))
+            .toList(),
+        untrusted,
+        sensitive);
+  }
+
+  private List<String> sources(Predicate<ObservedContent> filter) {
+    List<String> all =
+        context.contents().stream().filter(filter).map(ObservedContent::source).distinct().toList();
+    return all.size() <= MAX_SOURCES_OF_FINDING ? all : latestOfEachTool(all, MAX_SOURCES);
+  }
+
+  private static List<String> bounded(List<String> sources, int limit) {
+    return (sources.size() <= limit ? sources : latestOfEachTool(sources, limit))
+        .stream().map(PreparedTranscript::shorten).toList();
+  }
+
+  /** Policies ask which tools were read, so each tool keeps one entry. */
+  private static List<String> latestOfEachTool(List<String> sources, int limit) {
+    Map<String, String> latest = new LinkedHashMap<>();
+    for (String source : sources.reversed()) {
+      int number = source.lastIndexOf(" (call ");
+      latest.putIfAbsent(number < 0 ? source : source.substring(0, number), source);
+    }
+    return latest.values().stream().limit(limit).toList().reversed();
+  }
+
+  private static String shorten(String text) {
+    return text.codePointCount(0, text.length()) <= MAX_TEXT_LENGTH
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, MAX_TEXT_LENGTH));
+  }
+}

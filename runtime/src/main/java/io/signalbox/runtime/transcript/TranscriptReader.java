@@ -1,0 +1,99 @@
+package io.signalbox.runtime.transcript;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.local.TranscriptAnalyzer.Subject;
+import io.signalbox.runtime.taint.AnalysisCache;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Reads the messages and tools of a request. Clients send the whole conversation with each turn, so
+ * each message is parsed once and then found by the digest of its bytes. Methods block.
+ */
+final class TranscriptReader {
+
+  private record MessageKey(ModelApi api, String field, HashCode digest) {}
+
+  private record ResponseKey(String id) {}
+
+  /** The parts of each message, beginning with the system prompt, and the offered tools. */
+  record Transcript(List<List<TranscriptPart>> messages, List<OfferedTool> tools) {}
+
+  private final Subject subject;
+  private final AnalysisCache cache;
+
+  TranscriptReader(Subject subject, AnalysisCache cache) {
+    this.subject = subject;
+    this.cache = cache;
+  }
+
+  /**
+   * Returns the transcript.
+   *
+   * @throws RefusalException if the provider holds a part of it that the gateway does not have
+   */
+  Transcript read() {
+    ModelApi api = subject.request().api();
+    RawJson body = wholeConversation();
+    List<List<TranscriptPart>> messages = new ArrayList<>();
+    for (String field : List.of(api.systemField(), "system_instruction")) {
+      body.span(field)
+          .ifPresent(
+              it -> messages.add(parse(body, "system", it, TranscriptMessageReader::readSystem)));
+    }
+    List<RawJson.Span> spans = body.elements(api.messagesField());
+    for (RawJson.Span span :
+        spans.isEmpty() ? body.span(api.messagesField()).stream().toList() : spans) {
+      messages.add(parse(body, "message", span, TranscriptMessageReader::readMessage));
+    }
+    List<OfferedTool> tools =
+        body.span(ModelApi.TOOLS_FIELD)
+            .or(() -> body.span("functions"))
+            .map(it -> parse(body, ModelApi.TOOLS_FIELD, it, OfferedTool::readAll))
+            .orElse(List.of());
+    return new Transcript(messages, tools);
+  }
+
+  private RawJson wholeConversation() {
+    RawJson body = subject.request().body();
+    boolean isHeldElsewhere =
+        Stream.of("cachedContent", "cached_content").anyMatch(it -> body.field(it).isTextual())
+            || body.field("thread").path("type").asText().equals("continue");
+    if (isHeldElsewhere) {
+      throw RefusalException.invalid("Only the provider has the beginning of the conversation.");
+    }
+    return subject.request().api() == ModelApi.RESPONSES
+        ? ResponsesHistory.expand(body, this::earlierResponse)
+        : body;
+  }
+
+  private ResponsesHistory.Past earlierResponse(String id) {
+    return cache.get(
+        new ResponseKey(id),
+        it -> it.request().bytes().length + it.response().toString().length(),
+        () ->
+            subject
+                .earlierResponses()
+                .apply(id)
+                .orElseThrow(
+                    () ->
+                        RefusalException.invalid(
+                            "The content of an earlier response is not stored.")));
+  }
+
+  private <T> T parse(RawJson body, String field, RawJson.Span span, Function<JsonNode, T> reader) {
+    HashCode digest = Hashing.sha256().hashBytes(body.bytes(), span.start(), span.length());
+    return cache.get(
+        new MessageKey(subject.request().api(), field, digest),
+        _ -> span.length(),
+        () -> reader.apply(body.parse(span)));
+  }
+}
