@@ -2128,6 +2128,7 @@ paths:
                 type: object
                 required: [runs, calls, different, complete, changed]
                 properties:
+                  skipped: {type: integer, description: "The number of local calls that cannot be replayed, because their arguments were not kept whole. Absent if there are none."}
                   runs: {type: integer}
                   calls: {type: integer}
                   different: {type: integer}
@@ -3406,6 +3407,7 @@ components:
         id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call."}
         until: {type: string, format: date-time}
         what: {type: string}
+        local: {type: boolean, description: True for the approval of a tool call that the client executes itself.}
     Usage:
       type: object
       properties: {calls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, costMicros: {type: integer}}
@@ -3551,6 +3553,7 @@ components:
         title: {type: string}
         details: {}
         tool: {type: string}
+        local: {type: boolean, description: True if the client executes the call itself. The model's reply is withheld until the approval is decided.}
         arguments: {}
         argumentsHash: {type: string}
         risk: {type: string}
@@ -3589,9 +3592,10 @@ components:
         delegations: {type: array, items: {type: object, properties: {by: {type: string}, to: {type: string}, reason: {type: string}}}}
     GrantDefinition:
       type: object
-      required: [tool, arguments, until]
+      required: [arguments, until]
       properties:
-        tool: {type: string}
+        tool: {type: string, description: "Either `tool` or `localTool` is required. A grant for a local tool is shown with `local:NAME` here."}
+        localTool: {type: string, description: The name of a tool that a client executes itself. The grant answers the policy rules that ask about it.}
         agent: {type: string, description: Limits the grant to calls by this agent.}
         arguments: {type: object, additionalProperties: {type: object}, description: A JSON Schema for each argument. A call with additional or missing arguments is not covered.}
         until: {type: string, format: date-time}

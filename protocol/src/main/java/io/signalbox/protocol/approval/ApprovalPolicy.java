@@ -35,6 +35,18 @@ public record ApprovalPolicy(
     channels = List.copyOf(channels);
   }
 
+  /** Returns a copy that expires after this time, unless it has an expiry of its own. */
+  public ApprovalPolicy expiringByDefault(Duration time) {
+    return new ApprovalPolicy(
+        quorum,
+        reasonRequired,
+        excludeOwner,
+        delegable,
+        expires.or(() -> Optional.of(time)),
+        escalate,
+        channels);
+  }
+
   /**
    * An escalation step that adds approvers after a delay and notifies them through the given
    * channels.

@@ -29,6 +29,9 @@ public record StandingGrant(
     Optional<String> toolDigest) {
   public static final String KIND = "grant";
 
+  /** Begins {@code tool} in a grant for a local tool. No gateway tool can have such a name. */
+  public static final String LOCAL_PREFIX = "local:";
+
   public StandingGrant {
     arguments = Map.copyOf(arguments);
   }

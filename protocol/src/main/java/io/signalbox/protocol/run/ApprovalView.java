@@ -42,6 +42,10 @@ public record ApprovalView(
     Optional<ApprovalTerms> terms,
     Optional<Claimed> claim,
     Optional<List<Delegation>> delegations) {
+
+  /** The field of the details that marks the approval of a local tool call. */
+  public static final String LOCAL_FIELD = "local";
+
   @JsonCreator
   public ApprovalView {
     approvers = List.copyOf(approvers);
@@ -97,6 +101,11 @@ public record ApprovalView(
   /** Returns the terms that govern the approval. */
   public ApprovalTerms termsOrDefault() {
     return terms.orElse(ApprovalTerms.NONE);
+  }
+
+  /** Returns whether it is the approval of a call that its client executes itself. */
+  public boolean concernsLocalCall() {
+    return tool.isPresent() && details.path(LOCAL_FIELD).asBoolean();
   }
 
   /** Returns the delegations made so far. */

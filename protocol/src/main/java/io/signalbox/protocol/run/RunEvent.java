@@ -19,6 +19,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequestFacts;
+import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -427,6 +428,8 @@ public sealed interface RunEvent {
    *
    * @param id a new task execution below {@code parent}, which is the agent call
    * @param rule the rule that allowed it
+   * @param local present for a local call, which has this event only if it is held; {@code parent}
+   *     is then its model call
    */
   record ToolRequested(
       long id,
@@ -436,8 +439,25 @@ public sealed interface RunEvent {
       String callId,
       String tool,
       JsonNode arguments,
-      String rule)
-      implements RunEvent {}
+      String rule,
+      Optional<LocalCallFacts> local)
+      implements RunEvent {
+    @JsonCreator
+    public ToolRequested {}
+
+    /** Creates the event for a gateway tool. */
+    public ToolRequested(
+        long id,
+        long parent,
+        String task,
+        SessionId session,
+        String callId,
+        String tool,
+        JsonNode arguments,
+        String rule) {
+      this(id, parent, task, session, callId, tool, arguments, rule, Optional.empty());
+    }
+  }
 
   /**
    * The decision on a tool call. It is recorded if a policy or a shadow rule was involved, or if a
@@ -446,6 +466,8 @@ public sealed interface RunEvent {
    * @param verdict {@code allowed}, {@code held} or {@code refused}
    * @param notes what shadow rules would have decided, each prefixed with the rule's name
    * @param arguments the arguments of a refused workflow task, which no other event records
+   * @param local present for a local call, which has this event if it is allowed, and for its
+   *     result, whose verdict is {@code reported}; {@code id} is then the call's own number
    */
   record CallJudged(
       long id,
@@ -454,14 +476,32 @@ public sealed interface RunEvent {
       String verdict,
       String rule,
       List<String> notes,
-      Optional<JsonNode> arguments)
+      Optional<JsonNode> arguments,
+      Optional<LocalCallFacts> local)
       implements RunEvent {
+    @JsonCreator
     public CallJudged {
       notes = List.copyOf(notes);
     }
+
+    /** Creates the event for a gateway tool. */
+    public CallJudged(
+        long id,
+        String task,
+        String tool,
+        String verdict,
+        String rule,
+        List<String> notes,
+        Optional<JsonNode> arguments) {
+      this(id, task, tool, verdict, rule, notes, arguments, Optional.empty());
+    }
   }
 
-  /** An agent's tool call was refused. The agent receives the rule's name. */
+  /**
+   * An agent's tool call was refused. The agent receives the rule's name.
+   *
+   * @param local present for a local call, which then leaves no task execution
+   */
   record ToolRefused(
       long id,
       long parent,
@@ -471,8 +511,26 @@ public sealed interface RunEvent {
       String tool,
       JsonNode arguments,
       String rule,
-      @ErasableContent String why)
-      implements RunEvent {}
+      @ErasableContent String why,
+      Optional<LocalCallFacts> local)
+      implements RunEvent {
+    @JsonCreator
+    public ToolRefused {}
+
+    /** Creates the event for a gateway tool. */
+    public ToolRefused(
+        long id,
+        long parent,
+        String task,
+        SessionId session,
+        String callId,
+        String tool,
+        JsonNode arguments,
+        String rule,
+        String why) {
+      this(id, parent, task, session, callId, tool, arguments, rule, why, Optional.empty());
+    }
+  }
 
   /**
    * A call is about to be sent. The event is stored before the call leaves the gateway.
@@ -602,7 +660,7 @@ public sealed interface RunEvent {
    * The call's outcome is now known.
    *
    * @param settledBy {@code answer}, {@code model} for a model response, {@code probe} or {@code
-   *     person}
+   *     person}; {@code local-calls} if only the decisions on a reply's local calls have changed
    */
   record CallSettled(long id, String task, String key, Outcome outcome, String settledBy)
       implements RunEvent {}

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import java.time.Instant;
@@ -116,7 +117,22 @@ public record RunView(
    *     {@code quota}, {@code freeze} or, if it was suspended with a reason, {@code resume}
    * @param id the id of the approval, subscription, child run or rule; for an outcome, the call's
    *     key in the external system
+   * @param local whether it is the approval of a local tool call, which withholds a model's reply
    */
   public record WaitingFor(
-      String kind, String task, Optional<String> id, Optional<Instant> until, String what) {}
+      String kind,
+      String task,
+      Optional<String> id,
+      Optional<Instant> until,
+      String what,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local) {
+    @JsonCreator
+    public WaitingFor {}
+
+    /** Creates any other condition. */
+    public WaitingFor(
+        String kind, String task, Optional<String> id, Optional<Instant> until, String what) {
+      this(kind, task, id, until, what, false);
+    }
+  }
 }

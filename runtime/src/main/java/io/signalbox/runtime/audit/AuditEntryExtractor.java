@@ -3,6 +3,7 @@ package io.signalbox.runtime.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -208,7 +209,7 @@ final class AuditEntryExtractor {
    */
   static ObjectNode detail(JsonNode event) {
     ObjectNode detail = Json.object();
-    event
+    (event.has("local") ? LocalCallFacts.flatten(event.deepCopy()) : event)
         .properties()
         .forEach(
             field -> {

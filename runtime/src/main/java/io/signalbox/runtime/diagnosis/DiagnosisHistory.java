@@ -3,6 +3,7 @@ package io.signalbox.runtime.diagnosis;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -87,6 +88,13 @@ public final class DiagnosisHistory {
           begin(it.id(), it.parent(), it.task(), at, input(it.id()), false);
       case RunEvent.ToolRequested it ->
           begin(it.id(), it.parent(), it.task(), at, it.arguments(), false);
+      case RunEvent.ToolRefused it when it.local().isPresent() && it.id() != seq ->
+          end(it.id(), at);
+      case RunEvent.CallJudged it
+          when it.local().filter(LocalCallFacts::reviewed).isPresent()
+              && it.id() != seq
+              && it.verdict().equals("allowed") ->
+          end(it.id(), at);
       case RunEvent.JobAsked it when it.id() == seq ->
           begin(it.id(), it.parent(), it.task(), at, it.about(), false);
       case RunEvent.JobAsked _, RunEvent.JobRecalled _ -> {}

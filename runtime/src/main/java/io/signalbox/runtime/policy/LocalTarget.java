@@ -89,8 +89,13 @@ public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
 
   /** Returns a definition that stands in for the tool, whose effects the gateway does not know. */
   public ToolDefinition definition() {
+    return definition(call.name());
+  }
+
+  /** Returns that definition for a tool of this name. */
+  public static ToolDefinition definition(String name) {
     return new ToolDefinition(
-        call.name(),
+        name,
         LocalToolCall.KIND,
         "A tool that the client executes itself.",
         Json.object().put("type", "object"),

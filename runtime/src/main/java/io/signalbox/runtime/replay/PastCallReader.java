@@ -1,12 +1,16 @@
 package io.signalbox.runtime.replay;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
@@ -15,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads a run's tool calls and their policy decisions from its journal. It has no side effects. */
 final class PastCallReader {
@@ -22,6 +27,9 @@ final class PastCallReader {
   private final Map<Long, Call> calls = new LinkedHashMap<>();
   private final Map<Long, String> decidingRules = new LinkedHashMap<>();
   private RunState state = RunState.UNSTARTED;
+
+  /** The rule that the previous event answered with a standing grant. */
+  private Optional<String> grantedRule = Optional.empty();
 
   private PastCallReader(String run) {
     this.run = run;
@@ -41,9 +49,28 @@ final class PastCallReader {
       JsonNode arguments,
       Instant at,
       String decision,
-      List<String> rules) {
+      List<String> rules,
+      Optional<LocalCallFacts> local) {
+
+    Call(
+        PolicyRequest.Run run,
+        String task,
+        Optional<String> agent,
+        String tool,
+        JsonNode arguments,
+        Instant at,
+        String decision,
+        List<String> rules) {
+      this(run, task, agent, tool, arguments, at, decision, rules, Optional.empty());
+    }
+
+    /** Returns whether the journal has the whole arguments. */
+    boolean isReplayable() {
+      return local.flatMap(LocalCallFacts::omitted).isEmpty();
+    }
+
     Call withDecision(String newDecision, List<String> newRules) {
-      return new Call(run, task, agent, tool, arguments, at, newDecision, newRules);
+      return new Call(run, task, agent, tool, arguments, at, newDecision, newRules, local);
     }
   }
 
@@ -72,6 +99,9 @@ final class PastCallReader {
                 known.usage())
             .below(startInfo.get().ancestorNamespaces());
     for (RunEvent event : batch.facts()) {
+      if (readLocal(event, runInfo, batch.at())) {
+        continue;
+      }
       if (event instanceof RunEvent.ToolRequested it) {
         Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
@@ -121,6 +151,78 @@ final class PastCallReader {
     }
   }
 
+  /** Reads the first decision on a local call, and returns whether the event is about one. */
+  private boolean readLocal(RunEvent event, PolicyRequest.Run runInfo, Instant at) {
+    Optional<LocalEvent> found = LocalEvent.of(event);
+    if (event instanceof RunEvent.GrantUsed it) {
+      grantedRule = Optional.of(it.rule());
+    }
+    found
+        .filter(it -> !it.facts().reviewed() && it.facts().isError().isEmpty())
+        .ifPresent(it -> calls.computeIfAbsent(it.id(), _ -> localCall(it, runInfo, at)));
+    if (!(event instanceof RunEvent.GrantUsed)) {
+      grantedRule = Optional.empty();
+    }
+    return found.isPresent();
+  }
+
+  /** The policies asked about a call that a grant covered, as they do for a gateway tool. */
+  private Call localCall(LocalEvent event, PolicyRequest.Run run, Instant at) {
+    Caller caller =
+        Optional.ofNullable(state.live().get(event.facts().modelCall()))
+            .flatMap(JobCallCaller::of)
+            .orElse(run.startedBy());
+    return new Call(
+        new PolicyRequest.Run(run.id(), run.workflow(), caller, run.labels(), run.usage()),
+        event.task(),
+        Optional.empty(),
+        event.tool(),
+        event.arguments(),
+        at,
+        grantedRule.isPresent() ? "ask" : event.decision(),
+        List.of(grantedRule.orElse(event.rule())),
+        Optional.of(event.facts()));
+  }
+
+  private record LocalEvent(
+      long id,
+      String task,
+      String tool,
+      JsonNode arguments,
+      String decision,
+      String rule,
+      LocalCallFacts facts) {
+    static Optional<LocalEvent> of(RunEvent event) {
+      if (event instanceof RunEvent.ToolRequested it) {
+        return it.local()
+            .map(
+                facts ->
+                    new LocalEvent(
+                        it.id(), it.task(), it.tool(), it.arguments(), "ask", it.rule(), facts));
+      }
+      if (event instanceof RunEvent.ToolRefused it) {
+        return it.local()
+            .map(
+                facts ->
+                    new LocalEvent(
+                        it.id(), it.task(), it.tool(), it.arguments(), "deny", it.rule(), facts));
+      }
+      return event instanceof RunEvent.CallJudged it
+          ? it.local()
+              .map(
+                  facts ->
+                      new LocalEvent(
+                          it.id(),
+                          it.task(),
+                          it.tool(),
+                          it.arguments().orElseGet(Json::object),
+                          "allow",
+                          it.rule(),
+                          facts))
+          : Optional.empty();
+    }
+  }
+
   /**
    * Reads a refused call of a workflow task. Old journals only have the arguments of direct calls.
    */
@@ -151,6 +253,14 @@ final class PastCallReader {
   /** Only the first approval counts, because later ones follow from its decision. */
   private void readApproval(RunEvent.ApprovalRequested it, PolicyRequest.Run runInfo, Instant at) {
     List<String> rules = it.terms().map(terms -> terms.rules()).orElseGet(List::of);
+    if (it.details().path(ApprovalView.LOCAL_FIELD).asBoolean()) {
+      calls.computeIfPresent(
+          it.id(),
+          (_, call) ->
+              call.withDecision(
+                  "ask", Stream.concat(call.rules().stream(), rules.stream()).distinct().toList()));
+      return;
+    }
     Call known = calls.get(it.id());
     if (known == null) {
       calls.put(

@@ -2,7 +2,11 @@ package io.signalbox.runtime.replay;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
@@ -22,18 +26,20 @@ final class PolicyDecisionDiff {
 
   /** Returns the difference, if the decision would change. */
   static Optional<ObjectNode> difference(PastCallReader.Call call, TenantRules rules) {
+    PolicyRequest request =
+        new PolicyRequest(
+            rules,
+            call.agent()
+                .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
+                .orElseGet(PolicyRequest.Requester.Workflow::new),
+            call.run(),
+            call.tool(),
+            call.arguments(),
+            Set.of(),
+            call.at());
     PolicyDecision verdict =
         PolicyEngine.decide(
-            new PolicyRequest(
-                rules,
-                call.agent()
-                    .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
-                    .orElseGet(PolicyRequest.Requester.Workflow::new),
-                call.run(),
-                call.tool(),
-                call.arguments(),
-                Set.of(),
-                call.at()));
+            call.local().map(it -> request.asLocal(target(call, it, rules))).orElse(request));
     String newDecision = decisionName(verdict);
     if (newDecision.equals(call.decision())
         || (hasNonPolicyRule(call) && isWeaker(newDecision, call.decision()))) {
@@ -44,6 +50,7 @@ final class PolicyDecisionDiff {
     result.put("namespace", call.run().workflow().namespace());
     result.put("workflow", call.run().workflow().name());
     call.agent().ifPresent(it -> result.put("agent", it));
+    call.local().ifPresent(_ -> result.put("local", true));
     result.set("arguments", call.arguments());
     ObjectNode oldDecision = result.putObject("was").put("decision", call.decision());
     oldDecision.set("rules", Json.tree(call.rules()));
@@ -53,6 +60,15 @@ final class PolicyDecisionDiff {
       newNode.put("reason", refused.reason());
     }
     return Optional.of(result);
+  }
+
+  private static LocalTarget target(
+      PastCallReader.Call call, LocalCallFacts facts, TenantRules rules) {
+    return LocalTarget.of(
+        LocalToolCall.of(facts.callId(), call.tool(), call.arguments())
+            .withWorkingDirectory(facts.workingDirectory()),
+        rules,
+        call.run().workflow().name().equals(JobRequest.JOB));
   }
 
   private static boolean hasNonPolicyRule(PastCallReader.Call call) {

@@ -45,11 +45,16 @@ public final class PolicyReplayer {
     int calls = 0;
     int truncatedRuns = 0;
     int different = 0;
+    int skipped = 0;
     ArrayNode changed = Json.MAPPER.createArrayNode();
     for (String run : more ? runs.subList(0, request.runs()) : runs) {
       List<RunEventBatch> batches = new ArrayList<>();
       truncatedRuns += readJournal(rows, connection, new RunId(tenant, run), batches) ? 0 : 1;
       for (PastCallReader.Call call : PastCallReader.of(run, batches)) {
+        if (!call.isReplayable()) {
+          skipped++;
+          continue;
+        }
         calls++;
         var difference = PolicyDecisionDiff.difference(call, rules);
         different += difference.isPresent() ? 1 : 0;
@@ -60,7 +65,11 @@ public final class PolicyReplayer {
     }
     ObjectNode result = Json.object().put("runs", Math.min(runs.size(), request.runs()));
     result.put("calls", calls).put("different", different);
-    result.put("complete", !more && truncatedRuns == 0 && different <= MAX_DIFFERENCES);
+    if (skipped > 0) {
+      result.put("skipped", skipped);
+    }
+    result.put(
+        "complete", !more && skipped == 0 && truncatedRuns == 0 && different <= MAX_DIFFERENCES);
     result.set("changed", changed);
     return result;
   }

@@ -5,6 +5,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -47,7 +49,12 @@ public final class HistoryEventMapper {
    * a guardrail holds.
    */
   private static ObjectNode data(RunEvent event) {
-    ObjectNode data = (ObjectNode) Json.tree(event);
+    ObjectNode data = LocalCallFacts.flatten((ObjectNode) Json.tree(event));
+    if (event instanceof RunEvent.ApprovalRequested it
+        && it.tool().isPresent()
+        && it.details().path(ApprovalView.LOCAL_FIELD).asBoolean()) {
+      data.put(ApprovalView.LOCAL_FIELD, true);
+    }
     if (event instanceof RunEvent.CallDispatched call && call.kind() == CallKind.TOOL) {
       ObjectNode tool =
           data.putObject("tool")
@@ -103,11 +110,14 @@ public final class HistoryEventMapper {
       case RunEvent.EventEmitted _ -> "event.emitted";
       case RunEvent.ToolRequested _ -> "tool.requested";
       case RunEvent.ToolRefused _ -> "tool.refused";
-      case RunEvent.CallJudged _ -> "tool.judged";
+      case RunEvent.CallJudged it ->
+          it.verdict().equals(LocalCallFacts.REPORTED) ? "tool.reported" : "tool.judged";
       case RunEvent.CallDispatched it -> callType(it.kind());
       case RunEvent.CallUnknown _ -> "tool.unknown";
       case RunEvent.CallProbed _ -> "tool.probed";
       case RunEvent.CallSettled it when it.settledBy().equals(JobRequest.JOB) -> "job.ended";
+      case RunEvent.CallSettled it when it.settledBy().equals(LocalCallFacts.SETTLED_BY) ->
+          "model.decided";
       case RunEvent.CallSettled it ->
           (it.settledBy().equals("child")
                   ? "run."

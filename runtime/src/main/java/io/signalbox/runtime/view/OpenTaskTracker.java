@@ -26,6 +26,9 @@ final class OpenTaskTracker {
     switch (event) {
       case RunEvent.TaskStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
       case RunEvent.ToolRequested it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+      case RunEvent.ToolRefused it when it.local().isPresent() -> open.remove(it.id());
+      case RunEvent.CallJudged it when it.local().isPresent() && it.verdict().equals("allowed") ->
+          open.remove(it.id());
       case RunEvent.JobAsked it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
       case RunEvent.WaitStarted it -> hold(it.id(), "timer", it.task(), Optional.empty());
       case RunEvent.RetryScheduled it -> hold(it.id(), "timer", it.task(), Optional.empty());

@@ -80,6 +80,11 @@ final class RunSpan {
         .orElse(this);
   }
 
+  /** Returns the span under which a job's calls belong, given the span of its run. */
+  RunSpan newestJob() {
+    return children.isEmpty() ? this : children.getLast().newestCall();
+  }
+
   boolean isCall() {
     return kind.equals("tool") || kind.equals("model");
   }

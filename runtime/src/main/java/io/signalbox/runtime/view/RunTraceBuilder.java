@@ -7,6 +7,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -124,6 +125,13 @@ final class RunTraceBuilder {
           executionSpan(it.id()).attributes().put("processed", it.index() + 1);
       case RunEvent.EventEmitted it ->
           executionSpan(it.id()).attributes().put("event", it.event().id());
+      case RunEvent.ToolRequested it when it.local().isPresent() ->
+          localSpan(it.id(), it.tool(), it.task(), it.rule(), it.local().get(), at).status("held");
+      case RunEvent.ToolRefused it when it.local().isPresent() ->
+          localSpan(it.id(), it.tool(), it.task(), it.rule(), it.local().get(), at)
+              .end(at, "refused");
+      case RunEvent.CallJudged it when it.local().isPresent() -> onLocalCallJudged(it, at);
+      case RunEvent.CallSettled it when it.settledBy().equals(LocalCallFacts.SETTLED_BY) -> {}
       case RunEvent.ToolRequested it ->
           openToolSpan(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
       case RunEvent.JobAsked it -> {
@@ -202,6 +210,35 @@ final class RunTraceBuilder {
           RunEvent.ApprovalReleased _,
           RunEvent.ApprovalDecided _ -> {}
     }
+  }
+
+  /** A call that was allowed or a result that was reported has no duration that the run knows. */
+  private void onLocalCallJudged(RunEvent.CallJudged it, Instant at) {
+    RunSpan span =
+        localSpan(it.id(), it.tool(), it.task(), it.rule(), it.local().orElseThrow(), at);
+    if (!it.notes().isEmpty()) {
+      span.attributes().set("notes", Json.tree(it.notes()));
+    }
+    if (!it.verdict().equals("held")) {
+      span.end(at, it.verdict());
+    }
+  }
+
+  /** The span is beside that of its model call, because a held call outlives the model's answer. */
+  private RunSpan localSpan(
+      long id, String tool, String task, String rule, LocalCallFacts facts, Instant at) {
+    if (!executions.containsKey(id)) {
+      RunSpan modelCall = executionSpan(facts.modelCall());
+      open(
+          id,
+          modelCall.isCall() ? root.newestJob() : modelCall,
+          new RunSpan(id(id), "tool", tool, task, at));
+    }
+    RunSpan span = executionSpan(id);
+    span.attributes().put("local", true).put("reportedBy", "client");
+    span.attributes().put("callId", facts.callId()).put("rule", rule);
+    facts.isError().ifPresent(it -> span.attributes().put("isError", it));
+    return span;
   }
 
   private void openToolSpan(

@@ -14,6 +14,9 @@ final class HeldResultVisibility {
   /** Returns the approval as the reader may see it. */
   static JsonNode toJson(ApprovalView approval, Principal reader) {
     ObjectNode json = (ObjectNode) Json.tree(approval);
+    if (approval.concernsLocalCall()) {
+      json.put(ApprovalView.LOCAL_FIELD, true);
+    }
     // Only the approvals that guardrails request name a call and have no terms.
     boolean isGuardrailHold = approval.tool().isPresent() && approval.terms().isEmpty();
     return !isGuardrailHold || approval.status().equals("approved") || isApprover(approval, reader)

@@ -49,7 +49,7 @@ public final class StandingGrantRoutes {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     NamedResourceHandler.validateCommonFields(fields, id);
     fields.ignore("id", "grantedBy", "ownToo", "notice");
-    String tool = fields.requiredText("tool");
+    String tool = parseTool(fields);
     Optional<String> agent =
         fields.matching("agent", Pattern.compile("[A-Za-z0-9._-]{1,128}"), ResourceNames.RULE);
     fields.requiredText("until");
@@ -82,20 +82,34 @@ public final class StandingGrantRoutes {
             call.caller().id(),
             call.caller().localAdmin(),
             toolDigest);
+    ObjectNode body = (ObjectNode) Json.tree(grant);
+    if (tool.startsWith(StandingGrant.LOCAL_PREFIX)) {
+      body.put("localTool", tool.substring(StandingGrant.LOCAL_PREFIX.length()));
+    }
     return modules
         .catalog()
         .ask(
             CatalogReply.Saved.class,
-            replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, Json.tree(grant), replyTo))
+            replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, body, replyTo))
         .thenApply(this::storedResponse);
+  }
+
+  /** A grant that was read back has both fields, so it can be put again. */
+  private static String parseTool(JsonFieldReader fields) {
+    Optional<String> local = fields.text("localTool").map(StandingGrant.LOCAL_PREFIX::concat);
+    if (local.isPresent()
+        && fields.text("tool").filter(it -> !it.equals(local.get())).isPresent()) {
+      fields.addError("localTool", "cannot be combined with tool");
+    }
+    return local.orElseGet(() -> fields.requiredText("tool"));
   }
 
   private ApiResponse storedResponse(CatalogReply.Saved saved) {
     ObjectNode body = NamedResourceHandler.toJson(saved.resource());
-    if (!body.has("toolDigest")) {
+    if (!body.has("toolDigest") && !body.has("localTool")) {
       body.put(
           "notice",
-          "No tool named %s is declared, so the grant covers any tool that gets this name. Put the grant again after you declare the tool."
+          "No tool named %s is declared, so the grant covers any tool that gets this name, and until then a local tool of this name. Put the grant again after you declare the tool."
               .formatted(body.path("tool").asText()));
     }
     return saved.created()

@@ -76,6 +76,7 @@ public final class FreezeRoutes {
   private CompletionStage<ObjectNode> addNotice(ApiCall call, Freeze freeze, ObjectNode json) {
     String missing =
         freeze.what().equals(Freeze.NAMESPACE) ? "workflow in the namespace" : freeze.what();
+    String local = freeze.what().equals(Freeze.TOOL) ? ", and to local tools of that name" : "";
     return targetExists(call, freeze)
         .exceptionally(failure -> ProblemMapper.toProblem(failure).status() != 404)
         .thenApply(
@@ -84,8 +85,8 @@ public final class FreezeRoutes {
                     ? json
                     : json.put(
                         "notice",
-                        "There is no %s '%s'. The freeze applies if one is created. If the name is misspelled, lift this freeze and create another."
-                            .formatted(missing, freeze.target())));
+                        "There is no %s '%s'. The freeze applies if one is created%s. If the name is misspelled, lift this freeze and create another."
+                            .formatted(missing, freeze.target(), local)));
   }
 
   private CompletionStage<Boolean> targetExists(ApiCall call, Freeze freeze) {

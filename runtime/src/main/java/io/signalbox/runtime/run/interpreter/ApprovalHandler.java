@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -106,6 +107,10 @@ public final class ApprovalHandler {
     if (approval.status().equals("open")) {
       return;
     }
+    if (LocalCallHolds.isHold(execution)) {
+      context.localCalls.onDecided(execution, approval);
+      return;
+    }
     if (approval.tool().isPresent()) {
       continueHeldCall(execution, approval);
       return;
@@ -156,7 +161,7 @@ public final class ApprovalHandler {
     }
   }
 
-  private static String rejectionReason(ApprovalView approval) {
+  static String rejectionReason(ApprovalView approval) {
     return approval.decisions().isEmpty()
         ? "the approval " + approval.id() + " is " + approval.status()
         : approval.decisions().getLast().by()

@@ -14,6 +14,7 @@ import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -156,6 +157,9 @@ final class ApprovalVoteHandler {
               "The arguments cannot be changed with this decision.",
               "/arguments",
               "only the approval of a tool call can change its arguments"));
+    }
+    if (LocalCallHolds.isHold(open.execution())) {
+      return context.localCalls.checkEdit(open.execution(), vote.arguments().get());
     }
     String name = open.approval().tool().get();
     ToolDefinition tool = context.rules.tool(name).orElse(null);

@@ -19,6 +19,7 @@ import io.signalbox.runtime.delegation.FederatedCallResolver;
 import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -472,12 +473,17 @@ final class CallHandler {
     if (!execution.children().isEmpty()) {
       context.unanswered.onAgentAnswered(execution);
     }
+    Outcome decided =
+        CallEventApplier.currentCall(context.state(), execution.id())
+            .filter(call -> call.kind() == CallKind.MODEL)
+            .map(call -> context.localCalls.onReply(execution, call.arguments(), outcome))
+            .orElse(outcome);
     context.record(
         new RunEvent.CallSettled(
             execution.id(),
             execution.task(),
             key,
-            outcome,
+            decided,
             execution.work() instanceof TaskState.Calling work
                     && work.kind() == CallKind.MODEL
                     && settledBy.equals("answer")

@@ -56,6 +56,7 @@ public final class DecisionContext {
   final LeafTaskHandler leaves = new LeafTaskHandler(this);
   final CallHandler calls = new CallHandler(this);
   final JobHandler jobs = new JobHandler(this);
+  final LocalCallHandler localCalls = new LocalCallHandler(this);
   final AgentMessageHandler messages = new AgentMessageHandler(this);
   final OpenMessageHandler unanswered = new OpenMessageHandler(this);
   final HeldCallHandler heldCalls = new HeldCallHandler(this);

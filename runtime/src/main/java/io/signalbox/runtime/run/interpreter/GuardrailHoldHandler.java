@@ -111,6 +111,11 @@ public final class GuardrailHoldHandler {
     JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
     if (held.has("result")) {
       Outcome outcome = new Outcome.Succeeded(held.get("result"), usage(held.path("usage")));
+      if (held.path("kind").asText().equals(CallKind.MODEL.name())) {
+        outcome =
+            context.localCalls.onReply(
+                execution, approval.arguments().orElseGet(Json::object), outcome);
+      }
       context.record(
           new RunEvent.CallSettled(
               execution.id(),

@@ -162,6 +162,7 @@ public final class JobHandler {
         JobRequestFacts.matched(sender.connection(), List.of(), position.shown());
     if (recorded.isPresent()) {
       recall(input, job, recorded.get(), facts);
+      context.localCalls.onRecalled(context.state().get(recorded.get().id()));
       return answer(job, new JobAnswer(recorded.get().id(), true, Optional.empty()));
     }
     if (job.children().size() >= MAX_CALLS) {

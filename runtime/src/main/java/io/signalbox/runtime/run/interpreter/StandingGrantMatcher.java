@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
@@ -11,6 +12,7 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -30,8 +32,22 @@ final class StandingGrantMatcher {
       String agent,
       ToolDefinition tool,
       JsonNode arguments) {
-    return matching(context, requester, agent, tool, arguments)
+    return matching(context, requester, agent, it -> it.tool().equals(tool.name()), arguments)
         .filter(it -> !isOutdated(it, tool))
+        .findFirst();
+  }
+
+  /**
+   * Returns the grant that covers a local call, if any. A grant that names it in {@code tool}
+   * counts only while no gateway tool has or had that name.
+   */
+  static Optional<StandingGrant> findLocal(DecisionContext context, LocalToolCall call) {
+    boolean isUndeclared = context.rules.tool(call.name()).isEmpty();
+    Predicate<StandingGrant> namesTool =
+        it ->
+            it.tool().equalsIgnoreCase(StandingGrant.LOCAL_PREFIX + call.name())
+                || (isUndeclared && it.toolDigest().isEmpty() && it.tool().equals(call.name()));
+    return matching(context, context.approvals.requester(), "", namesTool, call.arguments())
         .findFirst();
   }
 
@@ -42,7 +58,7 @@ final class StandingGrantMatcher {
       String agent,
       ToolDefinition tool,
       JsonNode arguments) {
-    return matching(context, requester, agent, tool, arguments)
+    return matching(context, requester, agent, it -> it.tool().equals(tool.name()), arguments)
         .filter(it -> isOutdated(it, tool))
         .map(StandingGrant::id)
         .toList();
@@ -56,10 +72,10 @@ final class StandingGrantMatcher {
       DecisionContext context,
       String requester,
       String agent,
-      ToolDefinition tool,
+      Predicate<StandingGrant> namesTool,
       JsonNode arguments) {
     return context.rules.grants().values().stream()
-        .filter(it -> it.tool().equals(tool.name()))
+        .filter(namesTool)
         .filter(it -> it.until().isAfter(context.now))
         .filter(it -> it.agent().map(agent::equals).orElse(true))
         .filter(it -> it.ownToo() || !it.grantedBy().equals(requester))

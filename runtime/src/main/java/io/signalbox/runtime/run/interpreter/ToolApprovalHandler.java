@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -65,16 +66,22 @@ final class ToolApprovalHandler {
     }
     List<PolicyCheckResult.RequireApproval> sameApprovers =
         held.approvals().stream().filter(it -> it.approvers().equals(first.approvers())).toList();
-    requestApproval(execution, tool, arguments, agent, sameApprovers, granted);
+    ObjectNode details = Json.object();
+    StandingGrantMatcher.findOutdated(
+            context, context.approvals.requester(), agent, tool, arguments)
+        .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
+    requestApproval(execution, tool, arguments, agent, sameApprovers, granted, details);
   }
 
-  private void requestApproval(
+  /** Requests one approval for these rules, and shows the further details with it. */
+  void requestApproval(
       TaskExecution execution,
       ToolDefinition tool,
       JsonNode arguments,
       String agent,
       List<PolicyCheckResult.RequireApproval> approvals,
-      Set<String> granted) {
+      Set<String> granted,
+      ObjectNode furtherDetails) {
     ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
     context.record(
         new RunEvent.ApprovalRequested(
@@ -82,7 +89,7 @@ final class ToolApprovalHandler {
             execution.task(),
             context.approvals.approvalId(execution),
             "Call " + tool.name(),
-            details(tool, arguments, agent, approvals),
+            details(tool, agent, approvals).setAll(furtherDetails),
             Optional.of(tool.name()),
             Optional.of(arguments),
             Optional.of(JsonHashes.of(arguments)),
@@ -125,17 +132,11 @@ final class ToolApprovalHandler {
     return reasons;
   }
 
-  private JsonNode details(
-      ToolDefinition tool,
-      JsonNode arguments,
-      String agent,
-      List<PolicyCheckResult.RequireApproval> approvals) {
+  private static ObjectNode details(
+      ToolDefinition tool, String agent, List<PolicyCheckResult.RequireApproval> approvals) {
     var details = Json.object().put("description", tool.description());
     details.set("reasons", PolicyDecision.reasons(approvals));
     ApprovedTools.recordIn(details, tool);
-    StandingGrantMatcher.findOutdated(
-            context, context.approvals.requester(), agent, tool, arguments)
-        .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
     return agent.isEmpty() ? details : details.put("agent", agent);
   }
 }

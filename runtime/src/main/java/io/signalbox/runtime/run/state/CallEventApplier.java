@@ -134,7 +134,8 @@ public final class CallEventApplier {
         .or(() -> AgentCallHistory.findOpen(state, key).map(UnsettledCall::call));
   }
 
-  static Optional<TaskState.Calling> currentCall(RunState state, long id) {
+  /** Returns the call that a task execution has sent or holds. */
+  public static Optional<TaskState.Calling> currentCall(RunState state, long id) {
     TaskExecution execution = state.live().get(id);
     if (execution == null) {
       return Optional.empty();

@@ -84,7 +84,9 @@ public final class JobEventApplier {
   }
 
   /** Notes that a job's call waits for a person. Other calls are unchanged. */
-  static RunState approvalAsked(RunState state, long id) {
+  static RunState approvalAsked(RunState state, long asking) {
+    TaskExecution execution = state.get(asking);
+    long id = LocalCallHolds.isHold(execution) ? execution.parent() : asking;
     return delivery(state.get(id)).flatMap(JobCallRequests::tracking).isPresent()
         ? update(state, id, it -> it.track(JobCallRequests.Tracking::withApprovalAsked))
         : state;
@@ -151,6 +153,16 @@ public final class JobEventApplier {
           view.waitingFor().stream().findFirst());
     }
     TaskExecution execution = state.live().get(call);
+    List<TaskExecution> holds =
+        execution == null ? List.of() : LocalCallHolds.below(state, execution);
+    if (!holds.isEmpty()) {
+      return new RunReply.IsCall(
+          call,
+          recalled,
+          "",
+          Optional.empty(),
+          holds.stream().flatMap(RunViews::waitsOf).findFirst());
+    }
     Optional<Outcome> outcome =
         execution == null
             ? Optional.of(

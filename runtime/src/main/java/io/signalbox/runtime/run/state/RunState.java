@@ -155,7 +155,8 @@ public record RunState(
                       requested.tool(),
                       requested.arguments()),
                   new TaskState.Fresh()));
-      case RunEvent.CallJudged _ -> this;
+      case RunEvent.CallJudged judged -> LocalCallHolds.judged(this, judged);
+      case RunEvent.ToolRefused refused when refused.local().isPresent() -> without(refused.id());
       case RunEvent.ToolRefused refused ->
           add(
               newToolCall(

@@ -30,7 +30,9 @@ public final class RunViews {
       case RunPhase.Deleted deleted -> deleted.was();
       case RunPhase.Erased erased -> erased.was();
       case RunPhase.Running _ ->
-          state.index().hasActiveWork() ? RunStatus.RUNNING : RunStatus.WAITING;
+          state.index().hasActiveWork() && !LocalCallHolds.waitsForPeople(state)
+              ? RunStatus.RUNNING
+              : RunStatus.WAITING;
     };
   }
 
@@ -157,12 +159,14 @@ public final class RunViews {
               execution.deadline(),
               ListenEventApplier.describe(work));
       case TaskState.Approving work when work.approval().status().equals("open") ->
-          waitingFor(
-              "approval",
-              execution,
-              Optional.of(work.approval().id()),
-              work.approval().expires(),
-              work.approval().title());
+          Stream.of(
+              new WaitingFor(
+                  "approval",
+                  execution.task(),
+                  Optional.of(work.approval().id()),
+                  work.approval().expires(),
+                  work.approval().title(),
+                  LocalCallHolds.isHold(execution)));
       case TaskState.Held work ->
           waitingFor(
               RunEvent.CallHeld.kind(work.rule(), work.until()),

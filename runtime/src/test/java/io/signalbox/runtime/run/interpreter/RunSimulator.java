@@ -74,6 +74,7 @@ public final class RunSimulator {
   public RunState state = RunState.UNSTARTED;
   private RunState erased = RunState.UNSTARTED;
   private int erasedBatches;
+  private long rulesVersion = 1;
   Optional<Refusal> refusal = Optional.empty();
 
   private RunSimulator(WorkflowDefinition definition) {
@@ -196,6 +197,7 @@ public final class RunSimulator {
 
   /** Under these policies. */
   RunSimulator policies(Policy... all) {
+    rulesVersion++;
     authority =
         new AccessRules(
             TenantRoles.BUILT_IN,
@@ -250,7 +252,15 @@ public final class RunSimulator {
 
   private TenantRules rules() {
     return new TenantRules(
-        1, tools, agents, grants, TaintPolicy.DEFAULTS, limits, authority, guardrails, Map.of());
+        rulesVersion,
+        tools,
+        agents,
+        grants,
+        TaintPolicy.DEFAULTS,
+        limits,
+        authority,
+        guardrails,
+        Map.of());
   }
 
   JsonNode source() {

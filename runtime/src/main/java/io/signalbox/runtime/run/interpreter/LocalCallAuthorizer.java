@@ -1,0 +1,245 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.local.LocalCallDecision;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.policy.LocalTarget;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides single local calls of one model call by the policies, the freezes and the standing
+ * grants, and journals each decision.
+ */
+final class LocalCallAuthorizer {
+
+  /** The rule of a held call in its reply's decisions. A reader that does not wait must deny it. */
+  static final String PENDING_RULE = "approval-pending";
+
+  private static final String GATEWAY_RULE = "gateway-tool";
+  private static final String POLICY_PREFIX = "policy:";
+
+  /** A client does not wait for ever, so its approvals must not stay open for ever. */
+  private static final Duration EXPIRY = Duration.ofHours(24);
+
+  private final DecisionContext context;
+  private final TaskExecution modelCall;
+  private final LocalCallRecorder recorder;
+
+  LocalCallAuthorizer(LocalCallRecorder recorder) {
+    this.context = recorder.context();
+    this.modelCall = recorder.modelCall();
+    this.recorder = recorder;
+  }
+
+  /**
+   * A call to decide.
+   *
+   * @param index its position in the reply
+   * @param granted the rules whose approval it has
+   * @param edited whether an approver changed its arguments
+   */
+  record Candidate(int index, LocalToolCall call, Set<String> granted, boolean edited) {}
+
+  /**
+   * Decides a call, and holds it if it needs a person.
+   *
+   * @param hold the call's task execution, if it has been held
+   * @param mayHold false if the client cannot wait for a person
+   */
+  LocalReply.Entry decide(Candidate candidate, Optional<Long> hold, boolean mayHold) {
+    LocalToolCall call = candidate.call();
+    if (hold.isEmpty() && isDecidedElsewhere(call)) {
+      return allow(candidate, GATEWAY_RULE);
+    }
+    long id = hold.orElseGet(context::nextSeq);
+    PolicyDecision decision = evaluate(call, candidate.granted());
+    Optional<Freeze> freeze = findFreeze(call);
+    if (freeze.isPresent() && !(decision instanceof PolicyDecision.Refused)) {
+      // A freeze ends, so the call is kept and decided again if its reply is recalled.
+      LocalCallDecision denial = refuse(candidate, id, refusal(freeze.get(), decision)).decision();
+      return new LocalReply.Entry(
+          denial, Optional.of(call), candidate.granted(), candidate.edited());
+    }
+    return switch (decision) {
+      case PolicyDecision.Refused refusal -> refuse(candidate, id, refusal);
+      case PolicyDecision.Allowed allowed -> {
+        recorder.allowed(id, call, allowed);
+        yield allow(candidate, allowed.rule());
+      }
+      case PolicyDecision.Held held -> {
+        Optional<Candidate> covered = useGrant(candidate, held);
+        if (covered.isPresent()) {
+          yield decide(covered.get(), hold, mayHold);
+        }
+        if (!mayHold) {
+          String reason = "the call needs an approval, for which this request cannot wait";
+          yield refuse(
+              candidate, id, new PolicyDecision.Refused(held.rule(), reason, held.notes()));
+        }
+        if (hold.isEmpty()) {
+          recorder.held(id, candidate.index(), call, held);
+        }
+        yield requestApproval(context.state().get(id), candidate, held);
+      }
+    };
+  }
+
+  /** Decides a call beyond the limit of a reply. It has no event, and no person is asked. */
+  LocalReply.Entry decideSurplus(LocalToolCall call, int limit) {
+    PolicyDecision decision =
+        evaluate(call.withDefect("its reply has more than " + limit + " tool calls"), Set.of());
+    Optional<Freeze> freeze = findFreeze(call);
+    LocalCallDecision result =
+        switch (freeze.<PolicyDecision>map(it -> refusal(it, decision)).orElse(decision)) {
+          case PolicyDecision.Allowed it -> LocalCallDecision.allow(call.id(), it.rule());
+          case PolicyDecision.Refused it ->
+              LocalCallDecision.deny(call.id(), it.rule(), it.reason());
+          case PolicyDecision.Held it ->
+              LocalCallDecision.deny(call.id(), it.rule(), "its reply has too many tool calls");
+        };
+    return new LocalReply.Entry(
+        result,
+        Optional.of(call.withTaint(Optional.empty())).filter(_ -> result.allowed()),
+        Set.of(),
+        false);
+  }
+
+  /** Returns whether the decision on a call that was allowed or frozen may be another one now. */
+  boolean isOutdated(LocalReply.Entry entry, long version) {
+    LocalToolCall call = entry.call().orElseThrow();
+    if (isDecidedElsewhere(call)) {
+      return !entry.decision().allowed();
+    }
+    boolean isFrozen = findFreeze(call).isPresent();
+    if (!entry.decision().allowed()) {
+      return !isFrozen;
+    }
+    return isFrozen
+        || (version != context.rules.version()
+            && !(evaluate(call, entry.granted()) instanceof PolicyDecision.Allowed));
+  }
+
+  /** Denies a call for good. */
+  LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
+    recorder.refused(id, candidate.index(), candidate.call(), refusal);
+    return new LocalReply.Entry(
+        LocalCallDecision.deny(candidate.call().id(), refusal.rule(), refusal.reason()),
+        Optional.empty(),
+        Set.of(),
+        false);
+  }
+
+  /** Returns the policy engine's decision, without recording it. */
+  PolicyDecision evaluate(LocalToolCall call, Set<String> granted) {
+    return PolicyEngine.decide(
+        context
+            .policy
+            .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
+            .withCaller(RunCallers.of(context, modelCall))
+            .asLocal(target(call)));
+  }
+
+  private LocalTarget target(LocalToolCall call) {
+    return LocalTarget.of(call, context.rules, modelCall.asked().isPresent());
+  }
+
+  private boolean isDecidedElsewhere(LocalToolCall call) {
+    return target(call).isDecidedElsewhere(context.rules.accessRules().policies());
+  }
+
+  private Optional<Freeze> findFreeze(LocalToolCall call) {
+    return FreezeRules.findFreeze(context.rules, context.state().startInfo())
+        .or(
+            () ->
+                context.rules.limits().freezes().stream()
+                    .filter(it -> it.what().equals(Freeze.TOOL))
+                    .filter(it -> it.target().equalsIgnoreCase(call.name().strip()))
+                    .findFirst());
+  }
+
+  private static PolicyDecision.Refused refusal(Freeze freeze, PolicyDecision decision) {
+    return new PolicyDecision.Refused(
+        freeze.rule(), freeze.scope() + " is frozen: " + freeze.reason(), decision.notes());
+  }
+
+  private static LocalReply.Entry allow(Candidate candidate, String rule) {
+    LocalToolCall call = candidate.call();
+    Optional<JsonNode> edited = Optional.of(call.arguments()).filter(_ -> candidate.edited());
+    return new LocalReply.Entry(
+        new LocalCallDecision(call.id(), true, rule, "", edited),
+        Optional.of(call.withTaint(Optional.empty())),
+        candidate.granted(),
+        candidate.edited());
+  }
+
+  /** A local tool has no approvers of its own, so a grant answers the policy rules that ask. */
+  private Optional<Candidate> useGrant(Candidate candidate, PolicyDecision.Held held) {
+    if (!held.rule().startsWith(POLICY_PREFIX)) {
+      return Optional.empty();
+    }
+    LocalToolCall call = candidate.call();
+    Optional<StandingGrant> grant = StandingGrantMatcher.findLocal(context, call);
+    if (grant.isEmpty()) {
+      return Optional.empty();
+    }
+    StandingGrantMatcher.recordUse(
+        context, modelCall, grant.get(), held.tool(), call.arguments(), held.rule());
+    Set<String> granted = new TreeSet<>(candidate.granted());
+    granted.add(held.rule());
+    return Optional.of(new Candidate(candidate.index(), call, granted, candidate.edited()));
+  }
+
+  /** Rules with the same approvers and terms share one approval, and the others follow it. */
+  private LocalReply.Entry requestApproval(
+      TaskExecution hold, Candidate candidate, PolicyDecision.Held held) {
+    LocalToolCall call = candidate.call();
+    PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
+    ApprovalPolicy terms = terms(first);
+    ObjectNode details =
+        Json.object()
+            .put(ApprovalView.LOCAL_FIELD, true)
+            .put("callId", LocalCallRecorder.printable(call.id()));
+    call.workingDirectory().ifPresent(it -> details.put("workingDirectory", it));
+    context.toolApprovals.requestApproval(
+        hold,
+        LocalTarget.definition(LocalCallRecorder.printable(call.name()))
+            .withApproval(Optional.of(terms)),
+        call.arguments(),
+        "",
+        held.approvals().stream()
+            .filter(it -> it.approvers().equals(first.approvers()) && terms(it).equals(terms))
+            .toList(),
+        candidate.granted(),
+        details);
+    return new LocalReply.Entry(
+        LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
+        Optional.of(call),
+        candidate.granted(),
+        candidate.edited());
+  }
+
+  private ApprovalPolicy terms(PolicyCheckResult.RequireApproval ask) {
+    return context
+        .rules
+        .accessRules()
+        .policies()
+        .findRule(ask.rule())
+        .flatMap(Policy.Rule::approval)
+        .orElse(ApprovalPolicy.PLAIN)
+        .expiringByDefault(EXPIRY);
+  }
+}

@@ -1,0 +1,183 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static io.signalbox.protocol.policy.Policy.Effect.ASK;
+import static io.signalbox.protocol.policy.Policy.Effect.DENY;
+import static io.signalbox.runtime.run.interpreter.LocalCallScenario.APPROVER;
+import static io.signalbox.runtime.run.interpreter.LocalCallScenario.bash;
+import static io.signalbox.runtime.run.interpreter.LocalCallScenario.rule;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.local.LocalCallDecision;
+import io.signalbox.protocol.local.LocalCallReport;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Local tool calls that wait for a person. */
+class LocalCallApprovalsTest {
+  private static final Policy.Rule ASK_BASH = rule("ask", ASK, "Bash", "");
+  private static final Policy.Rule DENY_X = rule("x", DENY, "Bash", "arguments.command == 'x'");
+  private static final LocalToolCall READ = LocalToolCall.of("r", "Read", Json.object());
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplyIsWithheldUntilAllItsCallsAreDecidedHoweverLate(boolean inJob) {
+    LocalCallScenario it =
+        new LocalCallScenario(inJob).enforce(ASK_BASH).reply(bash("a"), READ, bash("b"));
+    assertThat(it.approvals()).hasSize(2).doesNotHaveDuplicates();
+    assertThat(it.run.status()).isEqualTo(RunStatus.WAITING);
+    assertThat(it.status().waitsFor().orElseThrow().local()).isTrue();
+    it.run.pass(Duration.ofHours(10)).crash();
+    assertThat(it.decide(1, "reject").status().outcome()).isEmpty();
+    it.run.pass(Duration.ofHours(10)).crash();
+    assertThat(it.decide(0, "approve").verdicts())
+        .containsExactly("allowed", "allowed", "policy:p/ask");
+    assertThat(it.decisions()).map(LocalCallDecision::approved).containsExactly(true, false, false);
+    assertThat(it.run.sent()).hasSize(1);
+    assertThat(it.run.state.usage()).isEqualTo(new Usage(1, 10, 5, 7));
+    assertThat(it.run.pass(Duration.ofHours(2)).status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void theRequesterCannotApproveAndAnUnansweredApprovalExpires() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("a"));
+    assertThat(it.run.decide(it.approvals().getFirst(), "approve", "user:ada").refusal)
+        .containsInstanceOf(Refusal.NotAllowed.class);
+    it.run.pass(Duration.ofHours(24));
+    assertThat(it.verdicts()).containsExactly("policy:p/ask");
+    assertThat(it.decisions().getFirst().reason()).endsWith("is expired");
+  }
+
+  @Test
+  void rulesWithOtherTermsAreAskedOneAfterTheOther() {
+    ApprovalPolicy terms =
+        new ApprovalPolicy(
+            1, false, false, true, Optional.of(Duration.ofMinutes(5)), List.of(), List.of("ops"));
+    Policy.Rule notifying =
+        new Policy.Rule(
+            "tell",
+            ASK,
+            List.of(),
+            Optional.empty(),
+            ASK_BASH.approvers(),
+            Optional.empty(),
+            List.of("Bash"),
+            Optional.of(terms));
+    LocalCallScenario it =
+        new LocalCallScenario(false).enforce(ASK_BASH, notifying).reply(bash("a"));
+    assertThat(it.decide(0, "approve").status().outcome()).isEmpty();
+    RunEvent.ApprovalRequested second = it.run.facts(RunEvent.ApprovalRequested.class).getLast();
+    assertThat(second.channels()).containsExactly("ops");
+    assertThat(second.expires()).contains(it.run.now.plusSeconds(300));
+    assertThat(it.decide(1, "approve").verdicts()).containsExactly("allowed");
+  }
+
+  @Test
+  void editedArgumentsMustPassThePoliciesAndAreKeptForARecall() {
+    LocalCallScenario it = new LocalCallScenario(true).enforce(ASK_BASH, DENY_X).reply(bash("a"));
+    assertThat(edit(it, "{\"command\":\"x\"}")).containsInstanceOf(Refusal.NotAllowed.class);
+    assertThat(edit(it, "[]")).containsInstanceOf(Refusal.Invalid.class);
+    assertThat(edit(it, "{\"command\":\"b\"}")).isEmpty();
+    it.enforce(ASK_BASH).freeze(Freeze.TOOL, "Bash").ask().thaw().ask();
+    assertThat(it.decisions().getFirst().editedArguments()).contains(bash("b").arguments());
+    assertThat(it.approvals()).hasSize(1);
+  }
+
+  @Test
+  void theTextOfAFreeFormCallCanOnlyBeReplacedByText() {
+    LocalCallScenario it =
+        new LocalCallScenario(false)
+            .enforce(ASK_BASH)
+            .reply(LocalToolCall.freeForm("1", "Bash", "a"));
+    assertThat(edit(it, "{\"command\":\"b\"}")).containsInstanceOf(Refusal.Invalid.class);
+    assertThat(edit(it, "{\"input\":\"b\"}")).isEmpty();
+  }
+
+  private static Optional<Refusal> edit(LocalCallScenario it, String arguments) {
+    String approval = it.approvals().getFirst();
+    return it.run.edit(approval, Optional.of(arguments), Optional.empty(), APPROVER, "any").refusal;
+  }
+
+  @Test
+  void rulesAndFreezesThatBeginDuringTheWaitApplyToEveryCallOfTheReply() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("x"), READ);
+    it.enforce(ASK_BASH, DENY_X).freeze(Freeze.TOOL, "Read").decide(0, "approve");
+    assertThat(it.verdicts()).containsExactly("policy:p/x", "freeze:f1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anApprovalDuringAFreezeOfEverythingTakesEffectWhenItIsLifted(boolean inJob) {
+    LocalCallScenario it = new LocalCallScenario(inJob).enforce(ASK_BASH).reply(bash("a"));
+    assertThat(it.freeze(Freeze.EVERYTHING, "").decide(0, "approve").status().outcome()).isEmpty();
+    it.thaw().run.pass(Duration.ofSeconds(1));
+    assertThat(it.verdicts()).containsExactly("allowed");
+  }
+
+  @Test
+  void aRepeatedRequestInAJobJoinsTheApprovalAndANewRuleAsksAtARecall() {
+    LocalCallScenario it = new LocalCallScenario(true).reply(bash("a")).enforce(ASK_BASH);
+    assertThat(it.ask().ask().status().outcome()).isEmpty();
+    assertThat(it.decide(0, "approve").ask().verdicts()).containsExactly("allowed");
+    assertThat(it.approvals()).hasSize(1);
+    assertThat(it.run.sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local:Bash", "Bash"})
+  void aStandingGrantAnswersAnAskButNoDenial(String tool) {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH, DENY_X);
+    it.run.grant(grant(tool));
+    it.reply(bash("a"), bash("x"), bash("b")).decide(0, "reject");
+    assertThat(it.verdicts()).containsExactly("allowed", "policy:p/x", "policy:p/ask");
+    assertThat(it.run.facts(RunEvent.GrantUsed.class)).hasSize(1);
+  }
+
+  @Test
+  void aGrantForAGatewayToolDoesNotCoverALocalToolOfTheSameName() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH);
+    it.run.tool("Bash", OnUnknownOutcome.ASK).grant(grant("Bash"));
+    assertThat(it.reply(bash("a")).approvals()).hasSize(1);
+  }
+
+  private static StandingGrant grant(String tool) {
+    return new StandingGrant(
+        "g",
+        tool,
+        Optional.empty(),
+        Map.of("command", RunSimulator.json("{\"enum\":[\"a\",\"x\"]}")),
+        Instant.MAX,
+        Optional.empty(),
+        APPROVER,
+        false,
+        Optional.empty());
+  }
+
+  @Test
+  void theCallsOfAReplyThatAGuardrailHeldAreDecidedWhenItIsReleased() {
+    GuardrailReport held =
+        new GuardrailReport(GuardrailReport.Verdict.HELD, List.of(), List.of(APPROVER), 0);
+    LocalCallScenario it =
+        new LocalCallScenario(true)
+            .enforce(DENY_X)
+            .reply(new LocalCallReport(List.of(bash("x")), List.of(), true), Optional.of(held));
+    assertThat(it.decide(0, "approve").verdicts()).containsExactly("policy:p/x");
+  }
+}
