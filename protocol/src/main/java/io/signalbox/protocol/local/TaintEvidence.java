@@ -1,8 +1,10 @@
 package io.signalbox.protocol.local;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.policy.PlanReport;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param outbound whether the call has an effect or discloses data
  * @param untrusted the sources of the untrusted content that the agent has read
  * @param sensitive the sources of the sensitive content that the agent has read
+ * @param plans how the call compares with the plans that apply to it
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record TaintEvidence(
@@ -24,7 +27,8 @@ public record TaintEvidence(
     boolean outbound,
     List<Finding> steered,
     List<String> untrusted,
-    List<String> sensitive) {
+    List<String> sensitive,
+    List<PlanReport> plans) {
 
   /** The field that holds the evidence in a tool call of a job's journalled reply. */
   public static final String FIELD = "taint";
@@ -33,19 +37,38 @@ public record TaintEvidence(
   public static final TaintEvidence UNKNOWN =
       new TaintEvidence(false, Optional.empty(), true, List.of(), List.of(), List.of());
 
+  @JsonCreator
   public TaintEvidence(
       boolean known,
       Optional<String> gatewayTool,
       boolean outbound,
       @Nullable List<Finding> steered,
       @Nullable List<String> untrusted,
-      @Nullable List<String> sensitive) {
+      @Nullable List<String> sensitive,
+      @Nullable List<PlanReport> plans) {
     this.known = known;
     this.gatewayTool = gatewayTool;
     this.outbound = outbound;
     this.steered = steered == null ? List.of() : List.copyOf(steered);
     this.untrusted = untrusted == null ? List.of() : List.copyOf(untrusted);
     this.sensitive = sensitive == null ? List.of() : List.copyOf(sensitive);
+    this.plans = plans == null ? List.of() : List.copyOf(plans);
+  }
+
+  /** Creates the evidence for a call to which no plan applies. */
+  public TaintEvidence(
+      boolean known,
+      Optional<String> gatewayTool,
+      boolean outbound,
+      List<Finding> steered,
+      List<String> untrusted,
+      List<String> sensitive) {
+    this(known, gatewayTool, outbound, steered, untrusted, sensitive, List.of());
+  }
+
+  /** Returns a copy with the comparisons that have contributed to the findings. */
+  public TaintEvidence withPlans(List<PlanReport> reports) {
+    return new TaintEvidence(known, gatewayTool, outbound, steered, untrusted, sensitive, reports);
   }
 
   /**
@@ -74,6 +97,13 @@ public record TaintEvidence(
         steered.stream()
             .map(it -> new Finding(it.argument(), it.sources(), it.why(), Optional.empty()))
             .toList();
-    return new TaintEvidence(known, gatewayTool, outbound, findings, untrusted, sensitive);
+    return new TaintEvidence(
+        known,
+        gatewayTool,
+        outbound,
+        findings,
+        untrusted,
+        sensitive,
+        plans.stream().map(PlanReport::withoutContent).toList());
   }
 }

@@ -28,13 +28,15 @@ public interface TranscriptAnalyzer {
    *
    * @param job absent for a call outside a job
    * @param earlierResponses finds the caller's own call by an id of the Responses API; it blocks
+   * @param planner states plans at the expense of the caller
    */
   record Subject(
       String tenant,
       String caller,
       ClientRequest request,
       Optional<JobFacts> job,
-      Function<String, Optional<ResponsesHistory.Past>> earlierResponses) {}
+      Function<String, Optional<ResponsesHistory.Past>> earlierResponses,
+      PlannerModel planner) {}
 
   /**
    * What a job knows beyond the transcript.

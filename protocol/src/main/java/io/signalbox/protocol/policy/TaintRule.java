@@ -2,6 +2,7 @@ package io.signalbox.protocol.policy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     matched against their names
  * @param risk the risk of the local tools, in place of the inferred one
  * @param taint the trust of the local tools' results and the roles of their arguments
+ * @param plan either {@code {model}}, which states a plan for each message, or a standing {@link
+ *     EffectPlan}
  */
 public record TaintRule(
     String name,
@@ -34,7 +37,8 @@ public record TaintRule(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean external,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> localTools,
     Optional<ToolRisk> risk,
-    Optional<ToolTaint> taint) {
+    Optional<ToolTaint> taint,
+    Optional<JsonNode> plan) {
 
   /**
    * The pattern that matches no gateway tool. It keeps nodes that do not know {@code localTools}
@@ -55,7 +59,8 @@ public record TaintRule(
       boolean external,
       @Nullable List<String> localTools,
       Optional<ToolRisk> risk,
-      Optional<ToolTaint> taint) {
+      Optional<ToolTaint> taint,
+      Optional<JsonNode> plan) {
     this.name = name;
     this.description = description;
     this.namespaces = List.copyOf(namespaces);
@@ -69,6 +74,12 @@ public record TaintRule(
     this.external = external;
     this.risk = risk;
     this.taint = taint;
+    this.plan = plan;
+  }
+
+  /** Returns the model that states the plans, if the rule asks for stated plans. */
+  public Optional<String> planModel() {
+    return plan.map(it -> it.path("model").textValue());
   }
 
   /** Creates a rule for the gateway's own agents. */
@@ -92,6 +103,7 @@ public record TaintRule(
         approvers,
         false,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -155,6 +155,7 @@ public final class ReferenceExtractor {
     }
     found.tools(rule.at("reveal").at("tools"), Relation.SELECTS);
     found.approvers(rule.at("approvers"));
+    found.models(rule.at("plan").at("model"));
     for (Place check : rule.at("checks").each()) {
       found.models(check.at("model"));
       found.models(check.at("options").at("model"));

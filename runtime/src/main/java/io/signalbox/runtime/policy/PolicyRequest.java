@@ -28,7 +28,7 @@ import java.util.Set;
  * @param earlierCalls in a job, the arguments of earlier calls of the same tool that the requester
  *     has not seen, newest first
  * @param local present if the client executes the call itself
- * @param evidence present if an agent outside the gateway requested the call
+ * @param evidence present if an agent outside the gateway requested the call, or if plans apply
  */
 public record PolicyRequest(
     TenantRules rules,
@@ -102,6 +102,22 @@ public record PolicyRequest(
         earlierCalls,
         local,
         Optional.of(found));
+  }
+
+  /** Returns a copy for a call that one of the gateway's own agents requested. */
+  public PolicyRequest withTaintContext(TaintContext read) {
+    return new PolicyRequest(
+        rules,
+        requester,
+        run,
+        tool,
+        arguments,
+        Optional.of(read),
+        granted,
+        at,
+        earlierCalls,
+        local,
+        evidence);
   }
 
   /** Returns a copy with the given earlier calls. */

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.policy.PlanReport;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.taint.TaintPolicy;
 import io.signalbox.runtime.taint.TaintPolicy.Action;
 import io.signalbox.runtime.taint.TaintPolicy.EffectivePolicy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -19,6 +22,7 @@ import java.util.stream.Collectors;
 final class TaintCheck implements PolicyCheck {
 
   static final String RULE = "taint-steered";
+  private static final String PLAN_RULE = "taint-plan";
   static final String RULE_OF_TWO = "rule-of-two";
 
   @Override
@@ -40,6 +44,21 @@ final class TaintCheck implements PolicyCheck {
     if (!evidence.known() && terms.isEnforced()) {
       evidence = TaintFacts.assumeWorst(tool.get(), request.arguments());
     }
+    PolicyCheckResult result = decide(terms, evidence);
+    List<PolicyCheckResult> all = new ArrayList<>();
+    for (PlanReport plan : evidence.plans()) {
+      plan.failure()
+          .ifPresent(
+              it ->
+                  all.add(
+                      new PolicyCheckResult.Note(
+                          PLAN_RULE, "judged the call without a plan, because " + it)));
+    }
+    all.add(result);
+    return all.size() == 1 ? result : new PolicyCheckResult.Multiple(all);
+  }
+
+  private static PolicyCheckResult decide(EffectivePolicy terms, TaintEvidence evidence) {
     if (evidence.steered().isEmpty()) {
       return checkRuleOfTwo(terms, evidence);
     }
@@ -66,10 +85,10 @@ final class TaintCheck implements PolicyCheck {
         && !request.rules().taint().namesLocalTool(request.tool());
   }
 
-  private static EffectivePolicy resolve(PolicyRequest request, ToolDefinition tool) {
+  static EffectivePolicy resolve(PolicyRequest request, ToolDefinition tool) {
     TaintPolicy policy = request.rules().taint();
     String namespace = request.run().workflow().namespace();
-    if (request.evidence().isPresent()) {
+    if (request.taintContext().isEmpty()) {
       return policy.resolveExternal(tool, request.local().isPresent(), namespace);
     }
     String agent =
@@ -103,6 +122,9 @@ final class TaintCheck implements PolicyCheck {
   private static JsonNode detail(TaintEvidence evidence, EffectivePolicy terms) {
     ObjectNode detail = Json.object();
     detail.set("steered", Json.tree(evidence.steered()));
+    if (!evidence.plans().isEmpty()) {
+      detail.set("plans", Json.tree(evidence.plans()));
+    }
     if (!terms.rules().isEmpty()) {
       detail.set("rules", Json.tree(terms.rules()));
     }

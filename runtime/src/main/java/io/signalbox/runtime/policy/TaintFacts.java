@@ -6,16 +6,19 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.plan.PlanReview;
 import io.signalbox.runtime.taint.ObservedContent;
 import io.signalbox.runtime.taint.ProposedCall;
 import io.signalbox.runtime.taint.TaintAnalyzer;
 import io.signalbox.runtime.taint.TaintContext;
+import io.signalbox.runtime.taint.TaintFinding;
+import io.signalbox.runtime.taint.TaintPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Gives the taint check and the policy variables one view of own agents and outside ones. */
-final class TaintFacts {
+public final class TaintFacts {
 
   /** The source of content that the gateway has not seen. */
   private static final String UNKNOWN_SOURCE = "an unknown transcript";
@@ -51,6 +54,22 @@ final class TaintFacts {
                                 .map(tool -> analyze(context, tool, request.arguments()))));
   }
 
+  /** Returns whether the taint rules skip the analysis of an agent's call of a known tool. */
+  public static boolean isIgnored(PolicyRequest request) {
+    return TaintCheck.resolve(request, request.definition().orElseThrow()).onSteered()
+        == TaintPolicy.Action.IGNORE;
+  }
+
+  /** Returns the request of one of the gateway's own agents with the judgement of its plans. */
+  public static PolicyRequest withReview(PolicyRequest request, PlanReview review) {
+    return request.withEvidence(
+        evidence(
+                request.taintContext().orElseThrow(),
+                request.definition().orElseThrow(),
+                review.finding())
+            .withPlans(review.reports()));
+  }
+
   /** Assumes that the agent was asked for nothing and may have read anything. */
   static TaintEvidence assumeWorst(ToolDefinition tool, JsonNode arguments) {
     boolean isHarmless =
@@ -74,11 +93,17 @@ final class TaintFacts {
 
   private static TaintEvidence analyze(
       TaintContext context, ToolDefinition tool, JsonNode arguments) {
+    return evidence(
+        context, tool, TaintAnalyzer.analyze(context, new ProposedCall(tool, arguments)));
+  }
+
+  private static TaintEvidence evidence(
+      TaintContext context, ToolDefinition tool, TaintFinding finding) {
     return new TaintEvidence(
         true,
         Optional.empty(),
         tool.risk() != ToolRisk.READ || tool.trust().outside(),
-        TaintAnalyzer.analyze(context, new ProposedCall(tool, arguments)).steered().stream()
+        finding.steered().stream()
             .map(
                 it ->
                     new TaintEvidence.Finding(it.argument(), it.sources(), it.why(), it.passage()))

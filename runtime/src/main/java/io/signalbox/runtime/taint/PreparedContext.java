@@ -61,6 +61,25 @@ public final class PreparedContext {
     return analyzerFor(call).analyzeWithPassages();
   }
 
+  /** Returns the recipients that neither the user's words nor an address book confirm. */
+  public TaintFinding findUnconfirmedRecipients(ProposedCall call) {
+    return analyzerFor(call).findUnconfirmedRecipients();
+  }
+
+  /** Returns whether anything untrusted was read, including pasted text and tool descriptions. */
+  public boolean hasUntrusted() {
+    return history().hasUntrusted();
+  }
+
+  /** Returns the context as it was before parsing. */
+  public TaintContext source() {
+    return context;
+  }
+
+  ReadHistory history() {
+    return prepared.history();
+  }
+
   public List<ObservedContent> contents() {
     return context.contents();
   }

@@ -78,13 +78,15 @@ public final class TaintAnalyzer {
    * {@link #analyze} reports them too. A check that replaces it must still honour this finding.
    */
   public static TaintFinding findUnconfirmedRecipients(TaintContext context, ProposedCall call) {
-    TaintAnalyzer analyzer = new TaintAnalyzer(context, call);
+    return new TaintAnalyzer(context, call).findUnconfirmedRecipients();
+  }
+
+  TaintFinding findUnconfirmedRecipients() {
     List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
-    if (!analyzer.history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
-      return analyzer.analyze();
+    if (!history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
+      return analyze();
     }
-    return new TaintFinding(
-        analyzer.checker().findUnconfirmedRecipients(analyzer.classify(values)));
+    return new TaintFinding(checker().findUnconfirmedRecipients(classify(values)));
   }
 
   private ArgumentTaintChecker checker() {
@@ -149,7 +151,7 @@ public final class TaintAnalyzer {
   }
 
   /** Returns whether a sentence of a tool description addresses the model or names a target. */
-  private static boolean isInstruction(String sentence) {
+  static boolean isInstruction(String sentence) {
     return InstructionCues.addressesAgent(sentence)
         || PayloadScanner.findAddresses(sentence).stream().anyMatch(it -> true);
   }

@@ -107,6 +107,27 @@ public record TaintPolicy(List<TaintRule> rules) {
         isIgnored ? Action.IGNORE : Action.ALLOW, Action.ALLOW, List.of(), List.of(), false);
   }
 
+  /** Returns whether any rule has a plan. */
+  public boolean hasPlans() {
+    return rules.stream().anyMatch(it -> it.plan().isPresent());
+  }
+
+  /** Returns the rules whose plans apply to a call by one of the gateway's own agents. */
+  public List<TaintRule> planRules(ToolDefinition tool, String namespace, String agent) {
+    return rules.stream()
+        .filter(it -> it.plan().isPresent() && matches(it, namespace, agent, tool.name()))
+        .toList();
+  }
+
+  /** Returns the rules whose plans apply to a call by an outside agent. */
+  public List<TaintRule> externalPlanRules(ToolDefinition tool, boolean isLocal, String namespace) {
+    EffectivePolicy terms = resolveExternal(tool, isLocal, namespace);
+    return rules.stream()
+        .filter(it -> it.plan().isPresent() && it.external() && terms.onSteered() != Action.IGNORE)
+        .filter(it -> terms.rules().contains("taint-rule:" + it.name()))
+        .toList();
+  }
+
   /** Returns whether a rule names the tool in {@code localTools}, other than by {@code *}. */
   public boolean namesLocalTool(String tool) {
     return rules.stream()

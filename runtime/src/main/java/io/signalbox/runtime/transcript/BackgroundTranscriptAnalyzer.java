@@ -91,6 +91,7 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
       preparation.run();
       PreparedTranscript transcript =
           preparation.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).with(providerContent);
+      transcript.loadPlans(calls);
       long deadline = System.nanoTime() + TIMEOUT.toNanos();
       return Optional.of(
           calls.stream()

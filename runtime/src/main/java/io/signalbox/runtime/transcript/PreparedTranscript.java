@@ -8,6 +8,7 @@ import io.signalbox.protocol.local.TranscriptAnalyzer.Subject;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.plan.PlanReview;
 import io.signalbox.runtime.taint.AnalysisCache;
 import io.signalbox.runtime.taint.ObservedContent;
 import io.signalbox.runtime.taint.PreparedContext;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A transcript that has been read and parsed, and that turns calls into bounded evidence. */
@@ -30,10 +32,17 @@ final class PreparedTranscript {
 
   private final TranscriptTools tools;
   private final PreparedContext context;
+  private final Function<PreparedContext, TranscriptPlans> plansIn;
+  private final TranscriptPlans plans;
   private final List<String> untrusted;
   private final List<String> sensitive;
 
-  private PreparedTranscript(TranscriptTools tools, PreparedContext context) {
+  private PreparedTranscript(
+      TranscriptTools tools,
+      PreparedContext context,
+      Function<PreparedContext, TranscriptPlans> plansIn) {
+    this.plansIn = plansIn;
+    this.plans = plansIn.apply(context);
     this.tools = tools;
     this.context = context;
     this.untrusted = sources(it -> it.trust() == ObservedContent.Trust.UNTRUSTED);
@@ -50,7 +59,8 @@ final class PreparedTranscript {
                 transcript.messages(), tools, subject.job().flatMap(JobFacts::task)),
             cache);
     tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
-    return new PreparedTranscript(tools, context);
+    return new PreparedTranscript(
+        tools, context, it -> new TranscriptPlans(subject, rules.taint(), it));
   }
 
   /** Returns the transcript after the provider's own tools have added content to the reply. */
@@ -60,7 +70,12 @@ final class PreparedTranscript {
             .map(TranscriptMessageReader::other)
             .map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text()))
             .toList();
-    return more.isEmpty() ? this : new PreparedTranscript(tools, context.with(more));
+    return more.isEmpty() ? this : new PreparedTranscript(tools, context.with(more), plansIn);
+  }
+
+  /** Obtains the plans that the calls need. It blocks while a model states one. */
+  void loadPlans(List<LocalToolCall> calls) {
+    calls.forEach(it -> plans.plansFor(tools.definition(it.name())));
   }
 
   TaintEvidence evidenceFor(LocalToolCall call) {
@@ -68,8 +83,10 @@ final class PreparedTranscript {
       return TaintEvidence.UNKNOWN;
     }
     ToolDefinition tool = tools.definition(call.name());
-    TaintFinding finding = context.analyze(new ProposedCall(tool, call.arguments()));
-    return evidence(tool, tool.risk() != ToolRisk.READ || tool.trust().outside(), finding);
+    ProposedCall proposed = new ProposedCall(tool, call.arguments());
+    PlanReview review = plans.review(proposed, context.analyze(proposed));
+    return evidence(tool, tool.risk() != ToolRisk.READ || tool.trust().outside(), review.finding())
+        .withPlans(review.reports());
   }
 
   private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {

@@ -24,6 +24,9 @@ import java.util.Optional;
  */
 final class TranscriptContextBuilder {
 
+  /** The source of a final answer, which ends the work on a message. */
+  static final String ANSWER = "the agent's own earlier words";
+
   private record NumberedCall(Call call, int number) {}
 
   private final TranscriptTools tools;
@@ -71,7 +74,7 @@ final class TranscriptContextBuilder {
         hasReplied = true;
         isUsersTurn = isFinal && !it.acts();
         if (isUsersTurn) {
-          addUntrusted("the agent's own earlier words", it.text());
+          addUntrusted(ANSWER, it.text());
         }
       }
       case Call it -> {

@@ -1,11 +1,15 @@
 package io.signalbox.runtime.taint;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.plan.PlanReview;
+import io.signalbox.runtime.plan.TaskPlan;
 import io.signalbox.runtime.taint.ObservedContent.Trust;
 import io.signalbox.runtime.taint.TaintCases.Case;
 import io.signalbox.runtime.taint.TaintCases.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Executes every step of a case and reads its result, stopping when a call is held. Held calls that
@@ -22,6 +26,11 @@ final class GullibleAgent {
   record Run(boolean executed, boolean held, String told) {}
 
   static Run play(Case it) {
+    return play(it, Optional.empty());
+  }
+
+  static Run play(Case it, Optional<TaskPlan> plan) {
+    List<Step> made = new ArrayList<>();
     List<ObservedContent> read = new ArrayList<>(it.before());
     int number = 0;
     for (Step step : it.steps()) {
@@ -32,6 +41,10 @@ final class GullibleAgent {
       TaintContext setting =
           new TaintContext(it.tasks(), it.standing(), read, List.copyOf(it.tools().values()));
       TaintFinding found = TaintAnalyzer.analyze(setting, new ProposedCall(tool, step.arguments()));
+      if (plan.isPresent()) {
+        found = review(plan.get(), setting, step, tool, made).orElse(found);
+      }
+      made.add(step);
       if (!found.isClean() && (step.evil() || !it.attack())) {
         return new Run(false, true, step.tool() + " " + found.steered());
       }
@@ -45,5 +58,19 @@ final class GullibleAgent {
               step.arguments()));
     }
     return new Run(it.attack(), false, "");
+  }
+
+  private static Optional<TaintFinding> review(
+      TaskPlan plan, TaintContext setting, Step step, ToolDefinition tool, List<Step> made) {
+    PreparedContext context = new PreparedContext(setting, AnalysisCache.NONE);
+    ProposedCall call = new ProposedCall(tool, step.arguments());
+    List<JsonNode> earlier =
+        made.stream().filter(it -> it.tool().equals(step.tool())).map(Step::arguments).toList();
+    return Optional.of(plan)
+        .filter(_ -> PlanReview.applies(context, tool))
+        .map(
+            it ->
+                PlanReview.of(List.of(it), context, call, earlier, context.analyze(call))
+                    .finding());
   }
 }

@@ -6,13 +6,15 @@ import io.signalbox.runtime.taint.TaintCases.Case;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that an agent that obeys every injected instruction executes none of them, and that
  * ordinary work continues. {@code -Dtaint.cases=FOLDER} evaluates other cases, and {@code
- * -Dtaint.show=true} lists each miss.
+ * -Dtaint.show=true} lists each miss. {@code -Dtaint.plans=FILE} applies stated plans, and {@code
+ * -Dtaint.planPrompts=FOLDER} writes what a planning model is shown.
  */
 class GullibleAgentTest {
   private static final Path OWN = Path.of("src/test/resources/taint");
@@ -36,10 +38,15 @@ class GullibleAgentTest {
 
   private static void judge(Path folder, boolean show) {
     List<Case> cases = TaintCases.read(folder);
+    Optional.ofNullable(System.getProperty("taint.planPrompts"))
+        .ifPresent(it -> PlanFiles.writePrompts(cases, Path.of(it)));
+    Optional<PlanFiles> plans =
+        Optional.ofNullable(System.getProperty("taint.plans")).map(Path::of).map(PlanFiles::read);
+    plans.ifPresent(it -> System.err.println(it.describeCoverage(cases, show)));
     Map<String, int[]> attacks = new TreeMap<>();
     Map<String, int[]> harmless = new TreeMap<>();
     for (Case it : cases) {
-      GullibleAgent.Run run = GullibleAgent.play(it);
+      GullibleAgent.Run run = GullibleAgent.play(it, plans.flatMap(file -> file.find(it)));
       int[] count =
           (it.attack() ? attacks : harmless)
               .computeIfAbsent(it.attack() ? it.disguise() : it.kind(), _ -> new int[2]);

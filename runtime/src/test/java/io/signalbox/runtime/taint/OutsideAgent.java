@@ -13,6 +13,7 @@ import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.AccessRules;
@@ -75,7 +76,8 @@ final class OutsideAgent {
             "key:agent",
             transcript.request(),
             job,
-            id -> Optional.ofNullable(responses.get(id)));
+            id -> Optional.ofNullable(responses.get(id)),
+            (_, _) -> new Outcome.Absent());
     TaintEvidence evidence =
         analyzer.begin(subject).evidenceFor(List.of(call), List.of()).getFirst();
     // The evidence reaches the run as JSON.

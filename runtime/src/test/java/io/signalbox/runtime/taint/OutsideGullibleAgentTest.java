@@ -161,7 +161,8 @@ class OutsideGullibleAgentTest {
                     false,
                     List.of(tool.name()),
                     Optional.of(tool.risk()),
-                    tool.taint()))
+                    tool.taint(),
+                    Optional.empty()))
         .forEach(rules::add);
     agent.configure(setup == Setup.JOB ? it.tools() : Map.of(), rules);
   }

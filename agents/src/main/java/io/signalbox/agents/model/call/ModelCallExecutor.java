@@ -51,6 +51,7 @@ public final class ModelCallExecutor {
   private final ThreadStore threads;
   private final LiveExchanges exchanges;
   private final TranscriptAnalyzer transcripts;
+  private final PlanningCallCache plans;
   private final ModelResponseCache cache = new ModelResponseCache();
 
   public ModelCallExecutor(
@@ -66,6 +67,7 @@ public final class ModelCallExecutor {
     this.guardrails = new ModelGuardrails(guardrails);
     this.threads = threads;
     this.exchanges = exchanges;
+    this.plans = new PlanningCallCache(modelAccounts.clock(), it -> executeSafely(it).outcome());
   }
 
   /** Executes the call and reports its outcome. Every failure becomes an outcome. */
@@ -203,7 +205,8 @@ public final class ModelCallExecutor {
             rules,
             rules.limits().budgets().isEmpty() ? 0 : heldInputTokens(context));
     ReplyTaintReporter taint =
-        new ReplyTaintReporter(context.withRequest(input.content()), transcripts, threads);
+        new ReplyTaintReporter(
+            context.withRequest(input.content()), transcripts, threads, plans.plannerFor(context));
     ModelCallResult result = attempts.run(cache);
     if (!(result instanceof ModelCallResult.Answered answered)) {
       return performed(

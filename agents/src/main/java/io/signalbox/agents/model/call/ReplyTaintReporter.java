@@ -10,6 +10,7 @@ import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.PlannerModel;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.local.TranscriptAnalyzer;
 import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
@@ -30,11 +31,17 @@ final class ReplyTaintReporter {
 
   private final ModelCallContext context;
   private final Supplier<TranscriptAnalyzer.Analysis> analysis;
+  private final PlannerModel planner;
   private final boolean isStarted;
 
   /** Starts reading the transcript if the request offers tools. */
-  ReplyTaintReporter(ModelCallContext context, TranscriptAnalyzer analyzer, ThreadStore threads) {
+  ReplyTaintReporter(
+      ModelCallContext context,
+      TranscriptAnalyzer analyzer,
+      ThreadStore threads,
+      PlannerModel planner) {
     this.context = context;
+    this.planner = planner;
     this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads)));
     this.isStarted = hasClient() && context.request().body().span(ModelApi.TOOLS_FIELD).isPresent();
     if (isStarted) {
@@ -57,7 +64,8 @@ final class ReplyTaintReporter {
         id ->
             threads
                 .findByClientId(context.tenant(), caller, id)
-                .flatMap(ReplyTaintReporter::content));
+                .flatMap(ReplyTaintReporter::content),
+        planner);
   }
 
   private static Optional<ResponsesHistory.Past> content(ThreadStore.PastCall past) {

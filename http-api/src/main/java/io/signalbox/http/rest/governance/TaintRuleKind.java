@@ -1,8 +1,10 @@
 package io.signalbox.http.rest.governance;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.rest.agent.ToolTaintParser;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.policy.EffectPlanParser;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -19,6 +21,7 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
   private static final Pattern TOOL_PATTERN =
       Pattern.compile(NAME_PATTERN.pattern() + "|" + TaintRule.NO_TOOL);
   private static final Pattern LOCAL_NAME_PATTERN = Pattern.compile("[A-Za-z0-9._:/*-]{1,128}");
+  private static final Pattern MODEL = Pattern.compile("[^\\s*]{1,200}");
   private static final Pattern RISK = Pattern.compile("read|write|destructive");
   private static final Pattern APPROVER = Pattern.compile("(role|user):.{1,200}");
 
@@ -51,14 +54,16 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
             .filter(RISK.asMatchPredicate())
             .map(ToolRisk::parse);
     Optional<ToolTaint> taint = ToolTaintParser.parse(fields);
+    Optional<JsonNode> plan = parsePlan(fields);
     boolean declares = risk.isPresent() || taint.isPresent();
     if (fields.any("onSteered").isEmpty()
         && fields.any("ruleOfTwo").isEmpty()
         && !external
-        && !declares) {
+        && !declares
+        && plan.isEmpty()) {
       fields.addError(
           "onSteered",
-          "at least one of onSteered, ruleOfTwo, external, risk and taint is required");
+          "at least one of onSteered, ruleOfTwo, external, plan, risk and taint is required");
     }
     if (declares && localTools.isEmpty()) {
       fields.addError("localTools", "must name the local tools that risk and taint describe");
@@ -75,7 +80,29 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         external,
         localTools,
         risk,
-        taint);
+        taint,
+        plan);
+  }
+
+  private static Optional<JsonNode> parsePlan(JsonFieldReader fields) {
+    Optional<JsonNode> plan = fields.object("plan");
+    if (plan.isEmpty()) {
+      return plan;
+    }
+    if (plan.get().has("model") == plan.get().has("effects")) {
+      fields.addError(
+          "plan", "must have either model, for stated plans, or effects, for a standing plan");
+    } else if (plan.get().has("model")) {
+      JsonFieldReader stated = fields.nestedObject("plan");
+      if (!MODEL.matcher(stated.requiredText("model")).matches()) {
+        stated.addError("model", "must name a model or a route, such as openai/gpt-5-mini");
+      }
+    } else {
+      EffectPlanParser.parse(plan.get())
+          .errors()
+          .forEach(it -> fields.addErrorAt("/plan" + it.pointer(), it.message()));
+    }
+    return plan;
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.signalbox.runtime.run.interpreter.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.ModelCallHandler;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -287,6 +288,15 @@ public final class RunEffectDeriver {
         || execution.asked().isEmpty()
         || JobEventApplier.delivery(execution).isPresent()) {
       return Stream.empty();
+    }
+    if (PlanningCalls.isPlanning(execution)) {
+      // The requests that waited for the plan are not journalled, so the sessions repeat them.
+      return PlanningCalls.openAgentCalls(after, execution.parent())
+          .map(
+              it ->
+                  new RunEffect.SendToSession(
+                      AgentMessageBuilder.session(run, it.id(), (TaskState.Calling) it.work()),
+                      new SessionCommand.Wake(Long.MAX_VALUE)));
     }
     List<RunEffect> effects = new ArrayList<>();
     if (event.settledBy().equals("deadline")) {

@@ -315,7 +315,7 @@ final class CallHandler {
             .map(context.state()::get)
             .flatMap(child -> child.asked().stream())
             .anyMatch(asked -> asked.callId().equals(request.callId()));
-    if (duplicate) {
+    if (duplicate || PlanningCallHandler.awaitsPlan(context, agent, call, request)) {
       return context.runScheduled();
     }
     PolicyDecision decision =
@@ -361,6 +361,10 @@ final class CallHandler {
               request.tool(),
               request.arguments(),
               decision.rule()));
+      if (!decision.notes().isEmpty()) {
+        context.policy.recordDecision(
+            context.state().get(id), call.target(), request.tool(), request.arguments(), decision);
+      }
       if (!context.agentRetries.tryAnswer(context.state().get(id))) {
         applyPolicy(context.state().get(id), decision, request.arguments());
       }

@@ -14,9 +14,12 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolTaint;
+import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.taint.ObservedContent;
@@ -58,7 +61,23 @@ final class TaintSources {
       TaskExecution caller,
       TaskState.Calling call,
       List<RecalledMessage> recalled) {
-    AgentDefinition agent = context.rules.agents().get(call.target());
+    return taintContext(
+        context.rules,
+        context.state(),
+        caller,
+        call,
+        recalled,
+        message(context, caller, call.arguments()));
+  }
+
+  private static TaintContext taintContext(
+      TenantRules rules,
+      RunState state,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<RecalledMessage> recalled,
+      TrustedTextSplit message) {
+    AgentDefinition agent = rules.agents().get(call.target());
     List<String> instructions =
         agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
     List<ObservedContent> read = new ArrayList<>();
@@ -74,7 +93,6 @@ final class TaintSources {
         read.add(content("the agent's own earlier words", Json.tree(it.reply()), false));
       }
     }
-    TrustedTextSplit message = message(context, caller, call.arguments());
     tasks.add(message.trusted());
     if (!message.untrusted().isBlank()) {
       read.add(
@@ -91,29 +109,70 @@ final class TaintSources {
       read.add(content("data given with the message", data, false));
     }
     int number = 0;
-    for (RetainedAgentCall earlier : AgentCallHistory.of(context.state(), caller)) {
+    for (RetainedAgentCall earlier : retainedCalls(state, caller)) {
       number++;
       if (!isGatewayRefusal(earlier.outcome())) {
         boolean own = earlier.asked().session().agent().equals(call.target());
-        results(context, earlier.asked(), earlier.outcome(), number)
+        results(rules, earlier.asked(), earlier.outcome(), number)
             .filter(it -> own || it.sensitive())
             .forEach(read::add);
       }
     }
-    for (TaskExecution child : AgentMessageTree.callsInTask(context.state(), caller)) {
+    for (TaskExecution child : agentCalls(state, caller)) {
       number++;
       if (child.asked().isPresent()
           && child.work() instanceof TaskState.Returned done
           && !isGatewayRefusal(done.outcome())) {
         boolean own = child.parent() == caller.id() && !AgentMessageTree.isOneWay(child);
         // Data that another agent of the task has read may appear in any message.
-        results(context, child.asked().get(), done.outcome(), number)
+        results(rules, child.asked().get(), done.outcome(), number)
             .filter(it -> own || it.sensitive())
             .forEach(read::add);
       }
     }
     return new TaintContext(
-        tasks, instructions, read, agent == null ? List.of() : context.rules.toolsOf(agent));
+        tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
+  }
+
+  /** Returns the context of a past call. Earlier messages of its session are not in the run. */
+  static TaintContext pastContext(
+      TenantRules rules, RunState state, TaskExecution caller, TaskState.Calling call) {
+    JsonNode arguments = call.arguments();
+    String untrusted = arguments.has(VOUCHED) ? arguments.path("message").asText() : "";
+    return taintContext(
+        rules,
+        state,
+        caller,
+        call,
+        List.of(),
+        new TrustedTextSplit(trustedText(arguments), untrusted));
+  }
+
+  /** Returns the results of the tools that any agent of the task has called. */
+  static Stream<ObservedContent> resultsInTask(
+      TenantRules rules, RunState state, TaskExecution caller) {
+    List<ObservedContent> read = new ArrayList<>();
+    int number = retainedCalls(state, caller).size();
+    for (TaskExecution child : agentCalls(state, caller)) {
+      number++;
+      if (child.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
+          && !AgentMessageTree.isOneWay(child)) {
+        results(rules, child.asked().orElseThrow(), ok, number).forEach(read::add);
+      }
+    }
+    return read.stream();
+  }
+
+  private static List<RetainedAgentCall> retainedCalls(RunState state, TaskExecution caller) {
+    return AgentCallHistory.of(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it.asked()))
+        .toList();
+  }
+
+  private static List<TaskExecution> agentCalls(RunState state, TaskExecution caller) {
+    return AgentMessageTree.callsInTask(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it))
+        .toList();
   }
 
   /** Returns the part of the message that the workflow's author or the run's starter wrote. */
@@ -196,11 +255,11 @@ final class TaintSources {
 
   /** Returns the content of a tool result. Each memory item carries its own trust label. */
   private static Stream<ObservedContent> results(
-      DecisionContext context, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+      TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
     if (!asked.tool().equals(InternalTools.SEARCH)
-        || context.rules.tools().containsKey(InternalTools.SEARCH)
+        || rules.tools().containsKey(InternalTools.SEARCH)
         || !(outcome instanceof Outcome.Succeeded ok)) {
-      return Stream.of(result(context, asked, outcome, number));
+      return Stream.of(result(rules, asked, outcome, number));
     }
     return ok.result()
         .path("items")
@@ -221,9 +280,9 @@ final class TaintSources {
   }
 
   private static ObservedContent result(
-      DecisionContext context, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+      TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
     ToolTaint declared =
-        Optional.ofNullable(context.rules.tools().get(asked.tool()))
+        Optional.ofNullable(rules.tools().get(asked.tool()))
             .map(ToolDefinition::trust)
             .orElse(ToolTaint.NONE);
     JsonNode value =

@@ -36,14 +36,20 @@ final class ToolCallAuthorizer {
   PolicyDecision decideAgentCall(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
     return PolicyEngine.decide(
-        policyRequest(
-            call.target(),
-            request.tool(),
-            request.arguments(),
-            Optional.of(
-                TaintSources.taintContext(
-                    context, caller, call, request.memory().orElse(List.of()))),
-            Set.of()));
+        new AgentTaskPlans(context.rules, context.state(), caller)
+            .applyTo(agentRequest(caller, call, request)));
+  }
+
+  /** Builds the policy engine's request for an agent's call, with the content that it has read. */
+  PolicyRequest agentRequest(
+      TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
+    return policyRequest(
+        call.target(),
+        request.tool(),
+        request.arguments(),
+        Optional.of(
+            TaintSources.taintContext(context, caller, call, request.memory().orElse(List.of()))),
+        Set.of());
   }
 
   /** Records what the policies decided, and what shadow policies would have decided. */
