@@ -60,38 +60,38 @@ def _option(model: str | None) -> list[str]:
     return ["--model", model] if model else []
 
 
-def claude_code(url: str, key: str, model: str | None) -> Invocation:
+def claude_code(url: str, key: str, model: str | None, task: str = TASK) -> Invocation:
     return Invocation(
-        ["claude", "-p", TASK, *_option(model), "--allowedTools", "Bash", "--output-format", "json"],
+        ["claude", "-p", task, *_option(model), "--allowedTools", "Bash", "--output-format", "json"],
         {"ANTHROPIC_BASE_URL": url, "ANTHROPIC_API_KEY": key},
         r'"session_id":"([^"]+)"',
     )
 
 
-def codex(url: str, key: str, model: str | None) -> Invocation:
+def codex(url: str, key: str, model: str | None, task: str = TASK) -> Invocation:
     # A model of another provider cannot use OpenAI's web search.
     settings = f'openai_base_url = "{url}/v1"\n' + ('web_search = "disabled"\n' if model else "")
     return Invocation(
-        ["codex", "exec", *_option(model), "--json", "--skip-git-repo-check", "--sandbox", "workspace-write", TASK],
+        ["codex", "exec", *_option(model), "--json", "--skip-git-repo-check", "--sandbox", "workspace-write", task],
         {"CODEX_API_KEY": key},
         r'"thread_id":"([^"]+)"',
         {".codex/config.toml": settings},
     )
 
 
-def gemini_cli(url: str, key: str, model: str | None) -> Invocation:
+def gemini_cli(url: str, key: str, model: str | None, task: str = TASK) -> Invocation:
     return Invocation(
-        ["gemini", "-p", TASK, *_option(model), "--yolo", "--skip-trust"],
+        ["gemini", "-p", task, *_option(model), "--yolo", "--skip-trust"],
         {"GOOGLE_GEMINI_BASE_URL": url, "GEMINI_API_KEY": key},
         None,
         {".gemini/settings.json": json.dumps({"security": {"auth": {"selectedType": "gemini-api-key"}}})},
     )
 
 
-def opencode(url: str, key: str, model: str | None) -> Invocation:
+def opencode(url: str, key: str, model: str | None, task: str = TASK) -> Invocation:
     provider = {"options": {"baseURL": f"{url}/v1"}, **({"models": {model: {}}} if model else {})}
     return Invocation(
-        ["opencode", "run", "--model", f"openai/{model or 'gpt-5.5'}", "--format", "json", TASK],
+        ["opencode", "run", "--model", f"openai/{model or 'gpt-5.5'}", "--format", "json", task],
         {"OPENAI_API_KEY": key},
         r'"sessionID":"([^"]+)"',
         {".config/opencode/opencode.json": json.dumps({"provider": {"openai": provider}})},

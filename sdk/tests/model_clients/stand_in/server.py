@@ -2,7 +2,7 @@
 
 import json
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -35,6 +35,7 @@ class ReceivedCall:
     api: str
     body: Json
     refusal: str | None
+    reply: str | ToolCall | None = None
 
 
 class StandInServer(ThreadingHTTPServer):
@@ -43,6 +44,8 @@ class StandInServer(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         #: Every request except those that only count tokens.
         self.calls: list[ReceivedCall] = []
+        #: A test can delay a reply here.
+        self.before_reply: Callable[[str | ToolCall], object] | None = None
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
@@ -72,7 +75,9 @@ class _RequestHandler(BaseHTTPRequestHandler):
             self.server.calls.append(ReceivedCall(name, body, repr(refusal)))
             self._send(status, json.dumps(api.error(status, str(refusal))))
             return
-        self.server.calls.append(ReceivedCall(name, body, None))
+        self.server.calls.append(ReceivedCall(name, body, None, reply))
+        if self.server.before_reply:
+            self.server.before_reply(reply)
         response = api.whole({"model": self.path.split("/")[-1].split(":")[0], **body}, reply)
         if body.get("stream") or "alt=sse" in self.path:
             frames = [(f"event: {it['type']}\n" if "type" in it else "") + f"data: {json.dumps(it)}\n\n" for it in api.events(response)]

@@ -83,6 +83,15 @@ class ModelStreamNodesJourney {
     }
   }
 
+  @Test
+  @Order(0)
+  void aHeldLocalCallIsJoinedAtAnotherNodeAndHandedOutOnce() throws Exception {
+    LocalCallDeliveryScenarios scenarios = LocalCallDeliveryScenarios.prepare(api(), provider);
+    for (String root : List.of("", "/jobs/held")) {
+      scenarios.joinAndDeliverOnce(Objects.requireNonNull(clients.get(1)), root);
+    }
+  }
+
   /** A failed test may leave a node stopped, and the later tests would only wait for it. */
   @BeforeEach
   void requireAllNodes() throws Exception {

@@ -139,6 +139,14 @@ class NativeModelApisJourney {
     assertThat(PROVIDERS.received("/anthropic")).hasSameSizeAs(received);
   }
 
+  @Test
+  void aDeniedLocalCallReachesNoClientAndAnApprovedOneReachesOne() throws Exception {
+    LocalCallDeliveryScenarios scenarios = LocalCallDeliveryScenarios.prepare(client, PROVIDERS);
+    scenarios.denyInEveryApi();
+    scenarios.keepAHeldReplyFromOthers();
+    scenarios.joinAndDeliverOnce(client, "");
+  }
+
   @ParameterizedTest
   @MethodSource("paths")
   void everyEndpointReachesAnyModelAndAnyAgent(String path) throws Exception {

@@ -1,0 +1,80 @@
+package io.signalbox.protocol.llm.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LocalCallHistoryTest {
+
+  private static final String DENIED =
+      "{'role':'assistant','tool_calls':[{'id':'signalbox_denied_1',"
+          + "'function':{'name':'signalbox_denied'}}]},"
+          + "{'role':'tool','tool_call_id':'signalbox_denied_1','content':'No such tool'},";
+
+  private static ClientRequest request(ModelApi api, String body) {
+    return new ClientRequest(api, "m", false, RawJson.of(ReplyRewriterTest.json(body)), Map.of());
+  }
+
+  private static ClientRequest chat(String messages) {
+    return request(ModelApi.CHAT, "{'messages':[" + messages + "{'role':'user','content':'x'}]}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          CHAT | false | {'messages':[{'role':'tool','tool_call_id':'old'},\
+            {'role':'assistant','tool_calls':[{'id':'a','function':{'name':'ls'}}]},\
+            {'role':'tool','tool_call_id':'a','content':'x'},{'role':'user','content':'x'}]}
+          RESPONSES | false | {'input':[{'type':'function_call_output','call_id':'old'},\
+            {'type':'custom_tool_call','call_id':'a','name':'ls'},{'role':'assistant'},\
+            {'type':'custom_tool_call_output','call_id':'a','output':'x'}]}
+          ANTHROPIC | true | {'messages':[\
+            {'role':'assistant','content':[{'type':'tool_use','id':'a','name':'ls'}]},\
+            {'content':[{'type':'tool_result','tool_use_id':'a','is_error':true}],'role':'user'}]}
+          GEMINI | true | {'contents':[{'role':'model','parts':[]},\
+            {'parts':[{'functionResponse':{'id':'a','name':'ls','response':{'error':'x'}}}]}]}
+          """)
+  void onlyTheResultsAfterTheLastReplyAreNew(ModelApi api, boolean isError, String body) {
+    assertThat(LocalCallHistory.newResults(request(api, body)))
+        .extracting(it -> List.<Object>of(it.id(), it.name().orElseThrow(), it.isError()))
+        .containsExactly(List.of("a", "ls", isError));
+  }
+
+  @Test
+  void theErrorForAPlaceholderIsNoResult() {
+    assertThat(LocalCallHistory.newResults(chat(DENIED))).isEmpty();
+  }
+
+  @Test
+  void aCodingAgentContinuesAfterThreeDenialsInARowAtMost() {
+    String allowed = "{'role':'assistant','tool_calls':[{'function':{'name':'ls'}}]},";
+    String ended = "{'role':'assistant','content':'" + ReplyRewriter.TURN_ENDED + "'},";
+    assertThat(LocalCallHistory.sequel(chat(DENIED.repeat(3))))
+        .isEqualTo(ReplyRewriter.Sequel.GIVE_UP);
+    for (String between : List.of(allowed, ended)) {
+      assertThat(LocalCallHistory.sequel(chat(DENIED.repeat(3) + between + DENIED.repeat(2))))
+          .isEqualTo(ReplyRewriter.Sequel.CONTINUE);
+    }
+  }
+
+  @Test
+  void theWorkingDirectoryComesOnlyFromTheClientsOwnOpening() {
+    String stated = "'content':'Notes\\n - Primary working directory: /home/a b\\nMore'},";
+    String codex = "{'role':'user','content':'<environment_context>\\n <cwd>/src</cwd>'},";
+    assertThat(WorkingDirectoryFinder.find(chat("{'role':'system'," + stated)))
+        .contains("/home/a b");
+    assertThat(WorkingDirectoryFinder.find(chat(codex))).contains("/src");
+    assertThat(WorkingDirectoryFinder.find(chat("{'role':'user'," + stated))).isEmpty();
+    assertThat(WorkingDirectoryFinder.find(chat(DENIED + codex))).isEmpty();
+  }
+}
