@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 
 /** A request whose response has begun. Closing it closes its connection. */
 record WaitingRequest(HttpClient http, HttpResponse<InputStream> response)

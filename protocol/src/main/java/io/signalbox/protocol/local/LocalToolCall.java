@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A tool call in a model's reply that the client executes itself.
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param workingDirectory the client's working directory, if the request shows it
  * @param defect the reason that the arguments cannot be judged; such a call is denied if a rule
  *     names its tool
+ * @param namespace the group of tools that the call names beside its tool
  */
 public record LocalToolCall(
     String id,
@@ -23,7 +25,8 @@ public record LocalToolCall(
     JsonNode arguments,
     Optional<TaintEvidence> taint,
     Optional<String> workingDirectory,
-    Optional<String> defect) {
+    Optional<String> defect,
+    Optional<String> namespace) {
 
   /** The value of {@code tool.kind} in policy conditions. */
   public static final String KIND = "local";
@@ -44,7 +47,13 @@ public record LocalToolCall(
   /** Creates a call whose arguments are already a JSON object. */
   public static LocalToolCall of(String id, String name, JsonNode arguments) {
     return new LocalToolCall(
-        id, name, arguments, Optional.empty(), Optional.empty(), Optional.empty());
+        id,
+        name,
+        arguments,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Creates a call from the JSON text that the client will parse. Blank text has no arguments. */
@@ -89,21 +98,36 @@ public record LocalToolCall(
 
   /** Returns a copy with other evidence. */
   public LocalToolCall withTaint(Optional<TaintEvidence> evidence) {
-    return new LocalToolCall(id, name, arguments, evidence, workingDirectory, defect);
+    return new LocalToolCall(id, name, arguments, evidence, workingDirectory, defect, namespace);
   }
 
   /** Returns a copy with another working directory. */
   public LocalToolCall withWorkingDirectory(Optional<String> directory) {
-    return new LocalToolCall(id, name, arguments, taint, directory, defect);
+    return new LocalToolCall(id, name, arguments, taint, directory, defect, namespace);
   }
 
   /** Returns a copy with other arguments. */
   public LocalToolCall withArguments(JsonNode other) {
-    return new LocalToolCall(id, name, other, taint, workingDirectory, defect);
+    return new LocalToolCall(id, name, other, taint, workingDirectory, defect, namespace);
+  }
+
+  /** Returns a copy with another namespace. */
+  public LocalToolCall withNamespace(Optional<String> other) {
+    return new LocalToolCall(id, name, arguments, taint, workingDirectory, defect, other);
+  }
+
+  /** Returns the names by which a rule can refer to the tool: alone, and after its namespace. */
+  public Stream<String> names() {
+    return Stream.concat(
+        Stream.of(name),
+        namespace.stream()
+            .flatMap(
+                it -> Stream.of(it + (it.endsWith("__") ? "" : "__") + name, it + "." + name)));
   }
 
   /** Returns a copy that cannot be judged. */
   public LocalToolCall withDefect(String reason) {
-    return new LocalToolCall(id, name, arguments, taint, workingDirectory, Optional.of(reason));
+    return new LocalToolCall(
+        id, name, arguments, taint, workingDirectory, Optional.of(reason), namespace);
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.InternalTools;
@@ -56,7 +57,8 @@ public record TenantRules(
   /** Returns the rules that apply to model calls. */
   public ModelCallRules forModelCalls(boolean metadataOnly) {
     boolean hasLocalRules =
-        accessRules.policies().rules(true).anyMatch(it -> !it.localTools().isEmpty());
+        accessRules.policies().rules(true).anyMatch(it -> !it.localTools().isEmpty())
+            || taint.rules().stream().anyMatch(TaintRule::external);
     return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails, hasLocalRules);
   }
 

@@ -75,10 +75,11 @@ public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
     if (rule.localTools().isEmpty()) {
       return false;
     }
-    String name = call.name().strip().toLowerCase(Locale.ROOT);
+    List<String> names = call.names().map(it -> it.strip().toLowerCase(Locale.ROOT)).toList();
     return rule.localTools().stream()
         .filter(pattern -> !(isGatewayTool && pattern.equals("*")))
-        .anyMatch(pattern -> GlobPattern.matches(pattern.toLowerCase(Locale.ROOT), name));
+        .map(pattern -> pattern.toLowerCase(Locale.ROOT))
+        .anyMatch(pattern -> names.stream().anyMatch(it -> GlobPattern.matches(pattern, it)));
   }
 
   /** Returns whether the call is left to the job's MCP endpoint, because no rule names it. */

@@ -93,7 +93,7 @@ final class ModelCallFollower {
   private void noteHold(long call, RunView.WaitingFor waitingFor) {
     Optional<String> responseId =
         exchange.result().map(ExchangeResult::responseId).filter(it -> !it.isEmpty());
-    if (waitingFor.kind().equals("approval") && responseId.isPresent()) {
+    if (waitingFor.local() && !admitted.isForAgent()) {
       hold.begin(new HeldReplyStore.Call(run, call), responseId);
     }
   }

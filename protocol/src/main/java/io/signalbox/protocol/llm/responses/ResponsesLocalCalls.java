@@ -33,7 +33,7 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
     List<CallSite> sites =
         objects(body, "output").stream()
             .filter(ResponsesHostedTools::isClientCall)
-            .map(it -> new CallSite(read(it), it))
+            .map(it -> new CallSite(read(it).withNamespace(optionalString(it, "namespace")), it))
             .toList();
     return sites.isEmpty() ? List.of() : List.of(new CallGroup(body, sites));
   }

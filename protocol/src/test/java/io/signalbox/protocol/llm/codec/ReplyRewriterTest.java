@@ -229,6 +229,13 @@ class ReplyRewriterTest {
   }
 
   @Test
+  void aNamespacedToolHasItsOwnNameAndItsFullOne() {
+    ObjectNode body = json("{'output':[{'type':'function_call','namespace':'git','name':'push'}]}");
+    assertThat(LocalCallFormats.calls(ModelApi.RESPONSES, body).getFirst().names())
+        .containsExactly("push", "git__push", "git.push");
+  }
+
+  @Test
   void aStreamedCallCountsEvenIfTheFinalEventLacksIt() {
     StreamDecoder decoder = decoder(ModelApi.RESPONSES);
     Stream.of(

@@ -146,7 +146,8 @@ final class LocalCallHandler {
   /** The evidence describes the arguments that the model wrote, so an edit drops it. */
   private static LocalToolCall edited(LocalToolCall call, JsonNode arguments) {
     return LocalToolCall.parse(call.id(), call.name(), arguments.toString())
-        .withWorkingDirectory(call.workingDirectory());
+        .withWorkingDirectory(call.workingDirectory())
+        .withNamespace(call.namespace());
   }
 
   /** Returns why an approver may not give a held call these arguments, if there is a reason. */
