@@ -116,6 +116,8 @@ def test_a_held_command_runs_once_after_a_late_approval(working, gateway, receiv
     assert markers(tmp_path) == {it: {"risky": 1} for it in CLIENTS}
     assert all("Finished." in it for it in outputs.values())
     assert len([it for it in received if "risky" in str(it.reply)]) == len(approvals) == len(CLIENTS)
+    details = [gateway.ask("GET", f"/v1/approvals/{it['id']}")["details"] for it in approvals]
+    assert {it.get("workingDirectory") for it in details} == {None, *(str(tmp_path / it) for it in CODING_AGENTS)}
 
 
 def test_a_freeze_stops_the_next_call(working, gateway, stand_in, received, tmp_path):

@@ -81,8 +81,9 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
     String body = "{model: caller/m, input: mine}";
     try (WaitingRequest own = WaitingRequest.post(client, "/v1/responses", body)) {
       String approval = awaitApproval(own);
-      String chained = "{model: caller/m, input: show, previous_response_id: resp_%s}";
-      assertThat(client.post("/v1/responses", chained.formatted(own.run())).expect(400).json())
+      String chained =
+          "{model: caller/m, input: show, previous_response_id: resp_%s}".formatted(own.run());
+      assertThat(client.post("/v1/responses", chained).expect(400).json())
           .asString()
           .contains("have not been delivered");
       try (WaitingRequest other =
@@ -97,8 +98,10 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
 
   private static WaitingRequest open(Client node, String root, String text, boolean stream)
       throws Exception {
-    String body = "{model: caller/m, stream: %s, messages: [{role: user, content: '%s'}]}";
-    return WaitingRequest.post(node, root + CHAT, body.formatted(stream, text));
+    String body =
+        "{model: caller/m, stream: %s, messages: [{role: user, content: '%s'}]}"
+            .formatted(stream, text);
+    return WaitingRequest.post(node, root + CHAT, body);
   }
 
   private String awaitApproval(WaitingRequest request) throws Exception {

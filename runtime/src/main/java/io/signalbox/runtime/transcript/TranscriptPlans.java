@@ -2,10 +2,10 @@ package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.local.TranscriptAnalyzer.JobFacts;
-import io.signalbox.protocol.local.TranscriptAnalyzer.Subject;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import io.signalbox.runtime.plan.PlanReview;
 import io.signalbox.runtime.plan.PlannerInput;
 import io.signalbox.runtime.plan.PlannerPrompt;

@@ -7,7 +7,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.RawJson;
-import io.signalbox.protocol.local.TranscriptAnalyzer.Subject;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import io.signalbox.runtime.taint.AnalysisCache;
 import java.util.ArrayList;
 import java.util.List;

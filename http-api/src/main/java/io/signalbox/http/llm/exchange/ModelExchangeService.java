@@ -27,7 +27,6 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -177,9 +176,7 @@ public record ModelExchangeService(
       ApiCall call, AdmittedRequest admitted, Target target, ModelExchange exchange) {
     boolean counts = admitted.form() == AdmittedRequest.Form.TOKEN_COUNT;
     boolean inline = !admitted.isForAgent() && !live.isSupportedByAllNodes();
-    if (inline && Blocking.await(directory.rules(call.tenant())).hasLocalRules()) {
-      throw InlineModelCalls.unavailable("A call to which rules for local tools apply");
-    }
+
     ThreadStore.Receipt receipt =
         counts || inline || admitted.isForAgent()
             ? new ThreadStore.Receipt(

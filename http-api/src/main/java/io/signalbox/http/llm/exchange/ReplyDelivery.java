@@ -73,6 +73,9 @@ record ReplyDelivery(
     // The bytes are made first, so that a failure does not use up an approval.
     ByteString bytes = reply.bytes().apply(rewriter);
     List<LocalCallDecision> decisions = rewriter.decisions();
+    if (decisions.isEmpty() && !services.live().allNodesGovernLocalCalls()) {
+      refuseUndecidedCalls(bytes);
+    }
     boolean isExclusive =
         LocalCallDecisions.hasApproval(decisions)
             || (hold.hasBegun() && decisions.stream().anyMatch(LocalCallDecision::allowed));
@@ -85,6 +88,16 @@ record ReplyDelivery(
       }
     }
     exchange.complete(reply.headers(), bytes);
+  }
+
+  /** A node of an earlier version may have made the call, and has then applied no rule to it. */
+  private void refuseUndecidedCalls(ByteString reply) {
+    ClientRequest request = admitted.request();
+    if (Blocking.await(services.directory().rules(call.tenant())).hasLocalRules()
+        && !LocalCallFormats.calls(request.api(), ClientResponses.parse(request, reply.toArray()))
+            .isEmpty()) {
+      throw InlineModelCalls.unavailable("A reply with tool calls to which rules may apply");
+    }
   }
 
   private ReplyRewriter rewriter(Optional<StoredResponse> stored, JsonNode result) {

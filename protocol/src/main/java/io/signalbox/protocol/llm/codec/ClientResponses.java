@@ -15,6 +15,8 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.llm.wire.ServerSentEvents;
+import io.signalbox.protocol.llm.wire.StreamDecoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -54,16 +56,28 @@ public final class ClientResponses {
 
   /** Reads a response body in one of the APIs that clients speak. */
   public static ModelReply decode(ModelApi api, JsonNode body) {
-    ProviderCodec codec =
-        switch (api) {
-          case CHAT, EMBEDDINGS -> new ChatProviderCodec();
-          case RESPONSES -> new ResponsesProviderCodec();
-          case ANTHROPIC -> new AnthropicProviderCodec();
-          case GEMINI -> new GeminiProviderCodec();
-          case BEDROCK, OLLAMA ->
-              throw new IllegalArgumentException("No client speaks " + api + ".");
-        };
-    return codec.decodeReply(body);
+    return codec(api).decodeReply(body);
+  }
+
+  /** Reverses {@link #render}. The bytes may also be only the end of a stream. */
+  public static JsonNode parse(ClientRequest request, byte[] bytes) {
+    if (!request.stream()) {
+      return RawJson.scan(bytes).tree();
+    }
+    StreamDecoder decoder = codec(request.api()).newStreamDecoder();
+    ServerSentEvents.parse(new String(bytes, StandardCharsets.UTF_8))
+        .forEach(it -> decoder.accept(it.type(), it.data(), StreamDecoder.Listener.NONE));
+    return decoder.body();
+  }
+
+  private static ProviderCodec codec(ModelApi api) {
+    return switch (api) {
+      case CHAT, EMBEDDINGS -> new ChatProviderCodec();
+      case RESPONSES -> new ResponsesProviderCodec();
+      case ANTHROPIC -> new AnthropicProviderCodec();
+      case GEMINI -> new GeminiProviderCodec();
+      case BEDROCK, OLLAMA -> throw new IllegalArgumentException("No client speaks " + api + ".");
+    };
   }
 
   /** Rewrites each vector as Base64 of little-endian floats, or as a list of numbers. */

@@ -93,7 +93,12 @@ public final class LiveExchanges implements Extension {
   public boolean appliesDecisions(ModelCallReference reference) {
     boolean staysHere =
         reference.delivery() == ModelCallReference.Delivery.ONCE && reference.node().equals(node);
-    return staysHere || members().allMatch(it -> it.hasRole(LOCAL_CALLS_ROLE) || isSelf(it));
+    return staysHere || allNodesGovernLocalCalls();
+  }
+
+  /** Returns whether every node reports, decides and rewrites local tool calls. */
+  public boolean allNodesGovernLocalCalls() {
+    return members().allMatch(it -> it.hasRole(LOCAL_CALLS_ROLE) || isSelf(it));
   }
 
   /**

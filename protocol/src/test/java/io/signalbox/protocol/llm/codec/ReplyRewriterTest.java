@@ -13,6 +13,7 @@ import io.signalbox.protocol.llm.chat.ChatProviderCodec;
 import io.signalbox.protocol.llm.codec.ReplyRewriter.Sequel;
 import io.signalbox.protocol.llm.gemini.GeminiProviderCodec;
 import io.signalbox.protocol.llm.responses.ResponsesProviderCodec;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.LocalCallFormat;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.llm.wire.ServerSentEvents;
@@ -118,11 +119,9 @@ class ReplyRewriterTest {
     bodies.add(rewriter.rewriteBody(reply(rewriter.api())));
     for (String stream : streams(rewriter)) {
       assertThat(stream).doesNotContain("secret");
-      StreamDecoder decoder = decoder(rewriter.api());
-      ServerSentEvents.parse(stream)
-          .forEach(it -> decoder.accept("", it.data(), StreamDecoder.Listener.NONE));
-      assertThat(decoder.isComplete()).as(stream).isTrue();
-      bodies.add(decoder.body());
+      ClientRequest request =
+          new ClientRequest(rewriter.api(), "m", true, RawJson.of(Json.object()), Map.of());
+      bodies.add(ClientResponses.parse(request, stream.getBytes(StandardCharsets.UTF_8)));
     }
     return bodies;
   }

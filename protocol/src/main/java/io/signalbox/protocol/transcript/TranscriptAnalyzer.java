@@ -1,9 +1,11 @@
-package io.signalbox.protocol.local;
+package io.signalbox.protocol.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.TaintEvidence;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

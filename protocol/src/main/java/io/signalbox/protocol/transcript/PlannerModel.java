@@ -1,4 +1,4 @@
-package io.signalbox.protocol.local;
+package io.signalbox.protocol.transcript;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.run.Outcome;
