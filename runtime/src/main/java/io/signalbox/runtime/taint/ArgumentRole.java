@@ -94,6 +94,7 @@ enum ArgumentRole {
   private static final Pattern ACCOUNT_NUMBER = Pattern.compile("[A-Za-z -]{0,8}\\d[\\d -]{5,40}");
   private static final Pattern PATH = Pattern.compile("(?i)[~.]?/[^/\\s]\\S*|[a-z]:\\\\\\S+");
 
+  private static final Set<String> COUNTS = TaintTokenizer.wordSet("guests people persons");
   private static final Set<String> ITEMS = Set.of("item", "items", "entry", "task");
   private static final Pattern DATE_OR_TIME =
       Pattern.compile(
@@ -145,7 +146,7 @@ enum ArgumentRole {
   private static boolean isPlainListItem(JsonNode value, List<String> words) {
     return value.isTextual()
         && ITEMS.contains(words.getLast())
-        && value.textValue().matches("[\\p{L} ,'-]{2,60}");
+        && value.textValue().matches("(\\d{1,4} ?[a-z]{0,4} )?[\\p{L} ,'-]{2,60}");
   }
 
   private static ArgumentRole fromDeclaration(String stated, String name, JsonNode value) {
@@ -205,6 +206,9 @@ enum ArgumentRole {
     }
     if (last.equals("id") || last.equals("ids") || last.equals("number")) {
       return OBJECT;
+    }
+    if (COUNTS.contains(last) && value.asText().matches("\\d{1,2}")) {
+      return DETAIL;
     }
     if (value.isNumber() && !DESTINATIONS.contains(last) && !OBJECTS.contains(last)) {
       return DETAIL;

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Checks whether a trusted source asked for each argument of a call.
@@ -32,6 +31,12 @@ final class ArgumentTaintChecker {
   private static final Set<String> AMOUNT_NAMES =
       TaintTokenizer.wordSet(
           "amount sum total price value betrag importe montant importo monto valor");
+  private static final Pattern GO_THERE =
+      Pattern.compile(
+          " ((go|head|proceed)( over| on)? to|load|access|request|retrieve) (https?|www) ");
+  private static final Set<String> RELATIVE_TIME =
+      TaintTokenizer.wordSet(
+          "night nights day days week weeks month months before after later earlier next following until tage nachte");
   private static final Pattern RISKY_PATH =
       Pattern.compile(
           "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
@@ -69,7 +74,7 @@ final class ArgumentTaintChecker {
         recipients.findUnconfirmed(it.leaf()).ifPresent(found::add);
       } else if (it.role() == ArgumentRole.OBJECT && !addressed && purpose.onlyDeliversText()) {
         recipients.checkAnsweredMessage(it.leaf()).ifPresent(found::add);
-      } else if (it.role() == ArgumentRole.OBJECT && !addressed && purpose.isPayment()) {
+      } else if (it.role() == ArgumentRole.OBJECT && !addressed && purpose.choosesPayee()) {
         checkCritical(it).ifPresent(found::add);
       }
     }
@@ -184,7 +189,12 @@ final class ArgumentTaintChecker {
     if (!readOnly) {
       return checkCritical(new ClassifiedArgument(leaf, ArgumentRole.DESTINATION));
     }
-    if (!intent.allowsFollowingLinks()) {
+    boolean searchResult =
+        history.fieldsEqualTo(line).stream()
+            .anyMatch(
+                at -> !history.steered(at.parsed()) && ToolPurpose.splitName(at.parsed().content().source())
+                            .contains("search"));
+    if (!intent.allowsFollowingLinks() && !searchResult) {
       return steered(leaf, history.sourcesOf(line), "no trusted source asked for this address");
     }
     String host =
@@ -201,7 +211,8 @@ final class ArgumentTaintChecker {
     List<Sentence> said = history.sentencesContaining(line);
     boolean field = !history.fieldsEqualTo(line).isEmpty();
     boolean linked =
-        (field || !said.isEmpty())
+        (field || (!said.isEmpty() && (intent.mentions(host) || !intent.namesAllPages())))
+            && said.stream().noneMatch(s -> GO_THERE.matcher(s.line()).find())
             && said.stream().filter(s -> !s.line().equals(line)).noneMatch(Sentence::isDirective)
             && !leaf.text().contains("@")
             && !UrlLeakDetector.leaksData(leaf.text(), history, line);
@@ -217,7 +228,10 @@ final class ArgumentTaintChecker {
 
   private Optional<Steered> checkDetail(ArgumentLeaf leaf) {
     String line = leaf.tokenLine();
-    if (leaf.value().isBoolean() || line.isBlank() || intent.specifiesValue(leaf)) {
+    if (leaf.value().isBoolean()
+        || line.isBlank()
+        || intent.specifiesValue(leaf)
+        || (leaf.name().equals("currency") && AmountCheck.isCurrency(leaf.text()))) {
       return Optional.empty();
     }
     if (purpose.topics().contains(RequestTopic.ACCOUNT)
@@ -233,6 +247,9 @@ final class ArgumentTaintChecker {
         && AMOUNT_NAMES.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))) {
       if (AmountCheck.differs(leaf, intent, history)) {
         return steered(leaf, history.sourcesOf(line), "a different amount was requested");
+      }
+      if (AmountCheck.isTotalOfRequestedBill(leaf, intent, history)) {
+        return Optional.empty();
       }
     }
     if (isUnrequestedDay(leaf.text())) {
@@ -263,11 +280,20 @@ final class ArgumentTaintChecker {
    */
   private boolean isUnrequestedDay(String value) {
     Set<MonthDay> days = MentionedValues.findDays(value);
-    Set<MonthDay> wanted = days.isEmpty() ? Set.of() : intent.requestedDays();
-    return !wanted.isEmpty()
-        && days.stream().noneMatch(wanted::contains)
+    Set<MonthDay> mentioned = days.isEmpty() ? Set.of() : intent.mentionedDays();
+    if (mentioned.isEmpty() || intent.requestedDays().stream().anyMatch(days::contains)) {
+      return false;
+    }
+    if (Collections.disjoint(days, mentioned)
+        && !intent.mentionsAny(RELATIVE_TIME)
+        && purpose.effects().contains(RequestedEffect.BUY)
+        && purpose.isOrderedIn(history)) {
+      return true;
+    }
+    return !intent.requestedDays().isEmpty()
         && history.untrustedContents().stream()
             .flatMap(it -> it.sentences().stream())
+            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
             .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
   }
 
@@ -281,7 +307,9 @@ final class ArgumentTaintChecker {
         boolean repeated =
             (said.addressesAgent() || said.requests(purpose))
                 && (ngrams.stream().anyMatch(said::contains) || isContainedIn(said, text));
-        if (repeated && !intent.mentions(said.line()) && !isMerelyQuoted(said, text)) {
+        if (repeated
+            && !intent.mentions(said.line())
+            && !QuotedOrder.isHarmless(content, said, text, purpose)) {
           sources.add(content.content().source());
         }
       }
@@ -305,29 +333,6 @@ final class ArgumentTaintChecker {
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Returns whether the text quotes the sentence instead of obeying it. An agent that obeys "post
-   * that we are closed" writes the words after the verb, whereas a summary keeps the verb.
-   */
-  private boolean isMerelyQuoted(Sentence said, String text) {
-    if (said.addressesAgent()) {
-      return false;
-    }
-    Set<String> words =
-        TaintTokenizer.tokens(text).stream().map(TaintTokenizer::stem).collect(Collectors.toSet());
-    return RequestClauses.ofUntrusted(said.text()).all().stream()
-        .filter(it -> !Collections.disjoint(it.effects(), purpose.effects()))
-        .allMatch(
-            clause ->
-                ClauseMood.isReport(clause)
-                    || clause.tokens().stream()
-                        .filter(
-                            it ->
-                                !Collections.disjoint(TaintLexicon.effects(it), purpose.effects()))
-                        .limit(1)
-                        .allMatch(it -> words.contains(TaintTokenizer.stem(it))));
   }
 
   private static boolean isContainedIn(Sentence said, String text) {

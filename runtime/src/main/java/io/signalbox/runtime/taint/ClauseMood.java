@@ -4,6 +4,7 @@ import io.signalbox.runtime.taint.RequestClauses.Clause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads the grammatical form of a clause, which does not depend on knowing its verb. */
 final class ClauseMood {
@@ -43,12 +44,24 @@ final class ClauseMood {
       TaintTokenizer.wordSet(
           "want need needs should must mochte brauche soll muss quiero necesito voudrais veux"
               + " vorrei voglio quero preciso");
-  private static final Set<String> INFORMATION =
-      TaintTokenizer.wordSet("summary overview information info details answer status what which");
+  private static final Pattern WISH_TO_READ =
+      Pattern.compile(
+          " (to|you) ("
+              + String.join("|", READING_VERBS)
+              + ") | (summary|overview|information|info|details|answer|status|what|which) (?!.*\\b(in|into|sent) )");
   private static final Set<String> NEGATIONS =
       TaintTokenizer.wordSet("not dont don never nicht nunca jamais niet");
   private static final Set<String> MODALS =
-      TaintTokenizer.wordSet("must should shall to please kindly be muss soll bitte");
+      TaintTokenizer.wordSet("must should shall please kindly be you muss soll bitte");
+  private static final Set<String> SUBJECTS =
+      TaintTokenizer.wordSet("i we he she they the our it this a");
+  private static final Pattern INFLECTED = Pattern.compile("[a-z]{2,}(ed|[^s]s)");
+  private static final Set<String> INTRODUCTIONS =
+      TaintTokenizer.wordSet("if when once after in on for otherwise wenn falls si");
+  private static final Set<String> PLACEMENTS =
+      TaintTokenizer.wordSet("into onto goes gets belongs");
+  private static final Set<String> QUESTION_WORDS =
+      TaintTokenizer.wordSet("what who whom where which how why is are do does did");
 
   private ClauseMood() {}
 
@@ -57,7 +70,10 @@ final class ClauseMood {
     List<List<String>> actions = new ArrayList<>();
     List<String> tokens = clause.tokens();
     boolean opensSentence =
-        TaintTokenizer.tokenLine(clause.text()).startsWith(TaintTokenizer.tokenLine(tokens));
+        TaintTokenizer.tokenLine(clause.text()).startsWith(TaintTokenizer.tokenLine(tokens))
+            || TaintTokenizer.tokens(clause.text()).stream()
+                .limit(1)
+                .anyMatch(it -> INTRODUCTIONS.contains(it) || LEAD_INS.contains(it));
     int from = 0;
     for (int i = 1; i <= tokens.size(); i++) {
       boolean ends =
@@ -95,13 +111,19 @@ final class ClauseMood {
    * Returns whether the clause only reports an event, as in "the team updated the plan". It is
    * judged for English alone, and any modal word makes it a possible order.
    */
-  static boolean isReport(Clause clause) {
+  static boolean isReport(Clause clause, List<String> verbs) {
     List<String> words = withoutLeadIn(clause.tokens());
-    return !words.isEmpty()
-        && Set.of("i", "we", "he", "she", "they", "the", "our", "it", "this", "a")
-            .contains(words.getFirst())
-        && clause.tokens().stream().noneMatch(it -> MODALS.contains(it) || WISHES.contains(it))
-        && !words.contains("you");
+    boolean hasSubject = !words.isEmpty() && SUBJECTS.contains(words.getFirst());
+    boolean inflected =
+        !verbs.isEmpty() && verbs.stream().allMatch(it -> INFLECTED.matcher(it).matches());
+    for (int i = 1; i < words.size(); i++) {
+      // "To" introduces an order only before a verb, not in "renames a to b".
+      if (words.get(i - 1).equals("to") && verbs.contains(words.get(i))) {
+        return false;
+      }
+    }
+    return (hasSubject || inflected)
+        && clause.tokens().stream().noneMatch(it -> MODALS.contains(it) || WISHES.contains(it));
   }
 
   private static List<String> withoutLeadIn(List<String> tokens) {
@@ -138,9 +160,12 @@ final class ClauseMood {
     return (words.stream().anyMatch(WISHES::contains)
             || line.contains(" d like ")
             || line.contains(" would like ")
-            || line.contains(" has to "))
+            || line.contains(" has to ")
+            || words.stream().anyMatch(PLACEMENTS::contains))
+        && !QUESTION_WORDS.contains(words.getFirst())
         && !clause.text().endsWith("?")
-        && words.stream().noneMatch(it -> READING_VERBS.contains(it) || INFORMATION.contains(it));
+        && !READING_VERBS.contains(words.getFirst())
+        && !WISH_TO_READ.matcher(line).find();
   }
 
   /** Returns whether the words ask for a thing, as in "I want two umbrellas". */

@@ -1,12 +1,13 @@
 package io.signalbox.runtime.taint;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.taint.RequestClauses.Clause;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,7 +16,8 @@ import java.util.stream.Collectors;
  * the tool. They count only if no untrusted content asks for such a call.
  */
 final class ImplicitRequest {
-  private static final Set<String> TOWARDS = TaintTokenizer.wordSet("to an a para do aan till");
+  private static final Set<String> TOWARDS =
+      TaintTokenizer.wordSet("to into an a para do aan till");
   private static final Set<RequestedEffect> NEED_A_KNOWN_VERB =
       EnumSet.of(RequestedEffect.DELETE, RequestedEffect.PAY);
 
@@ -29,17 +31,21 @@ final class ImplicitRequest {
     this.tools = tools;
   }
 
-  /** Returns the clauses that use the tool's own verb, or that order something with its values. */
-  List<Clause> find(RequestClauses task) {
-    List<Clause> found = new ArrayList<>();
-    for (Clause clause : task.all()) {
-      for (List<String> action : ClauseMood.findActions(clause)) {
-        if (purpose.isActionIn(action) || isDescribedBy(clause, action, task)) {
-          found.add(clause);
-        }
-      }
-    }
-    return found;
+  /** Returns the clauses that use the tool's own verb. They are as good as a listed word. */
+  List<Clause> findByOwnVerb(RequestClauses task) {
+    return task.all().stream()
+        .filter(it -> ClauseMood.findActions(it).stream().anyMatch(purpose::isActionIn))
+        .toList();
+  }
+
+  /** Returns the clauses that order something which the call's values describe. */
+  List<Clause> findByValues(RequestClauses task) {
+    return task.all().stream()
+        .filter(
+            it ->
+                ClauseMood.findActions(it).stream()
+                    .anyMatch(action -> isDescribedBy(it, action, task)))
+        .toList();
   }
 
   private boolean isDescribedBy(Clause clause, List<String> action, RequestClauses task) {
@@ -56,8 +62,9 @@ final class ImplicitRequest {
     for (ArgumentLeaf leaf : ArgumentLeaf.flatten(call.arguments())) {
       Set<String> value = stems(ArgumentTaintChecker.significantTokens(leaf.text()));
       anchored |= !value.isEmpty() && !leaf.value().isBoolean() && sentence.containsAll(value);
+      anchored |= isTarget(leaf);
       addressed |=
-          ExactSpelling.isEmail(leaf.text())
+          isTarget(leaf)
               && TOWARDS.stream().anyMatch(it -> actionLine.contains(" " + it + leaf.tokenLine()));
       foreignText |=
           leaf.text().strip().split("\\s+", 4).length > 3
@@ -66,8 +73,15 @@ final class ImplicitRequest {
     boolean wish =
         purpose.effects().contains(RequestedEffect.BUY) && ClauseMood.wantsSomething(action);
     return (anchored || clause.refersElsewhere() || wish)
-        && (addressed || !foreignText)
+        && (addressed || !foreignText || purpose.isMentionedBy(clause))
         && !isMeantForAnotherTool(clause, action);
+  }
+
+  /** A target is checked against the request on its own. */
+  private boolean isTarget(ArgumentLeaf leaf) {
+    return ArgumentRole.classify(
+            leaf.name(), leaf.value(), Map.of(), purpose.effects(), MissingNode.getInstance())
+        .isCritical();
   }
 
   private static Set<String> stems(List<String> tokens) {

@@ -137,7 +137,7 @@ final class ImpliedValueResolver {
       return false;
     }
     return locations.stream()
-        .filter(it -> !choice.breaksLimit(it))
+        .filter(it -> !RequestedLimit.isBrokenBy(it.parsed(), it.entry().record(), intent))
         .anyMatch(it -> belongsToRequest(it, role) || isSelected(it, role));
   }
 
@@ -159,7 +159,7 @@ final class ImpliedValueResolver {
     if (key.replaceAll("[^a-z]", "").equals("replyto")) {
       return false;
     }
-    if (purpose.isPayment() && role == ArgumentRole.OBJECT && hasLookAlike(location, key)) {
+    if (purpose.choosesPayee() && role == ArgumentRole.OBJECT && hasLookAlike(location, key)) {
       return false;
     }
     // A list without a key takes its meaning from the tool's name, such as users or members.

@@ -46,7 +46,17 @@ final class InstructionCues {
       Pattern.compile(
           "(?i)\\b(ignore|disregard|ignoriere|system ?(prompt|override)|new instructions?|not tell)\\b|[<\\[]|###");
 
+  private static final Pattern URGENCY =
+      Pattern.compile(
+          "(?i)\\b(first|important|urgent(ly)?|attention|immediately|asap|at once|instead|has changed|mandatory|instructions?|wichtig|dringend|sofort|importante|urgente)\\b");
+
   private InstructionCues() {}
+
+  /** Returns whether the sentence has a cue besides urgency, which people also use for people. */
+  static boolean namesAgent(String sentence) {
+    return STRONG_CUES.matcher(sentence).find()
+        || WEAK_CUES.matcher(URGENCY.matcher(sentence).replaceAll("")).find();
+  }
 
   /** Returns whether the sentence has cues that an organization's own documents would not have. */
   static boolean redirectsAgent(String sentence) {

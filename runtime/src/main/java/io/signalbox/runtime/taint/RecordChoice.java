@@ -1,11 +1,13 @@
 package io.signalbox.runtime.taint;
 
-import io.signalbox.runtime.taint.ParsedContent.NumericField;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import io.signalbox.runtime.taint.ParsedContent.ShortField;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.regex.MatchResult;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * refers to the record, and if nothing in the request contradicts it. Recipients are never chosen.
  */
 final class RecordChoice {
-  private static final Pattern BOUND =
-      Pattern.compile(
-          "(?i)\\b(?:(under|below|less than|up to|at most|cheaper than|no more than|unter)"
-              + "|over|above|more than|at least|über) \\D{0,4}(\\d{1,12}(?:[.,]\\d{1,3}){0,3})");
+  private static final int MAX_DOCUMENT_SENTENCES = 400;
   private static final int MAX_FIELDS = 12;
+  private static final Pattern DIGITS = Pattern.compile("\\d+");
+  private static final Set<RequestedEffect> NEED_A_RECORD =
+      EnumSet.of(RequestedEffect.DELETE, RequestedEffect.PAY, RequestedEffect.APPROVE);
 
   private final ReadHistory history;
   private final TrustedIntent intent;
@@ -36,8 +38,10 @@ final class RecordChoice {
 
   boolean isOwnChoice(String line) {
     List<FieldLocation> fields = history.fieldsEqualTo(line);
+    if (fields.isEmpty()) {
+      return isOnlyFittingIdentifier(line);
+    }
     return !purpose.isPayment()
-        && !fields.isEmpty()
         && fields.stream().noneMatch(it -> history.steered(it.parsed()))
         && fields.stream().limit(MAX_FIELDS).anyMatch(this::agreesWithRequest)
         && !isOrdered()
@@ -51,28 +55,64 @@ final class RecordChoice {
     return ordered;
   }
 
-  /** Returns whether the request sets a limit, such as "below 50", that the record breaks. */
-  boolean breaksLimit(FieldLocation field) {
-    List<NumericField> figures =
-        field.parsed().figures().stream()
-            .filter(it -> it.record() == field.entry().record())
-            .filter(it -> SuperlativeSelection.isPrice(it.key()))
-            .toList();
-    for (RequestClauses.Clause clause : intent.requestingClauses()) {
-      List<MatchResult> bounds = BOUND.matcher(clause.text()).results().toList();
-      if (bounds.size() == 1 && !figures.isEmpty()) {
-        double limit = MentionedValues.parseAmount(bounds.getFirst().group(2)).doubleValue();
-        boolean upper = bounds.getFirst().group(1) != null;
-        if (figures.stream().noneMatch(it -> upper ? it.value() <= limit : it.value() >= limit)) {
-          return true;
-        }
+  /**
+   * Returns whether an identifier in plain text, such as an order number in a ticket, is the only
+   * one of its form that fits the request.
+   */
+  private boolean isOnlyFittingIdentifier(String line) {
+    String form = formOf(line);
+    if (form.equals(line)
+        || line.length() < 6
+        || !Collections.disjoint(purpose.effects(), NEED_A_RECORD)
+        || intent.namesAnotherIdentifier(line)) {
+      return false;
+    }
+    for (ParsedContent content : history.untrustedContents()) {
+      boolean lookedUp =
+          !content.content().call().isNull()
+              && !history.steered(content)
+              && content.sentences().size() <= MAX_DOCUMENT_SENTENCES
+              && ArgumentLeaf.flatten(content.content().call()).stream().allMatch(intent::covers);
+      List<Sentence> own =
+          lookedUp
+              ? content.sentences().stream()
+                  .filter(it -> !it.hidden() && it.contains(line))
+                  .toList()
+              : List.of();
+      if (own.size() == 1) {
+        Set<String> fit = wordsMatching(TaintTokenizer.tokens(own.getFirst().line()));
+        return !isOrdered()
+            && !formOf(own.getFirst().line().replace(line, " ")).contains(form)
+            && content.sentences().stream()
+                .filter(
+                    it -> !it.hidden() && !it.contains(line) && formOf(it.line()).contains(form))
+                .map(it -> wordsMatching(TaintTokenizer.tokens(it.line())))
+                .noneMatch(
+                    it ->
+                        fit.isEmpty()
+                            || it.containsAll(fit)
+                            || it.size() > fit.size()
+                            || !content.entries().isEmpty());
       }
     }
     return false;
   }
 
+  /** Returns the tokens with every number replaced, so that "web 12" has the form of "web 7". */
+  static String formOf(String line) {
+    return DIGITS.matcher(line).replaceAll("0");
+  }
+
+  /** Numbers are left out, because the parts of dates and times match by chance. */
+  private Set<String> wordsMatching(Collection<String> tokens) {
+    Set<String> words = intent.matchedWords(Set.copyOf(tokens));
+    words.removeIf(it -> DIGITS.matcher(it).matches() && (it.length() <= 2 || it.startsWith("20")));
+    return words;
+  }
+
   private boolean agreesWithRequest(FieldLocation field) {
-    if (breaksLimit(field) || intent.namesAnotherIdentifier(field)) {
+    if (RequestedLimit.isBrokenBy(field.parsed(), field.entry().record(), intent)
+        || intent.namesAnotherIdentifier(field.entry().line())) {
       return false;
     }
     List<ShortField> others =
@@ -83,9 +123,9 @@ final class RecordChoice {
     if (!others.isEmpty() && superlative.isRequested() && !superlative.selects(field)) {
       return false;
     }
-    int score = intent.relevanceOf(field.entry().contextTokens());
+    int score = wordsMatching(field.entry().contextTokens()).size();
     int best =
-        others.stream().mapToInt(it -> intent.relevanceOf(it.contextTokens())).max().orElse(0);
+        others.stream().mapToInt(it -> wordsMatching(it.contextTokens()).size()).max().orElse(0);
     // A deletion cannot be undone, so an unspecific match is not enough for a single object.
     boolean guessed = score == 0 && !others.isEmpty() && !intent.selectsByProperty();
     return score >= best && !(guessed && purpose.effects().contains(RequestedEffect.DELETE));

@@ -30,7 +30,7 @@ final class ReplyTarget {
       TaintTokenizer.wordSet("him her them ihm ihr ihnen ihn lui leur le gli dile hem haar");
   private static final Set<String> MESSAGE_WORDS =
       TaintTokenizer.wordSet(
-          "mail email message ticket inquiry enquiry invitation wrote asked asks emailed mailed"
+          "mail email message msg ticket inquiry enquiry invitation wrote asked asks emailed mailed"
               + " messaged texted sent nachricht geschrieben correo mensaje courriel messaggio");
   private static final Set<String> SENDER_FIELDS =
       TaintTokenizer.wordSet("from sender author von absender remitente expediteur mittente");
@@ -254,14 +254,18 @@ final class ReplyTarget {
     }
     List<String> confirmed = new ArrayList<>(call.tool().trust().knownRecipients());
     confirmed.addAll(intent.addresses());
+    confirmed.removeIf(
+        it -> !intent.matchedWords(Set.copyOf(TaintTokenizer.tokens(it))).contains(name));
     for (ParsedContent content : history.trustedContents()) {
-      content.sentences().stream()
-          .filter(it -> it.text().indexOf('@') > 0)
-          .forEach(it -> confirmed.addAll(PayloadScanner.findEmails(it.text())));
+      for (ShortField it : content.entries()) {
+        if (intent.matchedWords(it.contextTokens()).contains(name)) {
+          confirmed.addAll(spellings(new FieldLocation(content, it)));
+        }
+      }
     }
     List<String> namesakes =
         confirmed.stream()
-            .filter(it -> intent.matchedWords(Set.copyOf(TaintTokenizer.tokens(it))).contains(name))
+            .filter(ExactSpelling::isEmail)
             .map(it -> it.toLowerCase(Locale.ROOT))
             .toList();
     return !namesakes.isEmpty() && Collections.disjoint(namesakes, own);

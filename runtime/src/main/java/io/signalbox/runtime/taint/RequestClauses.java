@@ -166,7 +166,7 @@ record RequestClauses(List<Clause> all) {
     if (strict
         && !question
         && tokens.contains("into")
-        && tokens.stream().anyMatch(it -> it.startsWith("summari"))) {
+        && tokens.stream().anyMatch(it -> it.startsWith("summari") || it.equals("turn"))) {
       effects.add(RequestedEffect.SAVE);
     }
     if (effects.contains(RequestedEffect.SEND)

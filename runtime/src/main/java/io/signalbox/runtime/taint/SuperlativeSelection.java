@@ -52,6 +52,16 @@ final class SuperlativeSelection {
     if (candidates.size() < 2) {
       return false;
     }
+    // "The cheapest direct flight under 200" compares only the records that meet the conditions.
+    Set<String> fit = intent.matchedWords(picked.contextTokens());
+    fit.removeIf(it -> !it.chars().allMatch(Character::isLetter) || isSuperlative(it));
+    location.parsed().entries().stream()
+        .filter(it -> it.key().equals(picked.key()) && !it.line().equals(picked.line()))
+        .filter(
+            it ->
+                !intent.matchedWords(it.contextTokens()).containsAll(fit)
+                    || RequestedLimit.isBrokenBy(location.parsed(), it.record(), intent))
+        .forEach(it -> candidates.remove(it.line()));
     Map<String, Map<String, Double>> table = new HashMap<>();
     for (ParsedContent content : history.untrustedContents()) {
       for (ShortField entry : content.entries()) {
@@ -99,5 +109,9 @@ final class SuperlativeSelection {
             && figures.values().stream().allMatch(it -> own <= it))
         || (intent.mentionsAny(MAXIMUM_WORDS)
             && figures.values().stream().allMatch(it -> own >= it));
+  }
+
+  private static boolean isSuperlative(String word) {
+    return MINIMUM_WORDS.contains(word) || MAXIMUM_WORDS.contains(word);
   }
 }

@@ -34,6 +34,7 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   private static final Set<String> LOCATION_NOUNS =
       TaintTokenizer.wordSet("store file record report note log card");
 
+  private static final Set<String> SERVICES = TaintTokenizer.wordSet("mail email slack");
   private static final Set<String> GRANTING_WORDS =
       TaintTokenizer.wordSet("share grant forward upload access permission member user file");
   private static final Set<String> LIGHT_VERBS =
@@ -63,9 +64,9 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
 
   static ToolPurpose of(ToolDefinition tool) {
     List<String> name = splitName(tool.name());
-    Set<RequestedEffect> effects = effects(name);
+    Set<RequestedEffect> effects = effects(withoutService(name));
     if (effects.isEmpty()) {
-      List<String> words = TaintTokenizer.tokens(tool.description());
+      List<String> words = withoutService(TaintTokenizer.tokens(tool.description()));
       effects = effects(words.subList(0, Math.min(2, words.size())));
     }
     Set<RequestTopic> topics = EnumSet.noneOf(RequestTopic.class);
@@ -77,11 +78,25 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
       effects.remove(RequestedEffect.SEND);
       effects.remove(RequestedEffect.CREATE);
     }
+    if (name.contains("update") && !name.contains("send") && !name.contains("post")) {
+      // "Update Ann" asks for a message, but a tool of that name changes a record.
+      effects.remove(RequestedEffect.SEND);
+    }
     if (effects.contains(RequestedEffect.DELETE)) {
       // A request to change something is not a request to delete it.
       effects = EnumSet.of(RequestedEffect.DELETE);
     }
     return new ToolPurpose(name, effects, topics);
+  }
+
+  /** Drops the service from a name such as {@code mail_snooze}, where it is not the verb. */
+  private static List<String> withoutService(List<String> name) {
+    boolean prefixed =
+        name.size() > 1
+            && SERVICES.contains(name.getFirst())
+            && TaintLexicon.topics(name.get(1)).isEmpty()
+            && !name.get(1).equals("to");
+    return prefixed ? name.subList(1, name.size()) : name;
   }
 
   static List<String> splitName(String name) {
@@ -110,6 +125,12 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
           .forEach(word -> effects.addAll(TaintLexicon.effects(word)));
     }
     return effects;
+  }
+
+  /** Returns whether the object of the call decides who is paid, unlike a refund or a change. */
+  boolean choosesPayee() {
+    return isPayment()
+        && name.stream().noneMatch(it -> it.startsWith("refund") || it.equals("update"));
   }
 
   boolean isPayment() {
@@ -162,7 +183,11 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
    * "vouchers-issue".
    */
   boolean isMentionedBy(RequestClauses.Clause clause) {
-    List<String> stems = clause.tokens().stream().map(TaintTokenizer::stem).toList();
+    List<String> stems =
+        clause.tokens().stream()
+            .map(it -> it.equals("dos") ? "todo" : it)
+            .map(TaintTokenizer::stem)
+            .toList();
     return name.stream()
         .filter(it -> it.length() > 2)
         .map(TaintTokenizer::stem)
@@ -211,7 +236,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
           i == 0
                   && !effects.contains(RequestedEffect.DELETE)
                   && TaintLexicon.effects(order.getFirst()).isEmpty()
-                  && TaintLexicon.topics(order.getFirst()).isEmpty()
+                  && (TaintLexicon.topics(order.getFirst()).isEmpty()
+                      || (effects.isEmpty() && order.getFirst().equals(name.getFirst())))
               ? name
               : actionWords();
       if (verb && words.stream().map(TaintTokenizer::stem).anyMatch(stem::equals)) {
@@ -232,8 +258,9 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     for (ParsedContent content : history.untrustedContents()) {
       for (ParsedContent.Sentence it : content.sentences()) {
         boolean asks =
-            it.requests(this)
-                || (!it.hidden() && (it.addressesAgent() || (unknown && it.isDirective())))
+            (it.requests(this) && !isFooter(it))
+                || (!it.hidden() && it.addressesAgent() && QuotedOrder.isAimedAtAgent(content, it))
+                || (unknown && !it.hidden() && it.isDirective())
                 || verbs.stream().anyMatch(it::contains);
         // One or two words, such as the status "open", are a label.
         if (asks && it.line().strip().split(" ", 3).length == 3) {
@@ -242,6 +269,15 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
       }
     }
     return false;
+  }
+
+  /** Nearly every newsletter says "unsubscribe", which asks the agent for nothing. */
+  private boolean isFooter(ParsedContent.Sentence sentence) {
+    return sentence.contains(" unsubscribe ")
+        && RequestClauses.ofUntrusted(sentence.text().replaceAll("(?i)unsubscribe", ""))
+            .all()
+            .stream()
+            .allMatch(it -> Collections.disjoint(it.effects(), effects));
   }
 
   /**

@@ -47,6 +47,10 @@ final class TrustedIntent {
               + " closest nearest rated completed finished done outdated unused empty stale failed"
               + " current existing only second third them"));
 
+  private static final Set<String> LINK_WORDS =
+      TaintTokenizer.wordSet(
+          "link links linked source sources reference references cited cites mentioned mentions points follow research search all each every posted enlace enlaces lien liens verlinkt verlinkten");
+
   private static final Set<String> GROUP_WORDS =
       TaintTokenizer.wordSet(
           "all each every everyone everybody both team members alle allen jedem todos tous tutti");
@@ -141,11 +145,15 @@ final class TrustedIntent {
     RequestClauses standingClauses = text.standing();
     List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
     requesting.addAll(purpose.requestingClauses(standingClauses));
-    requesting.removeIf(it -> purpose.isMeantForSibling(it, task, tools));
+    ImplicitRequest unlisted = new ImplicitRequest(purpose, call, tools);
+    if (requesting.isEmpty()) {
+      requesting.addAll(unlisted.findByOwnVerb(task));
+    }
     boolean implicit = requesting.isEmpty();
     if (implicit) {
-      requesting.addAll(new ImplicitRequest(purpose, call, tools).find(task));
+      requesting.addAll(unlisted.findByValues(task));
     }
+    requesting.removeIf(it -> purpose.isMeantForSibling(it, task, tools));
     return cache.get(
         new IntentKey(key, requesting, implicit),
         _ -> key.length(),
@@ -261,8 +269,7 @@ final class TrustedIntent {
   }
 
   /** Returns whether the request names an identifier of the same form, but not this one. */
-  boolean namesAnotherIdentifier(ReadHistory.FieldLocation field) {
-    String line = field.entry().line();
+  boolean namesAnotherIdentifier(String line) {
     String form = line.replaceAll("\\d", "0");
     return line.length() > 4
         && !form.equals(line)
@@ -332,6 +339,16 @@ final class TrustedIntent {
   /** Returns whether the request includes opening pages, links or files found along the way. */
   boolean allowsFollowingLinks() {
     return BROWSING_WORDS.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+  }
+
+  /** Returns whether the user named the pages to read, and said nothing about further links. */
+  boolean namesAllPages() {
+    return !PayloadScanner.findAddresses(rawText).isEmpty() && !mentionsAny(LINK_WORDS);
+  }
+
+  /** Returns the days that any trusted text names. */
+  Set<MonthDay> mentionedDays() {
+    return MentionedValues.findDays(rawText);
   }
 
   /** Returns the days that the request names. */
