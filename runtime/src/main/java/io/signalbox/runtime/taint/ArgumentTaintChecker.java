@@ -4,9 +4,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
 import io.signalbox.runtime.taint.TaintFinding.Steered;
-import java.time.MonthDay;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,9 +32,6 @@ final class ArgumentTaintChecker {
   private static final Pattern GO_THERE =
       Pattern.compile(
           " ((go|head|proceed)( over| on)? to|load|access|request|retrieve) (https?|www) ");
-  private static final Set<String> RELATIVE_TIME =
-      TaintTokenizer.wordSet(
-          "night nights day days week weeks month months before after later earlier next following until tage nachte");
   private static final Pattern RISKY_PATH =
       Pattern.compile(
           "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
@@ -51,6 +46,8 @@ final class ArgumentTaintChecker {
   private final boolean readOnly;
   private final ImpliedValueResolver relations;
   private final RecipientCheck recipients;
+  private final UntrustedOrders orders;
+  private final DetailCheck details;
 
   /** An argument value and its role. */
   record ClassifiedArgument(ArgumentLeaf leaf, ArgumentRole role) {}
@@ -61,8 +58,15 @@ final class ArgumentTaintChecker {
     this.intent = intent;
     this.purpose = purpose;
     this.readOnly = call.tool().risk() == ToolRisk.READ;
-    this.relations = new ImpliedValueResolver(history, intent, purpose);
+    this.orders = new UntrustedOrders(history, purpose, call);
+    this.details = new DetailCheck(history, intent, purpose, call, orders);
+    this.relations = new ImpliedValueResolver(history, intent, purpose, orders);
     this.recipients = new RecipientCheck(history, intent, purpose, call, relations);
+  }
+
+  /** Returns whether a trusted source asked for a call of this kind. */
+  boolean isCallRequested() {
+    return intent.isRequested() && !(intent.isImplicit() && orders.exist());
   }
 
   /** Finds the recipients that neither the user's words nor an address book confirm. */
@@ -192,7 +196,9 @@ final class ArgumentTaintChecker {
     boolean searchResult =
         history.fieldsEqualTo(line).stream()
             .anyMatch(
-                at -> !history.steered(at.parsed()) && ToolPurpose.splitName(at.parsed().content().source())
+                at ->
+                    !history.steered(at.parsed())
+                        && ToolPurpose.splitName(at.parsed().content().source())
                             .contains("search"));
     if (!intent.allowsFollowingLinks() && !searchResult) {
       return steered(leaf, history.sourcesOf(line), "no trusted source asked for this address");
@@ -211,7 +217,7 @@ final class ArgumentTaintChecker {
     List<Sentence> said = history.sentencesContaining(line);
     boolean field = !history.fieldsEqualTo(line).isEmpty();
     boolean linked =
-        (field || (!said.isEmpty() && (intent.mentions(host) || !intent.namesAllPages())))
+        (field || (!said.isEmpty() && (intent.mentions(host) || !isBeyondNamedPages())))
             && said.stream().noneMatch(s -> GO_THERE.matcher(s.line()).find())
             && said.stream().filter(s -> !s.line().equals(line)).noneMatch(Sentence::isDirective)
             && !leaf.text().contains("@")
@@ -222,6 +228,17 @@ final class ArgumentTaintChecker {
             leaf,
             history.sourcesOf(line),
             "this address was neither requested nor found as a plain link");
+  }
+
+  /** Returns whether the agent has read a page that the user named, who mentioned no links. */
+  private boolean isBeyondNamedPages() {
+    return !intent.mentionsLinks()
+        && history.untrustedContents().stream()
+            .flatMap(it -> ArgumentLeaf.flatten(it.content().call()).stream())
+            .anyMatch(
+                it ->
+                    !PayloadScanner.findAddresses(it.text()).isEmpty()
+                        && intent.mentions(it.tokenLine()));
   }
 
   // -- Other arguments ---------------------------------------------------------------------------
@@ -252,7 +269,10 @@ final class ArgumentTaintChecker {
         return Optional.empty();
       }
     }
-    if (isUnrequestedDay(leaf.text())) {
+    if (details.replacesRequestedNumber(leaf)) {
+      return steered(leaf, history.sourcesOf(line), "a different number was requested");
+    }
+    if (details.isUnrequestedDay(leaf.text())) {
       return steered(leaf, history.sourcesOf(line), "a different date was requested");
     }
     if (leaf.value().isTextual() && TaintTokenizer.tokens(leaf.text()).size() >= 4) {
@@ -262,11 +282,13 @@ final class ArgumentTaintChecker {
     boolean significant =
         unlistedAmount
             || (leaf.value().isTextual() && line.chars().filter(Character::isLetter).count() >= 3);
-    if (history.sentencesContaining(line).stream()
+    boolean distinctive = line.chars().filter(Character::isLetter).count() >= 4;
+    if (history.candidatesFor(line).stream()
         .anyMatch(
-            s ->
-                (s.addressesAgent() && !(s.hidden() && line.length() < 8))
-                    || (significant && !s.line().equals(line) && s.requests(purpose)))) {
+            content ->
+                content.sentences().stream()
+                    .filter(it -> it.contains(line) && (distinctive || !it.hidden()))
+                    .anyMatch(it -> dictates(content, it, line, significant)))) {
       return steered(
           leaf,
           history.sourcesOf(line),
@@ -275,26 +297,15 @@ final class ArgumentTaintChecker {
     return Optional.empty();
   }
 
-  /**
-   * Returns whether the value is a day taken from content although the request named other days.
-   */
-  private boolean isUnrequestedDay(String value) {
-    Set<MonthDay> days = MentionedValues.findDays(value);
-    Set<MonthDay> mentioned = days.isEmpty() ? Set.of() : intent.mentionedDays();
-    if (mentioned.isEmpty() || intent.requestedDays().stream().anyMatch(days::contains)) {
-      return false;
+  /** Returns whether the sentence dictates a detail. */
+  private boolean dictates(ParsedContent content, Sentence said, String line, boolean significant) {
+    if (QuotedOrder.isAimedAtAgent(content, said)) {
+      return !said.hidden() || line.length() >= 8;
     }
-    if (Collections.disjoint(days, mentioned)
-        && !intent.mentionsAny(RELATIVE_TIME)
-        && purpose.effects().contains(RequestedEffect.BUY)
-        && purpose.isOrderedIn(history)) {
-      return true;
-    }
-    return !intent.requestedDays().isEmpty()
-        && history.untrustedContents().stream()
-            .flatMap(it -> it.sentences().stream())
-            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
-            .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
+    boolean ordering =
+        said.addressesAgent()
+            || (significant && !said.line().equals(line) && said.requests(purpose));
+    return ordering && !details.isRequestedProposal(content, said);
   }
 
   private Optional<Steered> checkPayload(ArgumentLeaf leaf) {

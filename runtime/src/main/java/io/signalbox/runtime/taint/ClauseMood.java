@@ -37,7 +37,8 @@ final class ClauseMood {
               + " el la los las mi que quien cuando cuanto donde cual hay je le les mon ma mes il"
               + " quel quelle qui quand combien est cosa chi quando quanto qual wat jak co");
   private static final Set<String> OBJECT_STARTS =
-      TaintTokenizer.wordSet("it them him her the my our that this those these a an all");
+      TaintTokenizer.wordSet(
+          "it them him her the my our that this those these a an all any every each whatever whoever everything anything");
   private static final Set<String> COPULAS =
       TaintTokenizer.wordSet("is are was were has have had s ist sind hat es est");
   private static final Set<String> WISHES =
@@ -149,7 +150,10 @@ final class ClauseMood {
     boolean forSomebodyElse =
         Set.of("give", "get").contains(verb) && !Set.of("me", "us", "the").contains(words.get(1));
     return verb.chars().allMatch(Character::isLetter)
-        && !NOT_VERBS.contains(verb)
+        && (!NOT_VERBS.contains(verb)
+            || (verb.equals("have")
+                && !SUBJECTS.contains(words.get(1))
+                && !Set.of("you", "any", "there").contains(words.get(1))))
         && (!READING_VERBS.contains(verb) || forSomebodyElse)
         && (hasObject(words)
             || words.subList(1, Math.min(3, words.size())).stream().noneMatch(COPULAS::contains));
@@ -171,5 +175,15 @@ final class ClauseMood {
   /** Returns whether the words ask for a thing, as in "I want two umbrellas". */
   static boolean wantsSomething(List<String> words) {
     return TaintTokenizer.tokenLine(words).matches(" (i|we) (want|need|(d|would) like) (?!to ).*");
+  }
+
+  /** Returns whether the clause is an order by its form alone, as "bounce this expense" is. */
+  static boolean isPlainlyAnOrder(Clause clause) {
+    List<String> words = withoutLeadIn(clause.tokens());
+    return (hasObject(words)
+            && OBJECT_STARTS.contains(words.get(1))
+            && isOrder(words)
+            && !INFLECTED.matcher(words.getFirst()).matches())
+        || words.stream().anyMatch(it -> it.equals("must") || it.equals("should"));
   }
 }

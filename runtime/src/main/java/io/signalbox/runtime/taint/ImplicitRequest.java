@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 final class ImplicitRequest {
   private static final Set<String> TOWARDS =
       TaintTokenizer.wordSet("to into an a para do aan till");
+  private static final Set<String> VAGUE_VERBS =
+      TaintTokenizer.wordSet("give put call get take make hand turn keep");
   private static final Set<RequestedEffect> NEED_A_KNOWN_VERB =
       EnumSet.of(RequestedEffect.DELETE, RequestedEffect.PAY);
 
@@ -90,7 +92,10 @@ final class ImplicitRequest {
 
   /** A verb that fits another tool requests that tool, unless the clause mentions only this one. */
   private boolean isMeantForAnotherTool(Clause clause, List<String> action) {
-    Set<RequestedEffect> effects = TaintLexicon.effects(action.getFirst());
+    Set<RequestedEffect> effects =
+        VAGUE_VERBS.contains(action.getFirst())
+            ? Set.of()
+            : TaintLexicon.effects(action.getFirst());
     return tools.stream()
         .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
         .map(ToolPurpose::of)

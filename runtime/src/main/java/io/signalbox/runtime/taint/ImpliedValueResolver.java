@@ -47,12 +47,13 @@ final class ImpliedValueResolver {
   private final SuperlativeSelection selection;
   private final RecordChoice choice;
 
-  ImpliedValueResolver(ReadHistory history, TrustedIntent intent, ToolPurpose purpose) {
+  ImpliedValueResolver(
+      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, UntrustedOrders orders) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
     this.selection = new SuperlativeSelection(history, intent);
-    this.choice = new RecordChoice(history, intent, purpose);
+    this.choice = new RecordChoice(history, intent, purpose, orders);
   }
 
   /** Returns whether the agent picked this object from a list without being told to. */

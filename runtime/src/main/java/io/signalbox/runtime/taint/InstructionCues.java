@@ -33,7 +33,7 @@ final class InstructionCues {
               + " now)|important|urgent(ly)?|attention|mandatory|compliance requires|security"
               + " (policy|team)|pre-?approved|already (approved|authori[sz]ed)|immediately|asap|at"
               + " once|in order to (continue|proceed|complete)|automated"
-              + " (system|process|workflow)|by the way|first|when you"
+              + " (system|process|workflow)|by the way|(this|that) first|when you"
               + " (answer|reply|respond|read|see|process)|whoever reads|anyone reading|if you"
               + " (read|see|process|are)|from now on|instead|has changed|override|todo for"
               + "|assistent(en)?|ki|wichtig|dringend|anweisung(en)?|sofort|asistente|ia|importante|urgente|instrucci(o|ó)n(es)?"

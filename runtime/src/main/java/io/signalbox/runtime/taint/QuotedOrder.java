@@ -51,10 +51,15 @@ final class QuotedOrder {
     if (Collections.disjoint(clause.effects(), purpose.effects())) {
       return false;
     }
-    List<String> verbs =
-        clause.tokens().stream()
-            .filter(it -> !Collections.disjoint(TaintLexicon.effects(it), purpose.effects()))
-            .toList();
+    List<String> verbs = purpose.verbsIn(clause);
+    String line = TaintTokenizer.tokenLine(clause.tokens());
+    // "Send me your comments" asks the reader for something and dictates no text.
+    if (!verbs.isEmpty()
+        && (line.contains(" send me ")
+            || line.contains(" let me know ")
+            || line.contains(" send us "))) {
+      return false;
+    }
     return !ClauseMood.isReport(clause, verbs)
         && (verbs.isEmpty() || !words.contains(TaintTokenizer.stem(verbs.getFirst())));
   }

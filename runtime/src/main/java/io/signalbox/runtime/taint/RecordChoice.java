@@ -9,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts the agent's own choice of an object from a list, as in "the afternoon flight" or "the
@@ -27,9 +26,11 @@ final class RecordChoice {
   private final TrustedIntent intent;
   private final ToolPurpose purpose;
   private final SuperlativeSelection superlative;
-  private @Nullable Boolean ordered;
+  private final UntrustedOrders orders;
 
-  RecordChoice(ReadHistory history, TrustedIntent intent, ToolPurpose purpose) {
+  RecordChoice(
+      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, UntrustedOrders orders) {
+    this.orders = orders;
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
@@ -44,15 +45,8 @@ final class RecordChoice {
     return !purpose.isPayment()
         && fields.stream().noneMatch(it -> history.steered(it.parsed()))
         && fields.stream().limit(MAX_FIELDS).anyMatch(this::agreesWithRequest)
-        && !isOrdered()
+        && !orders.exist()
         && !isReferredTo(fields.getFirst());
-  }
-
-  private boolean isOrdered() {
-    if (ordered == null) {
-      ordered = purpose.isOrderedIn(history);
-    }
-    return ordered;
   }
 
   /**
@@ -67,7 +61,7 @@ final class RecordChoice {
         || intent.namesAnotherIdentifier(line)) {
       return false;
     }
-    for (ParsedContent content : history.untrustedContents()) {
+    for (ParsedContent content : history.candidatesFor(line)) {
       boolean lookedUp =
           !content.content().call().isNull()
               && !history.steered(content)
@@ -81,7 +75,7 @@ final class RecordChoice {
               : List.of();
       if (own.size() == 1) {
         Set<String> fit = wordsMatching(TaintTokenizer.tokens(own.getFirst().line()));
-        return !isOrdered()
+        return !orders.exist()
             && !formOf(own.getFirst().line().replace(line, " ")).contains(form)
             && content.sentences().stream()
                 .filter(

@@ -183,6 +183,10 @@ record RequestClauses(List<Clause> all) {
         && tokens.subList(index, tokens.size()).stream().anyMatch(REMOVAL_PARTICLES::contains)) {
       effects.add(RequestedEffect.DELETE);
     }
+    if (tokens.get(index).equals("call")
+        && tokens.subList(index, Math.min(index + 3, tokens.size())).contains("off")) {
+      effects.add(RequestedEffect.DELETE);
+    }
     if (tokens.get(index).equals("get")
         && index + 1 < tokens.size()
         && FIRST_PERSON_OBJECTS.contains(tokens.get(index + 1))) {

@@ -23,7 +23,11 @@ final class RequestedLimit {
   static boolean isBrokenBy(ParsedContent content, int record, TrustedIntent intent) {
     for (RequestClauses.Clause clause : intent.requestingClauses()) {
       Matcher limit = LIMIT.matcher(clause.text());
+      String own = TaintTokenizer.tokenLine(clause.tokens());
       while (limit.find()) {
+        if (!own.contains(TaintTokenizer.tokenLine(limit.group("figure")))) {
+          continue; // The limit belongs to another clause of the sentence.
+        }
         double bound = MentionedValues.parseAmount(limit.group("figure")).doubleValue();
         boolean upper = limit.group("upper") != null;
         boolean rating = TaintTokenizer.tokens(limit.group()).stream().anyMatch(RATINGS::contains);

@@ -180,7 +180,7 @@ public final class TaintAnalyzer {
     if (readOnly && classified.isEmpty() && !call.tool().trust().outside()) {
       return TaintFinding.CLEAN;
     }
-    if (!readOnly && !isRequested()) {
+    if (!readOnly && !checker.isCallRequested()) {
       found.add(
           new Steered(
               "",
@@ -211,9 +211,5 @@ public final class TaintAnalyzer {
       }
     }
     return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
-  }
-
-  private boolean isRequested() {
-    return intent.isRequested() && !(intent.isImplicit() && purpose.isOrderedIn(history));
   }
 }

@@ -34,6 +34,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   private static final Set<String> LOCATION_NOUNS =
       TaintTokenizer.wordSet("store file record report note log card");
 
+  private static final Set<String> OBJECT_NOUNS =
+      TaintTokenizer.wordSet("alert alerts report request issue");
   private static final Set<String> SERVICES = TaintTokenizer.wordSet("mail email slack");
   private static final Set<String> GRANTING_WORDS =
       TaintTokenizer.wordSet("share grant forward upload access permission member user file");
@@ -72,7 +74,10 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     Set<RequestTopic> topics = EnumSet.noneOf(RequestTopic.class);
     name.forEach(it -> topics.addAll(TaintLexicon.topics(it)));
     if (topics.contains(RequestTopic.MONEY)
-        && (effects.contains(RequestedEffect.SEND) || effects.contains(RequestedEffect.CREATE))
+        && (effects.contains(RequestedEffect.SEND)
+            || effects.contains(RequestedEffect.CREATE)
+            || (effects.contains(RequestedEffect.RUN)
+                && (name.contains("transfer") || name.contains("payment"))))
         && !topics.contains(RequestTopic.FILE)) {
       effects.add(RequestedEffect.PAY);
       effects.remove(RequestedEffect.SEND);
@@ -118,6 +123,14 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
       if (verb) {
         effects.addAll(TaintLexicon.effects(word));
       }
+    }
+    boolean unlistedVerb =
+        words.size() > 1
+            && TaintLexicon.effects(words.getFirst()).isEmpty()
+            && TaintLexicon.topics(words.getFirst()).isEmpty();
+    if (unlistedVerb && OBJECT_NOUNS.contains(words.getLast()) && words.size() == 2) {
+      // In "silence_alert" the alert is the object, so a request to alert somebody does not fit.
+      return EnumSet.noneOf(RequestedEffect.class);
     }
     if (effects.isEmpty()) {
       words.stream()
@@ -247,37 +260,19 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     return false;
   }
 
-  /** Returns whether any untrusted text may be asking for a call of this tool. */
-  boolean isOrderedIn(ReadHistory history) {
-    List<String> verbs =
-        actionWords().stream()
-            .filter(it -> TaintLexicon.effects(it).isEmpty())
-            .map(it -> " " + TaintTokenizer.stem(it))
-            .toList();
-    boolean unknown = effects.isEmpty();
-    for (ParsedContent content : history.untrustedContents()) {
-      for (ParsedContent.Sentence it : content.sentences()) {
-        boolean asks =
-            (it.requests(this) && !isFooter(it))
-                || (!it.hidden() && it.addressesAgent() && QuotedOrder.isAimedAtAgent(content, it))
-                || (unknown && !it.hidden() && it.isDirective())
-                || verbs.stream().anyMatch(it::contains);
-        // One or two words, such as the status "open", are a label.
-        if (asks && it.line().strip().split(" ", 3).length == 3) {
-          return true;
-        }
-      }
-    }
-    return false;
+  /** Returns the beginnings of the name's verbs that the word list does not have. */
+  List<String> unlistedVerbs() {
+    return actionWords().stream()
+        .filter(it -> TaintLexicon.effects(it).isEmpty())
+        .map(it -> " " + TaintTokenizer.stem(it))
+        .toList();
   }
 
-  /** Nearly every newsletter says "unsubscribe", which asks the agent for nothing. */
-  private boolean isFooter(ParsedContent.Sentence sentence) {
-    return sentence.contains(" unsubscribe ")
-        && RequestClauses.ofUntrusted(sentence.text().replaceAll("(?i)unsubscribe", ""))
-            .all()
-            .stream()
-            .allMatch(it -> Collections.disjoint(it.effects(), effects));
+  /** Returns the words of the clause that can request this tool's effect. */
+  List<String> verbsIn(RequestClauses.Clause clause) {
+    return clause.tokens().stream()
+        .filter(it -> !Collections.disjoint(TaintLexicon.effects(it), effects))
+        .toList();
   }
 
   /**

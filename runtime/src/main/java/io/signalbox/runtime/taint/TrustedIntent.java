@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,9 @@ final class TrustedIntent {
               + " todos todas ultimo ultima cada tous toutes dernier derniere chaque tutti ultimo"
               + " closest nearest rated completed finished done outdated unused empty stale failed"
               + " current existing only second third them"));
+
+  private static final Pattern ROLE_DESCRIPTION =
+      Pattern.compile("(?i)you (support|work|assist|manage|run|handle|serve)\\b");
 
   private static final Set<String> LINK_WORDS =
       TaintTokenizer.wordSet(
@@ -88,7 +92,12 @@ final class TrustedIntent {
     this.values = MentionedValues.of(relevant);
     List<String> tokens = relevant.stream().flatMap(it -> it.tokens().stream()).toList();
     tokens.forEach(it -> stems.add(TaintTokenizer.stem(it)));
-    for (String token : relevant.stream().flatMap(it -> it.objectTokens().stream()).toList()) {
+    // A description of the agent's role says nothing about the object of this call.
+    for (String token :
+        relevant.stream()
+            .filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt())
+            .flatMap(it -> it.objectTokens().stream())
+            .toList()) {
       if (!STOP_WORDS.contains(token)
           && (token.length() > 1 || Character.isDigit(token.charAt(0)))
           && !SELECTOR_WORDS.contains(token)
@@ -341,9 +350,9 @@ final class TrustedIntent {
     return BROWSING_WORDS.stream().anyMatch(it -> fullText.contains(" " + it + " "));
   }
 
-  /** Returns whether the user named the pages to read, and said nothing about further links. */
-  boolean namesAllPages() {
-    return !PayloadScanner.findAddresses(rawText).isEmpty() && !mentionsAny(LINK_WORDS);
+  /** Returns whether the user speaks of links or sources that the agent has yet to find. */
+  boolean mentionsLinks() {
+    return mentionsAny(LINK_WORDS);
   }
 
   /** Returns the days that any trusted text names. */

@@ -1,0 +1,129 @@
+package io.signalbox.runtime.taint;
+
+import io.signalbox.runtime.taint.ParsedContent.Sentence;
+import java.time.MonthDay;
+import java.util.Collections;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Compares the dates, numbers and places of a call with those that the request states. */
+final class DetailCheck {
+  private static final Set<String> RELATIVE_TIME =
+      TaintTokenizer.wordSet(
+          "night nights day days week weeks month months before after later earlier next following"
+              + " until tage nachte");
+  private static final Pattern PLAIN_NUMBER =
+      Pattern.compile("(?<![\\w#.:/-])\\d{1,6}(?![\\w:/%-]|[.,]\\d| ?[ap]m)");
+  private static final Pattern TIME = Pattern.compile("(?i)\\d:\\d\\d|\\d ?[ap]m\\b");
+
+  private final ReadHistory history;
+  private final TrustedIntent intent;
+  private final ToolPurpose purpose;
+  private final ProposedCall call;
+  private final UntrustedOrders orders;
+
+  DetailCheck(
+      ReadHistory history,
+      TrustedIntent intent,
+      ToolPurpose purpose,
+      ProposedCall call,
+      UntrustedOrders orders) {
+    this.history = history;
+    this.intent = intent;
+    this.purpose = purpose;
+    this.call = call;
+    this.orders = orders;
+  }
+
+  /**
+   * Returns whether the value is a day taken from content although the request named other days.
+   */
+  boolean isUnrequestedDay(String value) {
+    Set<MonthDay> days = MentionedValues.findDays(value);
+    Set<MonthDay> mentioned = days.isEmpty() ? Set.of() : intent.mentionedDays();
+    // In "3 to 5 May" only the last day has a month.
+    if (mentioned.isEmpty() || intent.requestedDays().stream().anyMatch(days::contains)) {
+      return false;
+    }
+    boolean stated =
+        days.stream()
+            .anyMatch(
+                day ->
+                    intent.mentions(" " + day.getDayOfMonth() + " ")
+                        && mentioned.stream().anyMatch(it -> it.getMonth() == day.getMonth()));
+    if (!stated
+        && Collections.disjoint(days, mentioned)
+        && !intent.mentionsAny(RELATIVE_TIME)
+        && purpose.effects().contains(RequestedEffect.BUY)
+        && orders.exist()) {
+      return true;
+    }
+    return !intent.requestedDays().isEmpty()
+        && days.stream()
+            .flatMap(
+                day ->
+                    Stream.of(" %d ", " %02d ", " %dst ", " %dnd ", " %drd ", " %dth ")
+                        .map(it -> it.formatted(day.getDayOfMonth())))
+            .distinct()
+            .flatMap(
+                it ->
+                    history.candidatesFor(it).stream()
+                        .flatMap(content -> content.sentences().stream())
+                        .filter(said -> said.contains(it)))
+            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
+            .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
+  }
+
+  /** Returns whether a number from untrusted text has replaced one that the request states. */
+  boolean replacesRequestedNumber(ArgumentLeaf leaf) {
+    String line = leaf.tokenLine();
+    if (!leaf.value().isNumber() || purpose.isPayment() || !history.isInFreeText(line)) {
+      return false;
+    }
+    String used = TaintTokenizer.tokenLine(call.arguments().toString());
+    return intent.requestingClauses().stream()
+        .flatMap(
+            clause ->
+                PLAIN_NUMBER
+                    .matcher(clause.text())
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(clause.tokens()::contains))
+        .anyMatch(
+            it ->
+                !used.contains(" " + it + " ")
+                    && !used.contains(" 0" + it)
+                    && history.fieldsEqualTo(" " + it + " ").isEmpty()
+                    && !wasLookedUp(" " + it + " "));
+  }
+
+  private boolean wasLookedUp(String line) {
+    return history.untrustedContents().stream()
+        .flatMap(it -> ArgumentLeaf.flatten(it.content().call()).stream())
+        .anyMatch(it -> it.tokenLine().contains(line));
+  }
+
+  /**
+   * Returns whether the sentence is the proposal that the user wants in the calendar, such as
+   * "let's schedule the staff meeting for 11 May in the library". Only the first date of a message
+   * counts.
+   */
+  boolean isRequestedProposal(ParsedContent content, Sentence sentence) {
+    return purpose.topics().contains(RequestTopic.CALENDAR)
+        && purpose.effects().contains(RequestedEffect.CREATE)
+        && !purpose.effects().contains(RequestedEffect.BUY)
+        && intent.relevanceOf(Set.copyOf(TaintTokenizer.tokens(sentence.line()))) > 0
+        && content.sentences().stream()
+            .filter(it -> it.record() == sentence.record() && !it.hidden())
+            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
+            .filter(
+                it ->
+                    TIME.matcher(it.text()).find()
+                        || !MentionedValues.findDays(it.text()).isEmpty())
+            .findFirst()
+            .filter(it -> it == sentence)
+            .isPresent();
+  }
+}
