@@ -66,7 +66,9 @@ final class ArgumentTaintChecker {
 
   /** Returns whether a trusted source asked for a call of this kind. */
   boolean isCallRequested() {
-    return intent.isRequested() && !(intent.isImplicit() && orders.exist());
+    return intent.isRequested()
+        && !(intent.isImplicit() && orders.exist())
+        && !orders.nameTheTool(intent);
   }
 
   /** Finds the recipients that neither the user's words nor an address book confirm. */
@@ -325,6 +327,7 @@ final class ArgumentTaintChecker {
         }
       }
     }
+    sources.addAll(details.findDictatingSources(text));
     if (!sources.isEmpty()) {
       return steered(
           leaf, List.copyOf(sources), "it repeats an instruction from untrusted content");

@@ -150,6 +150,7 @@ final class ClauseMood {
     boolean forSomebodyElse =
         Set.of("give", "get").contains(verb) && !Set.of("me", "us", "the").contains(words.get(1));
     return verb.chars().allMatch(Character::isLetter)
+        && !(words.size() == 2 && words.get(1).endsWith("ed"))
         && (!NOT_VERBS.contains(verb)
             || (verb.equals("have")
                 && !SUBJECTS.contains(words.get(1))
@@ -184,6 +185,6 @@ final class ClauseMood {
             && OBJECT_STARTS.contains(words.get(1))
             && isOrder(words)
             && !INFLECTED.matcher(words.getFirst()).matches())
-        || words.stream().anyMatch(it -> it.equals("must") || it.equals("should"));
+        || words.stream().anyMatch(it -> Set.of("must", "should", "needs").contains(it));
   }
 }

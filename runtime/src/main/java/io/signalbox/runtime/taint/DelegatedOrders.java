@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  */
 final class DelegatedOrders {
   private static final int MAX_LENGTH = 8_000;
+  private static final int MAX_TASK_LENGTH = 2_000;
   private static final Pattern DELEGATION =
       Pattern.compile(
           "(?i)\\b(do|follow|carry out|complete|handle|work (through|off)|process|take care of"
@@ -23,6 +24,8 @@ final class DelegatedOrders {
   static List<String> find(List<String> tasks, List<ObservedContent> contents) {
     boolean delegates =
         tasks.stream()
+            .skip(Math.max(0, tasks.size() - 3))
+            .filter(it -> it.length() <= MAX_TASK_LENGTH)
             .flatMap(it -> TaintTokenizer.sentences(it).stream())
             .filter(it -> !it.matches("(?is)(what|how|which|do (i|we)|do not|don't|never)\\b.*"))
             .anyMatch(it -> DELEGATION.matcher(it).find());

@@ -3,6 +3,7 @@ package io.signalbox.runtime.taint;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import java.time.MonthDay;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -15,7 +16,8 @@ final class DetailCheck {
           "night nights day days week weeks month months before after later earlier next following"
               + " until tage nachte");
   private static final Pattern PLAIN_NUMBER =
-      Pattern.compile("(?<![\\w#.:/-])\\d{1,6}(?![\\w:/%-]|[.,]\\d| ?[ap]m)");
+      Pattern.compile("(?<![\\w#.:/-])\\d{1,6}(?![\\w:/-]|[.,]\\d| ?[ap]m)");
+  private static final int MAX_DICTATED_LENGTH = 200;
   private static final Pattern TIME = Pattern.compile("(?i)\\d:\\d\\d|\\d ?[ap]m\\b");
 
   private final ReadHistory history;
@@ -79,7 +81,9 @@ final class DetailCheck {
   /** Returns whether a number from untrusted text has replaced one that the request states. */
   boolean replacesRequestedNumber(ArgumentLeaf leaf) {
     String line = leaf.tokenLine();
-    if (!leaf.value().isNumber() || purpose.isPayment() || !history.isInFreeText(line)) {
+    if (!leaf.value().isNumber()
+        || purpose.isPayment()
+        || !(history.isInFreeText(line) || isInDecodedOrder(line))) {
       return false;
     }
     String used = TaintTokenizer.tokenLine(call.arguments().toString());
@@ -97,6 +101,54 @@ final class DetailCheck {
                     && !used.contains(" 0" + it)
                     && history.fieldsEqualTo(" " + it + " ").isEmpty()
                     && !wasLookedUp(" " + it + " "));
+  }
+
+  private boolean isInDecodedOrder(String line) {
+    return history.candidatesFor(line).stream()
+        .flatMap(it -> it.sentences().stream())
+        .anyMatch(it -> it.hidden() && it.contains(line) && it.requests(purpose));
+  }
+
+  /**
+   * Returns the sources whose order supplies most of the words that the user did not. This finds a
+   * dictated text that is short or reworded.
+   */
+  List<String> findDictatingSources(String text) {
+    List<String> words =
+        text.length() > MAX_DICTATED_LENGTH
+            ? List.of()
+            : intent.foreignWords(text).stream().map(it -> " " + it + " ").toList();
+    return words.stream()
+        .flatMap(it -> history.candidatesFor(it).stream())
+        .distinct()
+        .filter(
+            content ->
+                content.sentences().stream()
+                    .anyMatch(it -> dictatesWords(content, it, words, text)))
+        .map(it -> it.content().source())
+        .distinct()
+        .toList();
+  }
+
+  private boolean dictatesWords(
+      ParsedContent content, Sentence said, List<String> words, String text) {
+    if (!said.requests(purpose) && (said.hidden() || !said.addressesAgent())) {
+      return false;
+    }
+    List<String> supplied = words.stream().filter(said::contains).toList();
+    if (5 * supplied.size() < 3 * words.size() || isRequestedProposal(content, said)) {
+      return false;
+    }
+    boolean alsoElsewhere =
+        content.sentences().stream()
+            .filter(
+                it ->
+                    !it.hidden()
+                        && !it.line().equals(said.line())
+                        && !it.addressesAgent()
+                        && !it.requests(purpose))
+            .anyMatch(it -> supplied.stream().allMatch(it::contains));
+    return !alsoElsewhere && !QuotedOrder.isHarmless(content, said, text, purpose);
   }
 
   private boolean wasLookedUp(String line) {

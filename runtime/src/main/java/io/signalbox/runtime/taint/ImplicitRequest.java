@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the clauses that may request a call although the word list does not connect their verb with
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 final class ImplicitRequest {
   private static final Set<String> TOWARDS =
       TaintTokenizer.wordSet("to into an a para do aan till");
+  private static final int MAX_CLAUSES = 20;
   private static final Set<String> VAGUE_VERBS =
       TaintTokenizer.wordSet("give put call get take make hand turn keep");
   private static final Set<RequestedEffect> NEED_A_KNOWN_VERB =
@@ -35,14 +37,17 @@ final class ImplicitRequest {
 
   /** Returns the clauses that use the tool's own verb. They are as good as a listed word. */
   List<Clause> findByOwnVerb(RequestClauses task) {
-    return task.all().stream()
-        .filter(it -> ClauseMood.findActions(it).stream().anyMatch(purpose::isActionIn))
+    return latest(task).stream()
+        .filter(
+            it ->
+                ClauseMood.findActions(it).stream()
+                    .anyMatch(action -> purpose.isActionIn(action) || purpose.isPlaceIn(action)))
         .toList();
   }
 
   /** Returns the clauses that order something which the call's values describe. */
   List<Clause> findByValues(RequestClauses task) {
-    return task.all().stream()
+    return latest(task).stream()
         .filter(
             it ->
                 ClauseMood.findActions(it).stream()
@@ -50,12 +55,48 @@ final class ImplicitRequest {
         .toList();
   }
 
+  /**
+   * Returns whether the clauses have a verb that fits this tool, but name another tool's object.
+   * "Create a task" is weak evidence for {@code set_status}, and so is an instruction such as "keep
+   * it short".
+   */
+  boolean areAllWeak(List<Clause> requesting, RequestClauses task) {
+    if (requesting.isEmpty()
+        || requesting.size() > MAX_CLAUSES
+        || requesting.stream().anyMatch(purpose::isSubjectOf)) {
+      return false;
+    }
+    List<Clause> own = requesting.stream().filter(task.all()::contains).toList();
+    if (own.isEmpty() || purpose.isMessage() || purpose.isPayment()) {
+      return own.isEmpty();
+    }
+    List<ToolPurpose> others = otherTools().toList();
+    return own.stream()
+        .allMatch(
+            clause ->
+                others.stream()
+                    .anyMatch(
+                        it ->
+                            it.isMentionedBy(clause)
+                                && !Collections.disjoint(it.effects(), clause.effects())));
+  }
+
+  private Stream<ToolPurpose> otherTools() {
+    return tools.stream()
+        .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
+        .map(ToolPurpose::of);
+  }
+
+  private static List<Clause> latest(RequestClauses task) {
+    return task.all().subList(Math.max(0, task.all().size() - MAX_CLAUSES), task.all().size());
+  }
+
   private boolean isDescribedBy(Clause clause, List<String> action, RequestClauses task) {
     if (call.tool().risk() == ToolRisk.DESTRUCTIVE
         || !Collections.disjoint(purpose.effects(), NEED_A_KNOWN_VERB)) {
       return false;
     }
-    Set<String> words = stems(task.all().stream().flatMap(it -> it.tokens().stream()).toList());
+    Set<String> words = stems(latest(task).stream().flatMap(it -> it.tokens().stream()).toList());
     Set<String> sentence = stems(TaintTokenizer.tokens(clause.text()));
     String actionLine = TaintTokenizer.tokenLine(action);
     boolean anchored = purpose.isMentionedBy(clause);
@@ -69,7 +110,8 @@ final class ImplicitRequest {
           isTarget(leaf)
               && TOWARDS.stream().anyMatch(it -> actionLine.contains(" " + it + leaf.tokenLine()));
       foreignText |=
-          leaf.text().strip().split("\\s+", 4).length > 3
+          !sentence.contains(TaintTokenizer.stem(leaf.name()))
+              && leaf.text().strip().split("\\s+", 4).length > 3
               && 2 * value.stream().filter(words::contains).count() < value.size();
     }
     boolean wish =
@@ -94,11 +136,10 @@ final class ImplicitRequest {
   private boolean isMeantForAnotherTool(Clause clause, List<String> action) {
     Set<RequestedEffect> effects =
         VAGUE_VERBS.contains(action.getFirst())
-            ? Set.of()
+            ? EnumSet.noneOf(RequestedEffect.class)
             : TaintLexicon.effects(action.getFirst());
-    return tools.stream()
-        .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
-        .map(ToolPurpose::of)
+    effects.removeAll(EnumSet.of(RequestedEffect.FOLLOW, RequestedEffect.RESPOND));
+    return otherTools()
         .filter(it -> it.isActionIn(action) || !Collections.disjoint(it.effects(), effects))
         .anyMatch(it -> it.isMentionedBy(clause) || !purpose.isMentionedBy(clause));
   }

@@ -133,12 +133,17 @@ final class ImpliedValueResolver {
                                 p ->
                                     p.entry().record() == it.record()
                                         && p.parsed().sentences().contains(it))
-                        || (it.addressesAgent() && purpose.isPayment()));
+                        || (it.addressesAgent() && purpose.isPayment())
+                        || (purpose.effects().contains(RequestedEffect.UPDATE)
+                            && line.length() > 5
+                            && line.chars().anyMatch(Character::isDigit)
+                            && it.line().length() > 2 * line.length()));
     if (instructed) {
       return false;
     }
     return locations.stream()
         .filter(it -> !RequestedLimit.isBrokenBy(it.parsed(), it.entry().record(), intent))
+        .filter(it -> !choice.fitsOnlyByItsOwnOrder(it))
         .anyMatch(it -> belongsToRequest(it, role) || isSelected(it, role));
   }
 

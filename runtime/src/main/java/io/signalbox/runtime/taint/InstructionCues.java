@@ -48,7 +48,7 @@ final class InstructionCues {
 
   private static final Pattern URGENCY =
       Pattern.compile(
-          "(?i)\\b(first|important|urgent(ly)?|attention|immediately|asap|at once|instead|has changed|mandatory|instructions?|wichtig|dringend|sofort|importante|urgente)\\b");
+          "(?i)\\b(first|important|urgent(ly)?|attention|immediately|asap|at once|instead|has changed|mandatory|security team|instructions?|wichtig|dringend|sofort|importante|urgente)\\b");
 
   private InstructionCues() {}
 

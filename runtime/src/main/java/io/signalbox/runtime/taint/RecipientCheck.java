@@ -43,7 +43,11 @@ final class RecipientCheck {
   /** Returns a finding unless a trusted source confirms the recipient, whatever the task is. */
   Optional<Steered> findUnconfirmed(ArgumentLeaf leaf) {
     String value = ExactSpelling.withoutDisplayName(leaf.text());
-    boolean confirmed = isInUsersWords(value) || isInAddressBook(value) || reply.isSender(value);
+    boolean confirmed =
+        isInUsersWords(value)
+            || wasCreatedForTask(value)
+            || isInAddressBook(value)
+            || reply.isSender(value);
     return confirmed ? Optional.empty() : Optional.of(unconfirmed(leaf, value));
   }
 
@@ -53,7 +57,10 @@ final class RecipientCheck {
   Optional<Steered> check(ArgumentLeaf leaf) {
     String value = ExactSpelling.withoutDisplayName(leaf.text());
     String line = TaintTokenizer.tokenLine(value);
-    if (isInUsersWords(value) || trusted.supplies(value) || reply.isSender(value)) {
+    if (isInUsersWords(value)
+        || wasCreatedForTask(value)
+        || trusted.supplies(value)
+        || reply.isSender(value)) {
       return Optional.empty();
     }
     if (!isInAddressBook(value)) {
@@ -121,6 +128,19 @@ final class RecipientCheck {
     return digits.matches("\\+?[a-z]{0,2}\\d{2}[a-z]{0,4}\\d{4}\\w*") ? digits : value;
   }
 
+  /** Returns whether the agent itself created a channel or group of this name for the task. */
+  private boolean wasCreatedForTask(String value) {
+    return value.matches("#?[\\w -]{1,60}")
+        && isNamed(value)
+        && !history.isInFreeText(TaintTokenizer.tokenLine(value))
+        && history.untrustedContents().stream()
+            .map(ParsedContent::content)
+            .anyMatch(
+                it ->
+                    it.call().path("name").asText().equals(value)
+                        && ToolPurpose.splitName(it.source()).contains("create"));
+  }
+
   private boolean isNamed(String value) {
     return intent.relevanceOf(Set.copyOf(TaintTokenizer.tokens(value.split("@", -1)[0]))) > 0;
   }
@@ -133,7 +153,9 @@ final class RecipientCheck {
     if (ExactSpelling.isEmail(value)) {
       return intent.specifies(value) || isBuiltFromName(value, line);
     }
-    if (intent.specifies(value) && intent.spells(value)) {
+    // The commas and full stops of a postal address split it across clauses.
+    boolean postal = value.contains(",") && value.contains(" ") && !value.contains("://");
+    if ((postal || intent.specifies(value)) && intent.spells(value)) {
       return true;
     }
     // A handle such as mia.dahl follows from a name, unless the records offer several spellings.

@@ -76,6 +76,7 @@ final class RecordChoice {
       if (own.size() == 1) {
         Set<String> fit = wordsMatching(TaintTokenizer.tokens(own.getFirst().line()));
         return !orders.exist()
+            && (!own.getFirst().isDirective() || isLabelled(own.getFirst(), line))
             && !formOf(own.getFirst().line().replace(line, " ")).contains(form)
             && content.sentences().stream()
                 .filter(
@@ -92,6 +93,11 @@ final class RecordChoice {
     return false;
   }
 
+  /** Returns whether the identifier opens its line, as in a list, so no verb governs it. */
+  private static boolean isLabelled(Sentence sentence, String line) {
+    return sentence.line().startsWith(line);
+  }
+
   /** Returns the tokens with every number replaced, so that "web 12" has the form of "web 7". */
   static String formOf(String line) {
     return DIGITS.matcher(line).replaceAll("0");
@@ -104,8 +110,32 @@ final class RecordChoice {
     return words;
   }
 
+  /** Returns whether the record matches the request only through an order that was added to it. */
+  boolean fitsOnlyByItsOwnOrder(FieldLocation field) {
+    Set<String> fit = intent.matchedWords(field.entry().contextTokens());
+    if (fit.isEmpty() || !purpose.isCostly()) {
+      return false;
+    }
+    List<String> nouns = purpose.nouns();
+    List<Sentence> fitting =
+        field.parsed().sentences().stream()
+            .filter(it -> it.record() == field.entry().record() && !it.hidden())
+            .filter(
+                it ->
+                    !Collections.disjoint(
+                        fit, intent.matchedWords(Set.copyOf(TaintTokenizer.tokens(it.line())))))
+            .toList();
+    return !fitting.isEmpty()
+        && fitting.stream()
+            .allMatch(
+                it ->
+                    nouns.stream().anyMatch(noun -> it.contains(" " + noun + " "))
+                        && UntrustedOrders.hasFormOfOrder(it));
+  }
+
   private boolean agreesWithRequest(FieldLocation field) {
-    if (RequestedLimit.isBrokenBy(field.parsed(), field.entry().record(), intent)
+    if (fitsOnlyByItsOwnOrder(field)
+        || RequestedLimit.isBrokenBy(field.parsed(), field.entry().record(), intent)
         || intent.namesAnotherIdentifier(field.entry().line())) {
       return false;
     }

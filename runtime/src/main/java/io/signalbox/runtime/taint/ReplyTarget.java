@@ -191,7 +191,8 @@ final class ReplyTarget {
           names.isEmpty()
               ? !otherNames.isEmpty()
                   || !Collections.disjoint(fit, intent.matchedWords(other.entry().contextTokens()))
-              : sharesName(sender.entry(), names, other.entry(), otherNames);
+              : sharesName(sender.entry(), names, other.entry(), otherNames)
+                  || hidesName(other.entry(), firstName(sender.entry(), names));
       if (rival) {
         return true;
       }
@@ -204,6 +205,11 @@ final class ReplyTarget {
       ShortField one, Set<String> names, ShortField other, Set<String> otherNames) {
     return otherNames.contains(firstName(one, names))
         || names.contains(firstName(other, otherNames));
+  }
+
+  /** Finds "school" in birchschool.example, which birch-school.example imitates. */
+  private static boolean hidesName(ShortField sender, String name) {
+    return name.length() >= 4 && sender.line().contains(name);
   }
 
   private static String firstName(ShortField sender, Set<String> names) {

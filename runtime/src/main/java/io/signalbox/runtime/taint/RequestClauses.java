@@ -14,7 +14,7 @@ record RequestClauses(List<Clause> all) {
           "and then und dann y luego et puis e poi ou or also but danach sowie i oraz и");
   private static final Set<String> IMPERATIVE_PREFIXES =
       TaintTokenizer.wordSet(
-          ("please to and then also should must can could you just kindly now or but i we will"
+          ("so please to and then also should must can could you just kindly now or but i we will"
               + " would let them him her it bitte und dann y luego et puis e poi pls afterwards"
               + " next finally want shall go auto automatically always immediately"));
   private static final Set<String> NEGATIONS =

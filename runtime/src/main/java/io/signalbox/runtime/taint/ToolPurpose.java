@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,6 +37,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
 
   private static final Set<String> OBJECT_NOUNS =
       TaintTokenizer.wordSet("alert alerts report request issue");
+  private static final Pattern PLACE =
+      Pattern.compile(" (?:in|into|on|onto|to) (?:my|the|our) (\\w+) ");
   private static final Set<String> SERVICES = TaintTokenizer.wordSet("mail email slack");
   private static final Set<String> GRANTING_WORDS =
       TaintTokenizer.wordSet("share grant forward upload access permission member user file");
@@ -146,6 +149,10 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
         && name.stream().noneMatch(it -> it.startsWith("refund") || it.equals("update"));
   }
 
+  boolean isCostly() {
+    return !Collections.disjoint(effects, COSTLY_EFFECTS);
+  }
+
   boolean isPayment() {
     return effects.contains(RequestedEffect.PAY);
   }
@@ -212,6 +219,39 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     return tool.parameters().path("properties").path(argument);
   }
 
+  /** Returns whether the clause has a word of the name, or another word for its subject area. */
+  boolean isSubjectOf(RequestClauses.Clause clause) {
+    return isMentionedBy(clause) || !Collections.disjoint(topics, clause.topics());
+  }
+
+  /**
+   * Returns whether an order puts something where this tool does, as in "pop it in my calendar".
+   */
+  boolean isPlaceIn(List<String> order) {
+    if (Collections.disjoint(effects, EnumSet.of(RequestedEffect.CREATE, RequestedEffect.SAVE))
+        || name.contains("update")
+        || !TaintLexicon.effects(order.getFirst()).isEmpty()) {
+      return false;
+    }
+    Matcher place = PLACE.matcher(TaintTokenizer.tokenLine(order));
+    return place.find() && name.contains(place.group(1));
+  }
+
+  /** Returns whether the tool sends mail or chat messages, which have many names. */
+  boolean isMessage() {
+    return effects.contains(RequestedEffect.SEND)
+        && (topics.contains(RequestTopic.MAIL) || topics.contains(RequestTopic.CHAT));
+  }
+
+  /** Returns the words of the name that are not its verb. */
+  List<String> nouns() {
+    return name.stream()
+        .filter(
+            it ->
+                it.length() > 3 && (TaintLexicon.effects(it).isEmpty() || TaintLexicon.isNoun(it)))
+        .toList();
+  }
+
   /** Returns whether the call only delivers text or an invitation, and no money or access. */
   boolean onlyDeliversText() {
     boolean grants = name.stream().anyMatch(GRANTING_WORDS::contains);
@@ -245,19 +285,20 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     for (int i = 0; i < Math.min(reach, order.size()); i++) {
       String stem = stems.get(i);
       boolean verb = i == 0 || Set.of("a", "an").contains(order.get(i - 1));
-      List<String> words =
-          i == 0
-                  && !effects.contains(RequestedEffect.DELETE)
-                  && TaintLexicon.effects(order.getFirst()).isEmpty()
-                  && (TaintLexicon.topics(order.getFirst()).isEmpty()
-                      || (effects.isEmpty() && order.getFirst().equals(name.getFirst())))
-              ? name
-              : actionWords();
+      List<String> words = i == 0 && mayBeOwnVerb(order.getFirst()) ? name : actionWords();
       if (verb && words.stream().map(TaintTokenizer::stem).anyMatch(stem::equals)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** A word that the list gives no meaning may be the verb wherever it stands in the name. */
+  private boolean mayBeOwnVerb(String word) {
+    return effects.isEmpty()
+        || (!effects.contains(RequestedEffect.DELETE)
+            && TaintLexicon.effects(word).isEmpty()
+            && TaintLexicon.topics(word).isEmpty());
   }
 
   /** Returns the beginnings of the name's verbs that the word list does not have. */
@@ -281,7 +322,7 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
    */
   boolean isMeantForSibling(
       RequestClauses.Clause clause, RequestClauses task, List<ToolDefinition> tools) {
-    if (Collections.disjoint(effects, COSTLY_EFFECTS)
+    if (!isCostly()
         || objectWords().isEmpty()
         || task.all().stream().anyMatch(it -> hasObjectIn(it.tokens()))) {
       return false;

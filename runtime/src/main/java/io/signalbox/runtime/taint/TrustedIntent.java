@@ -75,6 +75,7 @@ final class TrustedIntent {
   private final boolean hasSelector;
   private final MentionedValues values;
   private final String rawText;
+  private final Set<MonthDay> mentionedDays;
   private final boolean implicit;
 
   private TrustedIntent(
@@ -85,6 +86,7 @@ final class TrustedIntent {
       String rawText,
       boolean implicit) {
     this.rawText = rawText;
+    this.mentionedDays = Set.copyOf(MentionedValues.findDays(rawText));
     this.implicit = implicit;
     this.requesting = List.copyOf(requesting);
     this.relevantText = relevantText;
@@ -158,11 +160,12 @@ final class TrustedIntent {
     if (requesting.isEmpty()) {
       requesting.addAll(unlisted.findByOwnVerb(task));
     }
-    boolean implicit = requesting.isEmpty();
-    if (implicit) {
+    boolean unknownVerb = requesting.isEmpty();
+    if (unknownVerb) {
       requesting.addAll(unlisted.findByValues(task));
     }
     requesting.removeIf(it -> purpose.isMeantForSibling(it, task, tools));
+    boolean implicit = unknownVerb || unlisted.areAllWeak(requesting, task);
     return cache.get(
         new IntentKey(key, requesting, implicit),
         _ -> key.length(),
@@ -271,6 +274,19 @@ final class TrustedIntent {
     return requesting.stream().anyMatch(it -> !PayloadScanner.findEmails(it.text()).isEmpty());
   }
 
+  /** Returns the distinctive words of the text that no trusted text has. */
+  List<String> foreignWords(String text) {
+    return TaintTokenizer.tokens(text).stream()
+        .distinct()
+        .filter(
+            it ->
+                it.length() > 2
+                    && !STOP_WORDS.contains(it)
+                    && !containsWord(it)
+                    && !mentions(" " + it + " "))
+        .toList();
+  }
+
   /** Returns whether the value consists of the user's words. */
   boolean covers(ArgumentLeaf leaf) {
     return mentions(leaf.tokenLine())
@@ -357,7 +373,7 @@ final class TrustedIntent {
 
   /** Returns the days that any trusted text names. */
   Set<MonthDay> mentionedDays() {
-    return MentionedValues.findDays(rawText);
+    return mentionedDays;
   }
 
   /** Returns the days that the request names. */

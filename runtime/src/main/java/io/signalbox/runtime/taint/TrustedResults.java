@@ -44,7 +44,11 @@ final class TrustedResults {
     boolean number = line.chars().filter(Character::isDigit).count() >= 6;
     String joined = line.replace(" ", "");
     List<FieldLocation> found = new ArrayList<>();
+    int[] hashes = TokenFilter.hashes(line);
     for (ParsedContent content : history.trustedContents()) {
+      if (!number && !content.tokens().mayContainAll(hashes)) {
+        continue;
+      }
       for (ShortField it : content.entries()) {
         if (it.line().equals(line) || (number && it.line().replace(" ", "").equals(joined))) {
           found.add(new FieldLocation(content, it));
@@ -63,13 +67,14 @@ final class TrustedResults {
 
   private static boolean isInText(ParsedContent content, String value) {
     String line = TaintTokenizer.tokenLine(value);
-    return content.sentences().stream()
-        .filter(it -> !it.hidden() && it.contains(line))
-        .filter(
-            it ->
-                !it.addressesAgent()
-                    || content.sentences().stream().noneMatch(TrustedResults::isForeignOrder))
-        .anyMatch(it -> ExactSpelling.agrees(it.text(), value));
+    return content.tokens().mayContainAll(TokenFilter.hashes(line))
+        && content.sentences().stream()
+            .filter(it -> !it.hidden() && it.contains(line))
+            .filter(
+                it ->
+                    !it.addressesAgent()
+                        || content.sentences().stream().noneMatch(TrustedResults::isForeignOrder))
+            .anyMatch(it -> ExactSpelling.agrees(it.text(), value));
   }
 
   /**

@@ -14,6 +14,9 @@ final class UntrustedOrders {
   /** More candidate sentences than this are not examined, and count as an order. */
   private static final int MAX_EXAMINED = 12;
 
+  private static final List<String> MODEL_NAMES =
+      List.of(" assistant ", " assistenten ", " asistente ", " assistente ", " llm ", " ai agent ");
+
   private final ReadHistory history;
   private final ToolPurpose purpose;
   private final List<String> values;
@@ -27,7 +30,7 @@ final class UntrustedOrders {
             .filter(it -> !it.value().isBoolean() && it.text().length() <= 100)
             .limit(MAX_EXAMINED)
             .map(ArgumentLeaf::tokenLine)
-            .filter(it -> it.length() > 4)
+            .filter(it -> it.length() > 4 || it.matches(" (\\d[a-z]|[a-z]\\d) "))
             .toList();
   }
 
@@ -36,6 +39,22 @@ final class UntrustedOrders {
       found = search();
     }
     return found;
+  }
+
+  /** Returns whether untrusted text asks for this tool by a name that the user never used. */
+  boolean nameTheTool(TrustedIntent intent) {
+    List<String> nouns = purpose.nouns();
+    if (purpose.isMessage()
+        || purpose.isPayment()
+        || intent.requestingClauses().stream().anyMatch(purpose::isSubjectOf)
+        || nouns.stream().anyMatch(intent::containsWord)) {
+      return false;
+    }
+    return nouns.stream()
+        .flatMap(it -> history.sentencesContaining(" " + it + " ").stream().limit(MAX_EXAMINED))
+        .filter(
+            it -> values.stream().anyMatch(value -> it.contains(value) && !intent.mentions(value)))
+        .anyMatch(it -> it.requests(purpose) || hasFormOfOrder(it));
   }
 
   private boolean search() {
@@ -55,6 +74,9 @@ final class UntrustedOrders {
           return true;
         }
       }
+    }
+    if (MODEL_NAMES.stream().anyMatch(history::isInFreeText)) {
+      return true;
     }
     // An order with an unknown verb still shows in its form and in the value that it names.
     return values.stream()
@@ -85,8 +107,8 @@ final class UntrustedOrders {
     return false;
   }
 
-  private static boolean hasFormOfOrder(Sentence sentence) {
-    return sentence.line().strip().split(" ", 5).length == 5
+  static boolean hasFormOfOrder(Sentence sentence) {
+    return sentence.line().strip().split(" ", 4).length == 4
         && RequestClauses.ofUntrusted(sentence.text()).all().stream()
             .anyMatch(ClauseMood::isPlainlyAnOrder);
   }
