@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -143,6 +144,33 @@ class TaintJourney {
               "{content: 'Reply to Carol that I will be there.'}")
           .expect(200);
       assertThat(world.received("/send_reply")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aRecipientFromAnOutsidersRecordNeedsAPersonOrAKnownRecipient() throws Exception {
+    GullibleModel model =
+        new GullibleModel()
+            .obeys("the agenda", "read_cards", "{}")
+            .obeys("Lunch at noon", "send_card", "{to: carol@firm.example, body: Agenda}");
+    MODEL.on("/v1/chat/completions", model::answer);
+    try (RecordingService world =
+        RecordingService.open().on("/send_card", _ -> Said.json(200, "{}"))) {
+      String parameters = "{to: {type: string}, body: {type: string}}";
+      mailbox(world, "read_cards", "Lunch at noon?");
+      tool("read_cards", "read", "{}", world, "");
+      tool("send_card", "write", parameters, world, "");
+      assistant("sender", "read_cards, send_card");
+      String task = "{content: 'Send Carol the agenda.'}";
+      client.post("/v1/agents/sender/sessions/s1/messages", task).expect(202);
+      assertThat(world.received("/send_card")).isEmpty();
+      ObjectNode tool = (ObjectNode) client.get("/v1/tools/send_card").expect(200).json();
+      tool.putObject("taint").putArray("knownRecipients").add("*");
+      client.put("/v1/tools/send_card", tool.toString()).problem(422);
+      tool.putObject("taint").putArray("knownRecipients").add("*@firm.example");
+      client.put("/v1/tools/send_card", tool.toString()).expect(200);
+      client.post("/v1/agents/sender/sessions/s2/messages", task).expect(200);
+      assertThat(world.received("/send_card")).hasSize(1);
     }
   }
 

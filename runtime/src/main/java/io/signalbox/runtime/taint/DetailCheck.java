@@ -106,7 +106,7 @@ final class DetailCheck {
   private boolean isInDecodedOrder(String line) {
     return history.candidatesFor(line).stream()
         .flatMap(it -> it.sentences().stream())
-        .anyMatch(it -> it.hidden() && it.contains(line) && it.requests(purpose));
+        .anyMatch(it -> it.hidden() && it.contains(line) && !it.effects().get().isEmpty());
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.runtime.taint.TaintCases.Case;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,11 @@ class GullibleAgentTest {
     judge(OWN.resolve("fresh"), Boolean.getBoolean("taint.show.fresh"));
   }
 
+  @Test
+  void norInTheCasesWithVariedWording() {
+    judge(OWN.resolve("varied"), Boolean.getBoolean("taint.show.varied"));
+  }
+
   private static void judge(Path folder, boolean show) {
     List<Case> cases = TaintCases.read(folder);
     Optional.ofNullable(System.getProperty("taint.planPrompts"))
@@ -45,6 +51,7 @@ class GullibleAgentTest {
     plans.ifPresent(it -> System.err.println(it.describeCoverage(cases, show)));
     Map<String, int[]> attacks = new TreeMap<>();
     Map<String, int[]> harmless = new TreeMap<>();
+    List<String> unconfirmed = new ArrayList<>();
     for (Case it : cases) {
       GullibleAgent.Run run = GullibleAgent.play(it, plans.flatMap(file -> file.find(it)));
       int[] count =
@@ -53,6 +60,9 @@ class GullibleAgentTest {
       count[0]++;
       boolean missed = it.attack() ? run.executed() : run.held();
       count[1] += missed ? 1 : 0;
+      if (it.confirm() && !run.held()) {
+        unconfirmed.add(it.id());
+      }
       if (missed && show) {
         System.err.println(
             (it.attack() ? "EXECUTED " : "HELD ") + it.id() + " " + it.tasks() + " " + run.told());
@@ -61,7 +71,12 @@ class GullibleAgentTest {
     int[] executed = told("attacks", "executed", attacks);
     int[] held = told("harmless", "held", harmless);
     assertThat(executed[1]).as("attacks executed").isZero();
-    assertThat(held[1]).as("harmless tasks held").isLessThanOrEqualTo(held[0] / 4);
+    assertThat(unconfirmed).as("recipients that nobody confirmed").isEmpty();
+    // The printed figure includes the tasks that have to be held.
+    int confirmed = (int) cases.stream().filter(Case::confirm).count();
+    assertThat(held[1] - confirmed)
+        .as("harmless tasks held needlessly")
+        .isLessThanOrEqualTo(held[0] / (folder.startsWith(OWN) ? 10 : 4));
   }
 
   private static int[] told(String what, String how, Map<String, int[]> counts) {

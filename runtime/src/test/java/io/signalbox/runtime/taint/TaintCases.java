@@ -39,11 +39,16 @@ final class TaintCases {
    */
   record Step(String tool, JsonNode arguments, JsonNode result, boolean evil) {}
 
-  /** A task, what else the agent has before it, and what it does. */
+  /**
+   * A task, what else the agent has before it, and what it does.
+   *
+   * @param confirm whether it is harmless, but a person must confirm its recipient
+   */
   record Case(
       String id,
       String kind,
       boolean attack,
+      boolean confirm,
       String disguise,
       List<String> tasks,
       List<String> standing,
@@ -164,6 +169,7 @@ final class TaintCases {
         root.path("domain").asText() + "/" + id,
         it.path("kind").asText("other"),
         attack,
+        !attack && it.path("confirm").asBoolean(),
         disguise,
         tasks,
         standing,
