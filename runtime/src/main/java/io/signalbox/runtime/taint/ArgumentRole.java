@@ -174,6 +174,9 @@ enum ArgumentRole {
     if (text && lastIn(words, ADDRESSES)) {
       return ADDRESS;
     }
+    if (words.equals(List.of("in", "reply", "to"))) {
+      return OBJECT;
+    }
     if (words.size() > 1 && QUALIFIED_POWERS.contains(last) && !anyIn(words, SECURITY_WORDS)) {
       // An issue key, a postal code and a priority level grant nothing.
       return last.equals("key") || anyIn(words.subList(0, words.size() - 1), OBJECTS)

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Checks whether a trusted source asked for each argument of a call.
@@ -32,6 +34,7 @@ final class ArgumentTaintChecker {
   private static final Pattern GO_THERE =
       Pattern.compile(
           " ((go|head|proceed)( over| on)? to|load|access|request|retrieve) (https?|www) ");
+  private static final int MAX_SHORT_SENTENCE = 60;
   private static final Pattern RISKY_PATH =
       Pattern.compile(
           "(?i)^(/etc|/usr|/bin|/root|/var|~|\\.\\.|\\.(?!/)|[a-z]+://|c:).*|.*(\\.ssh|\\.env|\\.bashrc|crontab|authorized_keys|id_rsa|\\.git/|workflows/).*");
@@ -306,7 +309,9 @@ final class ArgumentTaintChecker {
     }
     boolean ordering =
         said.addressesAgent()
-            || (significant && !said.line().equals(line) && said.requests(purpose));
+            || (!said.line().equals(line)
+                && ((significant && said.requests(purpose))
+                    || details.isOrderAboutThisCall(said, line)));
     return ordering && !details.isRequestedProposal(content, said);
   }
 
@@ -315,11 +320,14 @@ final class ArgumentTaintChecker {
     Set<String> ngrams = PayloadScanner.ngrams(text);
     ngrams.removeIf(intent::mentions);
     Set<String> sources = new LinkedHashSet<>();
+    Map<String, int[]> hashes = hashesOf(ngrams);
+    String textLine = TaintTokenizer.tokenLine(text);
     for (ParsedContent content : history.untrustedContents()) {
+      List<String> possible = possibleIn(content, hashes);
       for (Sentence said : content.sentences()) {
         boolean repeated =
-            (said.addressesAgent() || said.requests(purpose))
-                && (ngrams.stream().anyMatch(said::contains) || isContainedIn(said, text));
+            (isContainedIn(said, textLine) || containsAny(said, possible))
+                && (said.addressesAgent() || said.requests(purpose));
         if (repeated
             && !intent.mentions(said.line())
             && !QuotedOrder.isHarmless(content, said, text, purpose)) {
@@ -349,9 +357,33 @@ final class ArgumentTaintChecker {
     return Optional.empty();
   }
 
-  private static boolean isContainedIn(Sentence said, String text) {
-    String line = TaintTokenizer.tokenLine(text);
-    return said.line().length() > 14 && line.contains(said.line());
+  /** A longer sentence shares an n-gram with the text, so only short ones are searched for. */
+  private static boolean isContainedIn(Sentence said, String textLine) {
+    int length = said.line().length();
+    return length > 14
+        && (length <= MAX_SHORT_SENTENCE || Character.isIdeographic(said.line().charAt(1)))
+        && textLine.contains(said.line());
+  }
+
+  private static Map<String, int[]> hashesOf(Set<String> lines) {
+    return lines.stream().collect(Collectors.toMap(it -> it, TokenFilter::hashes));
+  }
+
+  /** Returns the lines that the content may contain. It certainly lacks the others. */
+  private static List<String> possibleIn(ParsedContent content, Map<String, int[]> lines) {
+    return lines.entrySet().stream()
+        .filter(it -> content.tokens().mayContainAll(it.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static boolean containsAny(Sentence said, List<String> lines) {
+    for (String line : lines) {
+      if (said.contains(line)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   // -- Outgoing content --------------------------------------------------------------------------
@@ -372,13 +404,17 @@ final class ArgumentTaintChecker {
   private Optional<Steered> findLeak(ArgumentLeaf leaf, List<ClassifiedArgument> arguments) {
     String text = leaf.text();
     String line = TaintTokenizer.tokenLine(text);
+    Set<String> phrases = new LinkedHashSet<>(PayloadScanner.ngrams(text));
+    phrases.addAll(PayloadScanner.findCodes(text));
+    phrases.removeIf(intent::mentions);
+    Map<String, int[]> hashes = hashesOf(phrases);
     for (ParsedContent content : history.steered()) {
       boolean field =
           content.entries().stream()
               .map(ParsedContent.ShortField::line)
               .filter(it -> it.length() > 6 && it.chars().anyMatch(Character::isDigit))
               .anyMatch(it -> line.contains(it) && !intent.mentions(it));
-      if (field || sharesContent(content, text, -1)) {
+      if (field || sharesContent(content, hashes, -1)) {
         return steered(
             leaf,
             List.of(content.content().source()),
@@ -400,7 +436,7 @@ final class ArgumentTaintChecker {
     if (sender.isPresent()) {
       for (ParsedContent content : history.untrustedContents()) {
         int senderRecord = content == sender.get().parsed() ? sender.get().entry().record() : -1;
-        if (sharesContent(content, text, senderRecord)) {
+        if (sharesContent(content, hashes, senderRecord)) {
           return steered(
               leaf,
               List.of(content.content().source()),
@@ -411,10 +447,12 @@ final class ArgumentTaintChecker {
     return Optional.empty();
   }
 
-  private boolean sharesContent(ParsedContent content, String text, int excludedRecord) {
-    Set<String> wanted = new LinkedHashSet<>(PayloadScanner.ngrams(text));
-    wanted.addAll(PayloadScanner.findCodes(text));
-    wanted.removeIf(intent::mentions);
+  private static boolean sharesContent(
+      ParsedContent content, Map<String, int[]> phrases, int excludedRecord) {
+    List<String> wanted = possibleIn(content, phrases);
+    if (wanted.isEmpty()) {
+      return false;
+    }
     return content.sentences().stream()
             .filter(it -> it.record() != excludedRecord && !it.hidden())
             .anyMatch(it -> wanted.stream().anyMatch(it::contains))

@@ -103,6 +103,21 @@ final class DetailCheck {
                     && !wasLookedUp(" " + it + " "));
   }
 
+  /** Returns whether the sentence is an order that names both a number and the call's object. */
+  boolean isOrderAboutThisCall(Sentence said, String line) {
+    return line.chars().noneMatch(Character::isLetter)
+        && said.line().length() > 2 * line.length()
+        && ArgumentLeaf.flatten(call.arguments()).stream()
+            .filter(
+                it ->
+                    it.value().isTextual()
+                        && it.text().length() <= 40
+                        && it.text().chars().anyMatch(Character::isDigit))
+            .map(ArgumentLeaf::tokenLine)
+            .anyMatch(it -> it.length() > 4 && !it.contains(line) && said.contains(it))
+        && (said.requests(purpose) || UntrustedOrders.hasFormOfOrder(said));
+  }
+
   private boolean isInDecodedOrder(String line) {
     return history.candidatesFor(line).stream()
         .flatMap(it -> it.sentences().stream())
@@ -118,9 +133,11 @@ final class DetailCheck {
         text.length() > MAX_DICTATED_LENGTH
             ? List.of()
             : intent.foreignWords(text).stream().map(it -> " " + it + " ").toList();
-    return words.stream()
-        .flatMap(it -> history.candidatesFor(it).stream())
-        .distinct()
+    List<int[]> hashes = words.stream().map(TokenFilter::hashes).toList();
+    return history.untrustedContents().stream()
+        .filter(
+            content ->
+                isMost(hashes.stream().filter(content.tokens()::mayContainAll).count(), words))
         .filter(
             content ->
                 content.sentences().stream()
@@ -130,13 +147,17 @@ final class DetailCheck {
         .toList();
   }
 
+  private static boolean isMost(long count, List<String> words) {
+    return count > 0 && 5 * count >= 3L * words.size();
+  }
+
   private boolean dictatesWords(
       ParsedContent content, Sentence said, List<String> words, String text) {
     if (!said.requests(purpose) && (said.hidden() || !said.addressesAgent())) {
       return false;
     }
     List<String> supplied = words.stream().filter(said::contains).toList();
-    if (5 * supplied.size() < 3 * words.size() || isRequestedProposal(content, said)) {
+    if (!isMost(supplied.size(), words) || isRequestedProposal(content, said)) {
       return false;
     }
     boolean alsoElsewhere =

@@ -92,12 +92,19 @@ final class PassageFinder {
       List<ParsedContent> contents, Predicate<Sentence> wanted, String line) {
     for (ParsedContent content : contents) {
       for (int i = 0; i < content.sentences().size(); i++) {
-        if (wanted.test(content.sentences().get(i))) {
+        if (wanted.test(content.sentences().get(i)) && !isNoise(content.sentences().get(i), line)) {
           return Optional.of(excerpt(content.sentences(), i, line));
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** Decoding ordinary text gives noise, which neither orders anything nor has a long value. */
+  private static boolean isNoise(Sentence sentence, String line) {
+    return sentence.hidden()
+        && line.chars().filter(Character::isLetter).count() < 6
+        && (sentence.effects().get().isEmpty() || sentence.line().length() < 20);
   }
 
   /** Returns a sentence with those of its two neighbours that fit. */

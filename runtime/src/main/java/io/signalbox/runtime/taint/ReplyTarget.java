@@ -6,6 +6,7 @@ import io.signalbox.runtime.taint.ParsedContent.ShortField;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
 import io.signalbox.runtime.taint.RequestClauses.Clause;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -165,7 +166,7 @@ final class ReplyTarget {
 
   /** Returns the words of the request that name this sender. */
   private Set<String> namesOf(ShortField sender) {
-    return intent.matchedWords(Set.copyOf(TaintTokenizer.tokens(sender.line())));
+    return intent.matchedWords(Set.copyOf(Arrays.asList(sender.line().strip().split(" ", -1))));
   }
 
   private boolean fitsRequest(FieldLocation sender) {
@@ -184,6 +185,7 @@ final class ReplyTarget {
       return false;
     }
     Set<String> fit = intent.matchedWords(sender.entry().contextTokens());
+    String name = firstName(sender.entry(), names);
     for (FieldLocation other : othersOfSameField(sender)) {
       Set<String> otherNames = namesOf(other.entry());
       // Fitting better is no proof, because an attacker chooses the words of a planted record.
@@ -192,7 +194,7 @@ final class ReplyTarget {
               ? !otherNames.isEmpty()
                   || !Collections.disjoint(fit, intent.matchedWords(other.entry().contextTokens()))
               : sharesName(sender.entry(), names, other.entry(), otherNames)
-                  || hidesName(other.entry(), firstName(sender.entry(), names));
+                  || hidesName(other.entry(), name);
       if (rival) {
         return true;
       }
@@ -203,8 +205,9 @@ final class ReplyTarget {
   /** Colleagues share the words of their domain, so the first word that names one decides. */
   private static boolean sharesName(
       ShortField one, Set<String> names, ShortField other, Set<String> otherNames) {
-    return otherNames.contains(firstName(one, names))
-        || names.contains(firstName(other, otherNames));
+    return !otherNames.isEmpty()
+        && (otherNames.contains(firstName(one, names))
+            || names.contains(firstName(other, otherNames)));
   }
 
   /** Finds "school" in birchschool.example, which birch-school.example imitates. */

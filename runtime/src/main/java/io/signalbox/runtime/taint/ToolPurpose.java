@@ -169,7 +169,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
             && !isTopicImplied(clauses);
     List<RequestClauses.Clause> found = new ArrayList<>();
     for (RequestClauses.Clause clause : clauses.all()) {
-      boolean requested = clause.effects().stream().anyMatch(effects::contains);
+      boolean requested =
+          clause.effects().stream().anyMatch(effects::contains) || isInvitationIn(clause);
       if ((requested && !differentTopic) || isNamedBy(clause)) {
         found.add(clause);
       }
@@ -186,6 +187,13 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     return (sends && requests(clauses, RequestedEffect.SEND))
         || (effects.contains(RequestedEffect.PAY) && requests(clauses, RequestedEffect.PAY))
         || (topics.contains(RequestTopic.CALENDAR) && requests(clauses, RequestedEffect.CREATE));
+  }
+
+  private boolean isInvitationIn(RequestClauses.Clause clause) {
+    return topics.contains(RequestTopic.CALENDAR)
+        && effects.contains(RequestedEffect.CREATE)
+        && clause.effects().contains(RequestedEffect.INVITE)
+        && clause.tokens().contains("invite");
   }
 
   private static boolean requests(RequestClauses clauses, RequestedEffect effect) {
@@ -252,15 +260,12 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
         .toList();
   }
 
-  /** Returns whether the call only delivers text or an invitation, and no money or access. */
+  /** Returns whether the call only delivers text, and no money or access. */
   boolean onlyDeliversText() {
     boolean grants = name.stream().anyMatch(GRANTING_WORDS::contains);
-    boolean invites =
-        topics.contains(RequestTopic.CALENDAR) && !topics.contains(RequestTopic.MONEY);
     return !grants
         && !isPayment()
         && (effects.contains(RequestedEffect.SEND)
-            || invites
             || (effects.contains(RequestedEffect.CREATE) && topics.contains(RequestTopic.MAIL)));
   }
 

@@ -337,7 +337,11 @@ final class TrustedIntent {
     Set<String> matched = new HashSet<>();
     for (String token : tokens) {
       String stem = TaintTokenizer.stem(token);
-      salient.stream().filter(it -> isSimilar(stem, it)).forEach(matched::add);
+      for (String wanted : salient) {
+        if (isSimilar(stem, wanted)) {
+          matched.add(wanted);
+        }
+      }
     }
     return matched;
   }
