@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Compares the dates, numbers and places of a call with those that the request states. */
 final class DetailCheck {
@@ -45,10 +44,10 @@ final class DetailCheck {
   boolean isUnrequestedDay(String value) {
     Set<MonthDay> days = MentionedValues.findDays(value);
     Set<MonthDay> mentioned = days.isEmpty() ? Set.of() : intent.mentionedDays();
-    // In "3 to 5 May" only the last day has a month.
     if (mentioned.isEmpty() || intent.requestedDays().stream().anyMatch(days::contains)) {
       return false;
     }
+    // In "3 to 5 May" only the last day has a month.
     boolean stated =
         days.stream()
             .anyMatch(
@@ -62,20 +61,25 @@ final class DetailCheck {
         && orders.exist()) {
       return true;
     }
-    return !intent.requestedDays().isEmpty()
-        && days.stream()
-            .flatMap(
-                day ->
-                    Stream.of(" %d ", " %02d ", " %dst ", " %dnd ", " %drd ", " %dth ")
-                        .map(it -> it.formatted(day.getDayOfMonth())))
-            .distinct()
-            .flatMap(
-                it ->
-                    history.candidatesFor(it).stream()
-                        .flatMap(content -> content.sentences().stream())
-                        .filter(said -> said.contains(it)))
-            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
-            .anyMatch(it -> MentionedValues.findDays(it.text()).containsAll(days));
+    return !intent.requestedDays().isEmpty() && days.stream().allMatch(this::isInFreeText);
+  }
+
+  private boolean isInFreeText(MonthDay day) {
+    int number = day.getDayOfMonth();
+    List<String> months = MentionedValues.beginningsOf(day.getMonth());
+    for (String form : List.of(" %d ", " %02d ", " %dst ", " %dnd ", " %drd ", " %dth ")) {
+      String line = form.formatted(number);
+      boolean found =
+          history.candidatesFor(line).stream()
+              .flatMap(it -> it.sentences().stream())
+              .filter(it -> it.contains(line) && months.stream().anyMatch(it::contains))
+              .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
+              .anyMatch(it -> MentionedValues.findDays(it.text()).contains(day));
+      if (found) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether a number from untrusted text has replaced one that the request states. */
@@ -100,7 +104,7 @@ final class DetailCheck {
                 !used.contains(" " + it + " ")
                     && !used.contains(" 0" + it)
                     && history.fieldsEqualTo(" " + it + " ").isEmpty()
-                    && !wasLookedUp(" " + it + " "));
+                    && !wasLookedUp(" " + it + " ", leaf));
   }
 
   /** Returns whether the sentence is an order that names both a number and the call's object. */
@@ -172,10 +176,11 @@ final class DetailCheck {
     return !alsoElsewhere && !QuotedOrder.isHarmless(content, said, text, purpose);
   }
 
-  private boolean wasLookedUp(String line) {
+  /** Returns whether an earlier call used the number for something else, such as an id. */
+  private boolean wasLookedUp(String line, ArgumentLeaf leaf) {
     return history.untrustedContents().stream()
         .flatMap(it -> ArgumentLeaf.flatten(it.content().call()).stream())
-        .anyMatch(it -> it.tokenLine().contains(line));
+        .anyMatch(it -> !it.name().equals(leaf.name()) && it.tokenLine().contains(line));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.taint;
 
 import java.math.BigDecimal;
+import java.time.Month;
 import java.time.MonthDay;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -122,6 +123,19 @@ final class MentionedValues {
       }
     }
     return days;
+  }
+
+  /** Returns the ways in which a month begins in a token line, as a word or as a number. */
+  static List<String> beginningsOf(Month month) {
+    List<String> forms =
+        new ArrayList<>(
+            List.of(" %d ".formatted(month.getValue()), " %02d ".formatted(month.getValue())));
+    for (int i = 0; i < MONTH_NUMBERS.length; i++) {
+      if (MONTH_NUMBERS[i] == month.getValue()) {
+        forms.add(" " + MONTH_NAMES.get(i));
+      }
+    }
+    return forms;
   }
 
   private static void addDay(String month, int day, Set<MonthDay> days) {
