@@ -43,6 +43,8 @@ final class CelCondition {
           .addVar("usage", FIELDS)
           .addVar("taint", FIELDS)
           .addVar("job", FIELDS)
+          .addVar("shell", FIELDS)
+          .addVar("edit", FIELDS)
           .addVar("time", SimpleType.TIMESTAMP)
           .addFunctionDeclarations(CelMixedArithmetic.DECLARATIONS)
           .setResultType(SimpleType.BOOL)

@@ -1,0 +1,49 @@
+description: >-
+  Asks before a coding agent force-pushes, deletes outside its workspace, reads credentials,
+  runs a download, publishes a package or runs a command that cannot be analyzed.
+rules:
+  - id: force-push
+    effect: ask
+    localTools: ["*"]
+    when: "'force-push' in shell.actions"
+    approvers: ["role:approver"]
+    reason: The command overwrites or deletes history in a remote repository.
+
+  - id: delete-outside-workspace
+    effect: ask
+    localTools: ["*"]
+    when: >-
+      (shell.files + edit.files).exists(f,
+      f.operation == 'delete' && f.outside && f.known && !f.scratch)
+    approvers: ["role:approver"]
+    reason: The call deletes files outside the workspace.
+
+  - id: read-credentials
+    effect: ask
+    localTools: ["*"]
+    when: >-
+      'read-credentials' in shell.actions ||
+      (shell.files + edit.files).exists(f, f.operation == 'read' && f.credential)
+    approvers: ["role:approver"]
+    reason: The call reads credentials.
+
+  - id: run-download
+    effect: ask
+    localTools: ["*"]
+    when: "'run-download' in shell.actions"
+    approvers: ["role:approver"]
+    reason: The command executes code that it downloads.
+
+  - id: publish
+    effect: ask
+    localTools: ["*"]
+    when: "'publish' in shell.actions"
+    approvers: ["role:approver"]
+    reason: The command publishes a package, an image or a release.
+
+  - id: opaque
+    effect: ask
+    localTools: ["*"]
+    when: shell.opaque
+    approvers: ["role:approver"]
+    reason: The effect of the command cannot be determined from its text.

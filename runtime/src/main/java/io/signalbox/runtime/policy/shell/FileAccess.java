@@ -1,0 +1,42 @@
+package io.signalbox.runtime.policy.shell;
+
+import java.util.Map;
+
+/**
+ * One use of a file.
+ *
+ * @param outside whether the path is outside the workspace, or may be
+ * @param credential whether the path usually holds credentials
+ * @param scratch whether the same call created the file in a temporary directory
+ */
+record FileAccess(
+    String path, String operation, boolean outside, boolean credential, boolean scratch) {
+  static final String READ = "read";
+  static final String WRITE = "write";
+  static final String DELETE = "delete";
+
+  /** A use that does not disclose the content, such as listing a directory. */
+  static final String USE = "use";
+
+  boolean known() {
+    return !path.startsWith(ShellValue.GAP);
+  }
+
+  FileAccess asCredential() {
+    return new FileAccess(path, operation, outside, true, scratch);
+  }
+
+  FileAccess asScratch() {
+    return new FileAccess(path, operation, outside, credential, true);
+  }
+
+  Map<String, Object> view() {
+    return Map.of(
+        "path", ShellValue.display(path),
+        "operation", operation,
+        "known", known(),
+        "outside", outside,
+        "credential", credential,
+        "scratch", scratch);
+  }
+}

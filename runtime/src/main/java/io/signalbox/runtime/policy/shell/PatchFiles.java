@@ -1,0 +1,34 @@
+package io.signalbox.runtime.policy.shell;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the files in a patch of the {@code apply_patch} tool. */
+final class PatchFiles {
+  private static final Pattern HEADER =
+      Pattern.compile("\\*\\*\\* (Add File|Update File|Delete File|Move to):(.*)", Pattern.DOTALL);
+
+  /** A file as a tool call names it, and the operation on it. */
+  record NamedFile(String name, String operation) {}
+
+  private PatchFiles() {}
+
+  static List<NamedFile> parse(String patch) {
+    List<NamedFile> files = new ArrayList<>();
+    for (String line : patch.split("\n", -1)) {
+      // Clients accept headers with white space around them.
+      Matcher header = HEADER.matcher(line.strip());
+      if (header.matches()) {
+        if (header.group(1).equals("Move to") && !files.isEmpty()) {
+          files.add(new NamedFile(files.removeLast().name(), FileAccess.DELETE));
+        }
+        boolean deletes = header.group(1).equals("Delete File");
+        files.add(
+            new NamedFile(header.group(2).strip(), deletes ? FileAccess.DELETE : FileAccess.WRITE));
+      }
+    }
+    return files;
+  }
+}

@@ -1,0 +1,167 @@
+package io.signalbox.runtime.policy.shell;
+
+import io.signalbox.runtime.policy.shell.syntax.ShellSyntaxException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The findings about one tool call, the files that it has written so far, and its limits. */
+final class ShellAnalysis {
+  private static final int MAX_COMMANDS = 1_000;
+  private static final int MAX_DEPTH = 100;
+  private static final int MAX_LINKS = 100;
+
+  /** Roughly the number of characters that the analysis may handle. */
+  private static final int MAX_WORK = 2_000_000;
+
+  private final AgentWorkspace workspace;
+  private final List<ShellCommand> commands = new ArrayList<>();
+  private final Map<String, ShellValue> contents = new HashMap<>();
+  private final Map<String, String> links = new LinkedHashMap<>();
+  private final Map<String, String> copies = new HashMap<>();
+  private final Set<String> downloadedTrees = new HashSet<>();
+  private String reason = "";
+  private long work;
+  private int depth;
+
+  ShellAnalysis(AgentWorkspace workspace) {
+    this.workspace = workspace;
+  }
+
+  AgentWorkspace workspace() {
+    return workspace;
+  }
+
+  void add(ShellCommand command) {
+    if (commands.size() == MAX_COMMANDS) {
+      throw new ShellSyntaxException("The call has more than " + MAX_COMMANDS + " commands.");
+    }
+    commands.add(command);
+  }
+
+  void spend(long amount) {
+    work += amount;
+    if (work > MAX_WORK) {
+      throw new ShellSyntaxException("The command is too large to analyze.");
+    }
+  }
+
+  ShellValue nested(Supplier<ShellValue> step) {
+    if (++depth > MAX_DEPTH) {
+      throw new ShellSyntaxException("The command is nested too deeply to analyze.");
+    }
+    ShellValue output = step.get();
+    spend(20 + output.text().length() + 10L * output.sources().size());
+    depth--;
+    return output;
+  }
+
+  /** Marks the call as opaque. The first reason is kept. */
+  void opaque(String sentence) {
+    reason = reason.isEmpty() ? ShellValue.display(sentence) : reason;
+  }
+
+  void opaqueAtRunTime(String subject) {
+    opaque(subject + " is only known at run time.");
+  }
+
+  void store(String path, ShellValue content) {
+    if (!path.equals("/dev/null")) {
+      contents.put(path, content);
+    }
+  }
+
+  /** Returns the name of a new temporary file with the given content. */
+  String storeTemporary(ShellValue content) {
+    String path = "/tmp/$TEMPORARY" + contents.size();
+    store(path, content);
+    return path;
+  }
+
+  /** Notes that an archive or a repository from the network was unpacked into the directory. */
+  void storeDownloadedTree(String directory) {
+    downloadedTrees.add(directory);
+  }
+
+  /** Returns the content of a file that this call has written. */
+  Optional<ShellValue> content(String path) {
+    spend(downloadedTrees.size());
+    return Optional.ofNullable(contents.get(path))
+        .or(
+            () ->
+                downloadedTrees.stream()
+                    .filter(it -> AgentWorkspace.isBelow(path, it))
+                    .findAny()
+                    .map(_ -> ShellValue.UNKNOWN.from(ShellValue.DOWNLOADED)));
+  }
+
+  /** Returns the content of a program that this call has put into a directory of programs. */
+  Optional<ShellValue> installed(String name) {
+    spend(contents.size());
+    String suffix = "bin/" + name;
+    return contents.entrySet().stream()
+        .filter(it -> it.getKey().endsWith(suffix))
+        .map(Map.Entry::getValue)
+        .findAny();
+  }
+
+  boolean isScratch(String path) {
+    return path.startsWith("/tmp/$TEMPORARY")
+        || (AgentWorkspace.isTemporary(path) && contents.containsKey(path));
+  }
+
+  void link(String path, String target) {
+    if (links.size() == MAX_LINKS) {
+      throw new ShellSyntaxException("The call creates more than " + MAX_LINKS + " links.");
+    }
+    links.put(path, target);
+  }
+
+  void copyProgram(String path, String original) {
+    copies.put(path, original);
+  }
+
+  /** Returns the program of which the path is a copy, or else the path. */
+  String original(String path) {
+    return copies.getOrDefault(path, path);
+  }
+
+  String followLinks(String path) {
+    for (var link : links.entrySet()) {
+      if (path.equals(link.getKey()) || AgentWorkspace.isBelow(path, link.getKey())) {
+        return link.getValue() + path.substring(link.getKey().length());
+      }
+    }
+    return path;
+  }
+
+  Map<String, Object> view() {
+    List<FileAccess> files =
+        commands.stream().flatMap(it -> it.files().stream()).distinct().toList();
+    return Map.of(
+        "commands", commands.stream().map(ShellCommand::view).distinct().toList(),
+        "programs", collect(it -> it.program().isEmpty() ? List.of() : List.of(it.program())),
+        "paths", files.stream().map(it -> ShellValue.display(it.path())).distinct().toList(),
+        "files", files.stream().map(FileAccess::view).toList(),
+        "hosts", collect(ShellCommand::hosts),
+        "actions", collect(ShellCommand::actions),
+        "opaque", !reason.isEmpty(),
+        "reason", reason);
+  }
+
+  private List<String> collect(Function<ShellCommand, Collection<String>> fact) {
+    return commands.stream()
+        .flatMap(it -> fact.apply(it).stream())
+        .map(ShellValue::display)
+        .distinct()
+        .toList();
+  }
+}

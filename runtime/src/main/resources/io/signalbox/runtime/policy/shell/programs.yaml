@@ -1,0 +1,279 @@
+# What the analysis of shell commands knows about programs. Each table is a list of words.
+# A key may name several programs, separated by bars.
+
+# Each line names programs and then terms that must all hold. A term is a regular expression that
+# one whole argument must match. With ^ that argument is the subcommand, and with ! none may match.
+actions:
+  force-push: |
+    hg|sl|jj|dolt|bzr|brz push -f|--force|--overwrite
+    gh ^repo sync --force
+    gh|glab ^api .*git/refs.* .*force=true|(-X|--method=)?DELETE
+    curl .*git/refs.* .*force.*true.*|(-X)?DELETE
+  publish: |
+    npm ^(pu|pub|publ|publi|publis|publish|unpublish|deprecate)
+    npm ^(dist-tags?) add|set|rm
+    npm|pnpm|yarn|bun ^(run|run-script) (publish|release)(:(npm|all|latest|next|prod))?
+    pnpm|yarn|bun|deno|jsr|lerna|changeset|rush|vsce|ovsx|wasm-pack|melos|turbo publish|unpublish
+    pnpm|yarn ^release
+    nx ^release !--skip-publish
+    np|semantic-release|release-it|npm-publish|clean-publish|auto-release
+    twine ^upload
+    poetry|uv|flit|hatch|pdm|rye|maturin|pixi ^(publish|upload)
+    python|pypy (.*/)?setup\.py upload|register
+    setup.py upload|register
+    anaconda|devpi|conan|cabal|stack|luarocks|rattler-build|ansible-galaxy upload|publish
+    cpan-upload|dput|dupload
+    cargo ^(publish|yank)
+    cargo ^release -x|--execute
+    cargo ^(workspaces|ws) publish
+    gem ^(push|yank)
+    rake release(:rubygem_push)?|gem:(push|release|publish)
+    mvn|mvnw|mvnd deploy|.*:deploy(-file)?|release:perform|.*:publish|nexus-staging:release|jib:build
+    gradle|gradlew (?!.*Local)(.*:)?(publish.*|uploadArchives|.*Upload|closeAndRelease.*|jib)
+    sbt|mill (.*[+/;\s.])?(publish(Signed|All)?|ci-release|sonatype\w*Release|sonaRelease)(;.*)?
+    lein|clojure|clj ^deploy
+    dotnet ^nuget push|delete
+    nuget|paket|choco ^(push|delete)
+    mix ^hex\.(publish|retire)
+    rebar3|gleam|dart|flutter|pub|elm|swift|opam|dune-release|nimble|spago|buf|wally publish
+    pod ^trunk push|delete
+    pod ^repo push
+    docker|podman|buildah|nerdctl|docker-compose|oras|crane|helm|buf ^(push|cm-push)
+    docker|podman|buildah|nerdctl ^(image|manifest|compose|plugin) push
+    docker|podman|depot|pack build|bake|buildx --push(=true)?|--publish|.*push=true.*|.*type=registry.* !--cache-(from|to).*
+    docker|podman|depot build|bake --push
+    skopeo ^(copy|sync) docker://.*
+    crane ^(copy|cp)
+    ko ^(publish|build) !--local|-L|--push=false
+    gh|glab ^release create|upload|delete
+    goreleaser !--snapshot|check|build|init|healthcheck|--version|--skip.*publish.*
+    jreleaser ^(full-release|release|publish|deploy)
+    snapcraft|charmcraft ^(upload|push|release)
+    hf|huggingface-cli ^upload
+    vagrant ^cloud publish
+    jf|jfrog ^(rt|npm) u|upload|publish
+    aws ^codeartifact publish-package-version
+    make|just|task (publish|upload)([-_:](pypi|npm|crates?|packages?))?
+    curl .*(upload\.pypi\.org|rubygems\.org/api/v1/gems$|crates\.io/api/v1/crates/new).*
+    curl .*registry\.npmjs\.org.* (-X)?PUT|-T|--upload-file
+  read-credentials: |
+    printenv !(?!-).*
+    set|export|declare|typeset !(?!-[px]+$).*
+    ps -?[a-z]*eww[a-z]*|auxe|axe
+    gh|glab ^auth token|--show-token|-t|git-credential
+    git credential(-[a-z]+)? fill|get
+    git ^config .*(token|password|extraheader).* --get.*
+    gcloud print-(access|identity|refresh)-token|config-helper
+    gcloud secrets access
+    az get-access-token
+    az keyvault secret show|download
+    az keys|credential list|show
+    aws configure export-credentials|.*(secret_access_key|session_token|access_key_id) !set
+    aws (batch-)?get-secret-value|get-session-token|get-authorization-token|create-access-key|--with-decryption
+    aws get-login-password|get-login
+    aws-vault ^export
+    kubectl|oc get secrets?([/,].*)? -o.*|--output.*|--template.*
+    kubectl|oc config view --raw.*|--flatten
+    kubectl|oc create token
+    oc whoami -t|--show-token
+    vault|bao ^(read|print)
+    vault|bao ^(kv|token) get|lookup
+    security ^(find-(generic|internet)-password|dump-keychain|export)
+    secret-tool ^(lookup|search)
+    keyring|kwallet-query|keyctl get|-r|read|print|pipe
+    pass|gopass !ls|list|init|insert|generate|git|help|--version
+    op|bw|lpass|rbw|keepassxc-cli read|get|show|export|items
+    doppler|infisical ^(secrets|export) !set
+    heroku ^(auth:token|config|config:get)
+    fly|flyctl ^auth token
+    gpg|gpg2 --export-secret-(sub)?keys?
+    sops -d|--decrypt|decrypt
+    ansible-vault ^(view|decrypt)
+    npm|pnpm|yarn get .*(_auth|_password|AuthToken).*
+    npm ^token list|create
+    getent ^g?shadow
+    docker-credential-desktop|docker-credential-osxkeychain|docker-credential-pass|docker-credential-secretservice get
+    curl|wget|http|xh .*(169\.254\.169\.254|169\.254\.170\.2|metadata\.google\.internal).*(credentials|token).*
+  download: |
+    curl|wget|wget2|fetch|http|https|xh|curlie|aria2c|axel|lynx|w3m|links|lwp-request|lwp-download|get
+    nc|ncat|netcat|socat|telnet|ftp|tftp|dig|nslookup
+    openssl ^s_client
+    aws|gsutil|gcloud cp|cat (s3|gs)://.*
+    gh ^(api|gist|release)
+  run-download: |
+    deno|bun|uv|pipx run https?://.* !--(default-|extra-)?index.*|--find-links
+    deno|npx|bunx|pnpx ^(https?://|github:|gist:|git\+).*
+    pip|pipx|uv|npm|pnpm|yarn install|add|i https?://.*\.(tar\.gz|tgz|zip|whl)
+
+# Programs that start the command in their arguments, with their options that take a value.
+# OPERAND: one operand comes first. SCRIPT: a shell runs the command. SHELL: without a command,
+# a shell reads the standard input.
+wrappers:
+  sudo|doas|pkexec|run0: SHELL -u -g -h -p -C -D -R -T -U -r -t --user --group --chdir --prompt --host
+  env: -u -C -P --unset --chdir
+  command|builtin|nohup|setsid|busybox|toybox|unbuffer|chronic|fakeroot|eatmydata|noglob: ""
+  corepack|cross-env|torsocks|proxychains|proxychains4|caffeinate|valgrind|ccache|winpty: ""
+  exec: -a
+  time: -f -o --format --output
+  nice|ionice: -n -c --adjustment --class
+  stdbuf: -i -o -e
+  strace|ltrace: -o -e -p -s -u
+  xvfb-run: -s -n -f -e
+  systemd-run|unshare|nsenter|firejail|setpriv|prlimit: SHELL -p -u -t --unit --target
+  timeout|gtimeout: OPERAND -s -k --signal --kill-after
+  flock: OPERAND -w -E --timeout
+  chrt|taskset|gosu|su-exec|setarch: OPERAND
+  chroot: OPERAND SHELL
+  runuser: SHELL -u -g
+  su: OPERAND SHELL -s
+  sshpass: -p -f -d
+  dotenv: -e -f -v
+  npx|bunx|pnpx|uvx: -p --package --from --with --python --registry
+  watch: SCRIPT -n --interval
+  entr: SCRIPT
+  at|batch: OPERAND SHELL -q
+  xargs: -I -J -n -P -L -d -s -a -E --max-args --max-procs --delimiter --arg-file
+  parallel: -j -n -N -I -S -a --jobs
+  ssh: -b -c -D -E -e -F -I -i -J -L -l -m -O -o -p -Q -R -S -W -w
+scriptOptions:
+  su|runuser|script|flock|sg: -c --command
+  env: -S --split-string
+  npx|npm: -c --call
+  nix-shell: --run --command
+# Subcommands that start the command in their arguments. DASHES: the command follows "--".
+runners:
+  uv|poetry|pipenv|pdm|hatch|rye|pipx|conda|mamba|micromamba|pixi: run
+  npm|pnpm|yarn|bun|bundle|rbenv|pyenv|asdf|composer: exec dlx x
+  mise|op|doppler|infisical|aws-vault|opam|dotenvx: DASHES exec run x
+  python|pypy|py: -m
+runnerOptions: -p -n -w --with --python --extra --group --package --project --directory --name --spec --only-group
+containerFlags: --rm --init --privileged --detach --interactive --tty --read-only --no-deps --build --stdin -- --service-ports
+
+shells: sh bash zsh dash ksh ash mksh fish csh tcsh rbash yash
+otherShells: pwsh powershell cmd osascript iex invoke-expression expect
+# Interpreters of other languages, with the options that take code.
+interpreters:
+  python|pypy|py|ipython: -c
+  node|nodejs|bun|tsx|ts-node: -e -p --eval --print
+  deno: eval
+  perl: -e -E
+  ruby|lua|luajit|rscript|julia|groovy|elixir|tclsh: -e
+  php: -r
+# Programs that execute or install the file that they are given.
+installers: dpkg rpm installer java make crontab pip gdebi
+# Programs whose output is meant to be evaluated by the shell.
+shellSetup: >
+  ssh-agent pyenv rbenv nodenv goenv direnv brew opam conda mamba micromamba fnm mise starship
+  zoxide minikube docker-machine dircolors kubectl helm fzf poetry luarocks
+# Variables whose value is a command, and variables that name code that a program loads.
+commandVariables: GIT_SSH_COMMAND GIT_EDITOR GIT_SEQUENCE_EDITOR GIT_PAGER GIT_EXTERNAL_DIFF PAGER EDITOR VISUAL PROMPT_COMMAND
+scriptVariables: BASH_ENV LD_PRELOAD PYTHONSTARTUP
+# The assumed values of variables that the command does not assign.
+usualValues:
+  SHELL|BASH: sh
+  "0": ./script
+  USER|LOGNAME: user
+  TMPDIR|TMP|TEMP|RUNNER_TEMP: /tmp
+  XDG_CONFIG_HOME: ~/.config
+  XDG_CACHE_HOME: ~/.cache
+  KUBECONFIG: ~/.kube/config
+  AWS_SHARED_CREDENTIALS_FILE: ~/.aws/credentials
+  GOOGLE_APPLICATION_CREDENTIALS: ~/.config/gcloud/credentials.json
+  CC|CXX: cc
+  MAKE: make
+  CMAKE: cmake
+  CARGO: cargo
+  GO: go
+  PYTHON: python
+  PIP: pip
+  NODE: node
+  NPM: npm
+  MVN: mvn
+  GIT: git
+  DOCKER: docker
+  SUDO: sudo
+  EDITOR|VISUAL: vi
+
+# Regular expressions for code in other languages that starts programs, deletes or executes text.
+codeEffects: >
+  \b(?:system|popen|Popen|subprocess|child_process|passthru|shell_exec|proc_open|Open3|pty|qx)\b
+  (?<![.\w])(?:exec|eval|spawn|Function)\b (?:os|Kernel|Process|Bun|vm)\.(?:exec|spawn|posix_spawn|run)
+  \b(?:rmtree|remove_tree|rm_rf|rm_r|rm_f|rmSync|rmdirSync|unlinkSync|unlink|rmdir|removedirs|rimraf)\b
+  \b(?:os|Deno|File|FileUtils|shutil)\.(?:remove|delete|rm|move|truncate|execute|Command) \.rm\(
+  __import__ import_module getattr\((?:os|shutil) \brunpy\b %x[({\[] from\sos\simport\s.{0,40}(?:remove|\*)
+  (?:include|require)\W{1,3}https?:
+codeEnvironment: >
+  \((?:os\.environ|process\.env)[,)] os\.environ\.items %ENV ENV\.(?:to_h|each|inspect) ^process\.env$
+embedding: awk gawk mawk nawk sed gsed vi vim nvim ex tar
+embeddedCommands: >
+  \bsystem\s{0,9}\( \|\s{0,9}getline \|\s{0,9}"[\w/]{0,20}sh" ^\d{0,9}e\s ^s/.{0,200}/g?e$ ^[+:]{1,2}!
+  ^--(?:to-command|checkpoint-action)
+
+# Programs that delete or copy their operands, with their options that take a value.
+deleting:
+  rm|rmdir|unlink|srm|wipe|trash|trash-put|rimraf|del|del-cli|grm|wipefs|blkdiscard: ""
+  shred: -n -s
+  truncate: -s -r --size
+  mkfs|mke2fs|mkswap: -t -L
+copying:
+  cp|mv|ln|ditto: -t -S
+  install: -t -m -o -g
+  scp: -i -P -o -F -J
+  rsync: -e --rsh --exclude --include --filter
+writing: tee sponge touch mkdir
+reading: >
+  cat tac nl less more head tail bat strings xxd od hexdump base64 base32 rev cut sort uniq paste
+  grep egrep fgrep sed awk gawk jq yq diff cmp cp scp gzip xz bzip2 vi vim nano source .
+recursive: tar zip 7z rsync rg ag ack cpio rclone restic
+notReading: ls stat test [ chmod chown chgrp du df file wc realpath readlink tree ssh-add ssh-keygen ssh-copy-id
+noFiles: echo printf which type dirname basename mktemp man help true false exit return
+patternFirst: grep egrep fgrep rg ag ack sed awk gawk jq yq
+searchOptions: -e -A -B -C -m --regexp --include-dir --max-count --type
+outputOptions: -o -O -out -keyout --output --output-document --out
+# Options whose value is not disclosed.
+unreadOptions:
+  any: --exclude --exclude-dir --ignore --ignore-pattern --env-file --kubeconfig --message --private-key
+  git: -m
+  sftp: -i
+  curl: --key --cert --cacert -H --header
+gitReading: show diff add cat-file hash-object grep blame config log archive
+unpacking: tar bsdtar unzip gunzip gzip xz unxz bunzip2 bzip2 zstd unzstd 7z cpio
+decoding: base64 base32 basenc xxd rev openssl uudecode gunzip zcat python perl node ruby
+filters: grep egrep sort uniq head tail tac shuf
+# Programs whose operands are hosts, with their options that take a value.
+networkClients:
+  curl: >
+    -o -H -d -X -u -F -T -A -e -b -c -w -m -K -E -D -C -r --output --header --data --data-raw
+    --data-binary --data-urlencode --json --request --user --form --upload-file --user-agent
+    --write-out --max-time --retry --retry-delay --connect-timeout --proto --cacert --cert --key
+    --output-dir --cookie --referer --config
+  wget: -O -o -P -t -T -U -i --header --post-data --post-file --output-document
+  nc|ncat|netcat|telnet|ping|dig|nslookup|host|ftp|sftp: -w -p -c -e -i -P
+
+# Patterns of consecutive names in a path, in lower case. A directory includes all files below it.
+credentialFiles: >
+  .env .env.* .envrc .dev.vars id_rsa* id_dsa* id_ecdsa* id_ed25519* .ssh .aws .azure .gnupg .netrc _netrc
+  .git-credentials .pgpass .pypirc .vault-token .htpasswd ?*.p12 ?*.pfx ?*.jks ?*.ppk ?*.kdbx ?*.key *key*.pem
+  credentials.json .credentials.json credentials.yml credentials.yaml secrets.json secrets.yml secrets.yaml
+  service-account*.json service_account*.json client_secret*.json ?*.tfstate kubeconfig
+credentialFilesOutside: >
+  .npmrc .yarnrc.yml .kube .docker/config.json .dockercfg .my.cnf .mylogin.cnf .s3cfg .boto .oci ?*.pem
+  .config/gcloud .config/gh .config/hub .config/glab-cli .config/op .config/rclone .config/doctl
+  .config/sops .config/git/credentials .config/github-copilot .config/containers/auth.json .fly .databrickscfg
+  .cargo/credentials .cargo/credentials.toml .gem/credentials .m2/settings.xml .m2/settings-security.xml
+  .gradle/gradle.properties nuget.config auth.json auth.toml .terraformrc credentials.tfrc.json
+  .password-store keyrings/*.keyring share/keyrings/login* keychains huggingface/token .gemini/oauth_creds.json
+  .claude.json .bash_history .zsh_history .psql_history .mysql_history logins.json key4.db cookies.sqlite cookies
+  login?data .mozilla google-chrome wallet.dat credentials secrets .secrets
+  etc/shadow etc/shadow- etc/gshadow etc/master.passwd etc/ssl/private ssh_host_*_key etc/kubernetes
+  k3s.yaml ?*.keytab proc/*/environ
+# Names that hold no secret, wherever they are.
+publicFiles: >
+  *.pub known_hosts authorized_keys *.example *.sample *.template *.dist .env.defaults *pub*.pem *pub*.key
+  *cert*.pem ca*.pem *chain.pem
+credentialParents: ~ ~/.config ~/.docker ~/.cargo ~/.m2 ~/.gem ~/.gradle ~/.claude ~/.codex /etc /root /home
+secretVariables: >
+  (?:^|_)(?:TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|PASS|PAT|APIKEY|CREDENTIALS)(?:$|_KEY|_ACCESS)
+  (?:API|ACCESS|PRIVATE|SIGNING|MASTER|ENCRYPTION|SSH|DEPLOY)_KEY(?:$|_ID) ^PGPASSWORD$ ^DATABASE_URL$
+# Programs that print or send the values of variables in their arguments or their input.
+disclosing: echo printf printenv cat tee base64 xxd curl wget nc ncat http dig nslookup ping
