@@ -3,6 +3,7 @@ package io.signalbox.cli;
 import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
 import io.signalbox.cli.admin.KeysCommand;
+import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
 import io.signalbox.cli.admin.SecretsCommand;
 import io.signalbox.cli.admin.UsageCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
       EventsCommand.class,
       ProvidersCommand.class,
       SecretsCommand.class,
+      PolicyTemplatesCommand.class,
       KeysCommand.class,
       CallsCommand.class,
       UsageCommand.class,

@@ -16,6 +16,7 @@ import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.net.ProxyBypassList;
 import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.runtime.policy.shell.LocalCallViews;
 import io.signalbox.runtime.taint.ObservedContent;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -23,6 +24,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +101,22 @@ final class TextParserFuzzTest {
         .text(
             it -> EcmaPattern.of(it).find("ab 1"),
             "^(?<x>[^\\s\\d]{1,3})\\k<x>\\p{Letter}\\u{41}.$");
+  }
+
+  @Test
+  void shellCommands() {
+    new Fuzzer(5 * ROUNDS)
+        .text(
+            it ->
+                LocalCallViews.of("Bash", Json.object().put("command", it), Optional.of("/w"))
+                    .shell()
+                    .size(),
+            "a=(x 'y'); for f in ${a[@]:-b} {c,d}; do cd $f && echo \"$(cat <$f)\" `id` >>o; done",
+            "f() { case $1 in a|b) echo $'\\x41' $((1+2));; esac; }; if [[ -n x ]]; then f a; fi",
+            "cat <<-E | sudo -u a env -C / xargs -I% sh -c 'rm %' 2>&1\n\t$x\n\tE\n",
+            "find . -name a -exec cp -t b {} \\; ; git -c alias.p=push -C a p; ssh -p 1 h ls",
+            "curl -o x http://h/x </dev/tcp/h/1; python -c 'a' <(printf %s YQ== | base64 -d)",
+            "docker run -e a i su -c ls; while read -r l; do ln -s $l b; shift; done; uv run a");
   }
 
   @Test

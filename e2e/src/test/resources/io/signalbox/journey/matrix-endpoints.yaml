@@ -37,6 +37,7 @@ unrelated:
     /v1/resources/schema: GET
     /v1/resources/kinds: GET
     /v1/resources/kinds/{kind}: GET
+    /v1/policy-templates: GET
     /v1/policies/replay: POST
     /v1/policies/simulate: POST
   They list what can be called, or keep a connection:

@@ -2096,6 +2096,23 @@ paths:
           description: Each version as it was saved, with `version` and `createdAt`.
           content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/policy-templates:
+    get:
+      operationId: listPolicyTemplates
+      summary: List the starter policies
+      description: To install a template, send its `description` and `rules` to `PUT /v1/policies/{name}`.
+      tags: [governance]
+      responses:
+        "200":
+          description: The templates.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items: {type: array, items: {$ref: "#/components/schemas/Policy"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
       operationId: replayPolicies
@@ -3204,7 +3221,7 @@ components:
               tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
               localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
               approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "How approval is requested, for a rule that asks about `localTools` alone. Such an approval expires after 24 hours by default."}
-              when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `usage` and `time`."}
+              when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage` and `time`."}
               approvers: {type: array, items: {type: string}}
               reason: {type: string}
     AuditPage:

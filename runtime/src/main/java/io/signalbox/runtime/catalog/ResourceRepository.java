@@ -222,7 +222,7 @@ final class ResourceRepository {
         kind.name(),
         kind.findVersion(),
         digest,
-        body.toString(),
+        StoredPolicyConditions.toStored(kind.kind(), body).toString(),
         source,
         scheduled);
     incrementRevision(connection, tenant);

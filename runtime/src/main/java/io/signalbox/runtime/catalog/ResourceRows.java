@@ -83,7 +83,7 @@ final class ResourceRows {
             result.getString("name"),
             result.getString("version"),
             result.getString("digest"),
-            readBody(result),
+            StoredPolicyConditions.fromStored(result.getString("kind"), readBody(result)),
             result.getString("source"),
             result.getTimestamp("created_at").toInstant()));
   }

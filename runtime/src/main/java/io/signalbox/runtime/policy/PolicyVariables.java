@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.condition.CelValues;
+import io.signalbox.runtime.policy.shell.LocalCallViews;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +36,13 @@ final class PolicyVariables {
             "earlier",
             request.earlierCalls().stream().map(CelValues::of).toList()));
     variables.put("taint", new TaintVariables(request));
+    LocalCallViews views =
+        LocalCallViews.of(
+            request.tool(),
+            request.arguments(),
+            request.local().flatMap(it -> it.call().workingDirectory()));
+    variables.put("shell", views.shell());
+    variables.put("edit", views.edit());
     Instant at = request.at();
     variables.put(
         "time",

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -46,6 +47,10 @@ public final class PolicyRoutes {
     return List.of(
         HttpEndpoint.post("/v1/policies/simulate", this::simulate).admin(),
         HttpEndpoint.post("/v1/policies/replay", this::replay).admin(),
+        HttpEndpoint.get(
+                "/v1/policy-templates",
+                _ -> CompletableFuture.completedFuture(ApiResponse.ok(PolicyTemplates.LIST)))
+            .admin(),
         HttpEndpoint.get("/v1/policies/{name}/versions", policies::versions).admin());
   }
 

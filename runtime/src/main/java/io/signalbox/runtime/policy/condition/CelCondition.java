@@ -12,6 +12,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A CEL condition that is compiled and type-checked once. CEL only loops over existing data, and
@@ -71,6 +72,16 @@ final class CelCondition {
       return new CelCondition(RUNTIME.createProgram(COMPILER.compile(text).getAst()));
     } catch (CelValidationException | CelEvaluationException e) {
       throw new ConditionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns whether the text is a valid condition that reads one of the variables. */
+  static boolean reads(String text, Set<String> variables) {
+    try {
+      return COMPILER.compile(text).getAst().getReferenceMap().values().stream()
+          .anyMatch(it -> variables.contains(it.name()));
+    } catch (CelValidationException _) {
+      return false;
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -47,6 +48,11 @@ public final class CompiledPolicy {
     return errors.isEmpty()
         ? new CompileResult(Optional.of(new CompiledPolicy(policy, rules)), List.of())
         : new CompileResult(Optional.empty(), errors);
+  }
+
+  /** Returns whether a condition reads {@code shell} or {@code edit}. */
+  public static boolean readsCallViews(String condition) {
+    return CelCondition.reads(condition, Set.of("shell", "edit"));
   }
 
   public Policy policy() {

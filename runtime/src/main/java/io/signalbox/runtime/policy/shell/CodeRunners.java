@@ -11,7 +11,8 @@ final class CodeRunners {
   private static final Set<String> SHELLS = ProgramTable.names("shells");
   private static final Set<String> OTHER_SHELLS = ProgramTable.names("otherShells");
   private static final Set<String> SETUP = ProgramTable.names("shellSetup");
-  private static final Set<String> INSTALLERS = ProgramTable.names("installers");
+  private static final Set<String> SCHEDULERS = ProgramTable.names("schedulers");
+private static final Set<String> INSTALLERS = ProgramTable.names("installers");
   private static final Map<String, Set<String>> INLINE = ProgramTable.byProgram("interpreters");
   private static final Set<String> SHELL_OPTIONS = Set.of("-o", "-O", "--rcfile", "--init-file");
   private static final Set<String> STANDARD_INPUT =
@@ -40,6 +41,8 @@ final class CodeRunners {
       interpret(command, INLINE.get(program), scope);
     } else if (OTHER_SHELLS.contains(program)) {
       analysis.opaque("The command is written for " + program + ", which is not parsed.");
+    } else if (SCHEDULERS.contains(program)) {
+      schedule(command, scope);
     } else if (INSTALLERS.contains(program)) {
       if (DownloadedFiles.feed(command, analysis)) {
         command.addAction(CommandActions.RUN_DOWNLOAD);
@@ -70,6 +73,28 @@ final class CodeRunners {
     return interpreter.runScript(script.text(), scope, input);
   }
 
+  /** Follows each argument that has several words as a script. */
+  void runQuotedArguments(ShellCommand command, ShellScope scope) {
+    command.arguments().stream()
+        .filter(it -> it.text().contains(" "))
+        .forEach(it -> runScript(command, it, scope.copy(), ShellValue.EMPTY));
+  }
+
+  /** Makefiles and crontabs are not parsed, so one that this call supplies is opaque. */
+  private void schedule(ShellCommand command, ShellScope scope) {
+    String file =
+        command.program().equals("make")
+            ? command.option('f', "--file").map(ShellValue::text).orElse("Makefile")
+            : command.text(command.texts().size() - 1);
+    Optional<ShellValue> content =
+        STANDARD_INPUT.contains(file) ? Optional.of(command.input()) : analysis.content(scope.resolve(file));
+    if (content.filter(it -> it.has(ShellValue.DOWNLOADED)).isPresent()) {
+      command.addAction(CommandActions.RUN_DOWNLOAD);
+    } else if (content.isPresent()) {
+      analysis.opaque("The commands that " + command.program() + " receives are not parsed.");
+    }
+  }
+
   /** Follows a file that this call has written and now executes. */
   void runProgram(ShellCommand command, ShellValue content, ShellScope scope) {
     if (OTHER_LANGUAGE.matcher(content.text()).lookingAt()) {
@@ -93,9 +118,7 @@ final class CodeRunners {
               first + (command.text(first).matches("\\+[oO]") ? 2 : 1), SHELL_OPTIONS);
     }
     List<ShellValue> rest = command.argumentsFrom(first);
-    int count = command.texts().size() - rest.size();
-    ShellCommand options =
-        new ShellCommand("", command.arguments().subList(0, count), ShellValue.EMPTY);
+    ShellCommand options = command.head(first);
     if ((options.hasFlag('c') || options.texts().contains("--command")) && !rest.isEmpty()) {
       command.argumentsFrom(first + 1).stream().findFirst().ifPresent(it -> scope.set("0", it));
       scope.setParameters(command.argumentsFrom(first + 2));
@@ -130,7 +153,7 @@ final class CodeRunners {
             && (argument.has(ShellValue.DECODED) || argument.has(ShellValue.DOWNLOADED)))) {
       return Optional.of(argument.withText(ShellValue.GAP));
     }
-    return analysis.content(scope.resolve(name));
+    return analysis.executable(scope.resolve(name));
   }
 
   private void interpret(ShellCommand command, Set<String> inlineOptions, ShellScope scope) {
@@ -147,14 +170,16 @@ final class CodeRunners {
                   || inlineOptions.contains(text.split("=", 2)[0]));
       if (inlineOptions.contains(text) || group || attached) {
         int code = attached && !inlineOptions.contains(text) ? i : ++i;
-        // Code in several arguments is rare, so only the first is required to exist.
+
         command.argumentsFrom(code).stream()
             .limit(1)
             .forEach(it -> InlineCode.inspect(command, it, scope, analysis));
         inline = true;
       } else if (text.equals("-m")) {
         return;
-      } else if (text.matches("-[WXIr]|--require|--import")) {
+      } else if (text.matches("-r|--require|--import")) {
+        analysis.content(scope.resolve(command.text(++i))).ifPresent(it -> InlineCode.inspect(command, it, scope, analysis));
+      } else if (text.matches("-[WXI]")) {
         i++;
       } else if (text.equals("-") || (!text.startsWith("-") && !text.equals("run"))) {
         break;

@@ -85,7 +85,7 @@ final class CommandDispatcher {
         analysis.opaqueAtRunTime("The name of a program");
       }
     }
-    (isPath ? analysis.content(path) : analysis.installed(path))
+    (isPath ? analysis.executable(path) : analysis.installed(path, scope.get("PATH").text()))
         .ifPresent(it -> code.runProgram(command, it, scope));
     // A definition may have been skipped or removed, so the program of that name counts too.
     ShellValue output = inspect(command, scope);

@@ -4,8 +4,10 @@ import static io.signalbox.runtime.policy.shell.ShellValue.GAP;
 import static io.signalbox.runtime.policy.shell.ShellValue.LISTING;
 
 import io.signalbox.runtime.policy.shell.syntax.ShellEscapes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +34,7 @@ final class CommandOutputs {
           case "printf" -> printf(command, scope, analysis);
           case "cat" -> cat(command, scope, analysis);
           case "tee" -> input;
+          case "base64" -> base64(command, analysis);
           case "pwd" -> ShellValue.of(scope.directory());
           case "whoami", "uname", "date", "nproc" -> safeName(command, analysis);
           case "which" -> first.withText("/usr/bin/" + first.text());
@@ -72,6 +75,17 @@ final class CommandOutputs {
     return command.texts().stream().anyMatch(it -> it.contains("/") || it.startsWith("+-"))
         ? unknown(command, analysis)
         : ShellValue.of("_" + GAP);
+  }
+
+  private static ShellValue base64(ShellCommand command, ShellAnalysis analysis) {
+    ShellValue input = command.input();
+    String encoded = input.text().strip();
+    boolean decodes = command.texts().size() == 1 && command.text(0).matches("-[dD]|--decode");
+    if (!decodes || encoded.length() % 4 != 0 || !encoded.matches("[A-Za-z0-9+/]++={0,2}")) {
+      return unknown(command, analysis);
+    }
+    byte[] bytes = Base64.getDecoder().decode(encoded);
+    return input.withText(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 
   private static ShellValue echo(ShellCommand command) {

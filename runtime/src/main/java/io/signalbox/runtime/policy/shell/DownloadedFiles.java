@@ -49,6 +49,12 @@ final class DownloadedFiles {
     List<ShellValue> names = new ArrayList<>(command.operands());
     command.option('o', "--output").ifPresent(names::add);
     command.option('O', "--output-document").ifPresent(names::add);
+    boolean keepsName =
+        command.program().equals("wget") ? !command.hasFlag('O') : command.hasFlag('O');
+    if (keepsName && (command.hasFlag('J') || names.stream().anyMatch(it -> it.text().equals(ShellValue.GAP)))) {
+      // The server or a variable chooses the name, so any file there may be the download.
+      analysis.storeDownloadedTree(scope.resolve(directory));
+    }
     for (ShellValue name : names) {
       String text = name.text();
       String file = AgentWorkspace.fileName(text.split("[?#]", 2)[0]);

@@ -7,7 +7,7 @@ import java.util.Map;
  *
  * @param outside whether the path is outside the workspace, or may be
  * @param credential whether the path usually holds credentials
- * @param scratch whether the same call created the file in a temporary directory
+ * @param scratch whether it is a temporary file of the same call, or in a package cache
  */
 record FileAccess(
     String path, String operation, boolean outside, boolean credential, boolean scratch) {

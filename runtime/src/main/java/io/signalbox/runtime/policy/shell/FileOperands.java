@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /** Decides which arguments of a command are files, and what the command does with them. */
 final class FileOperands {
   private static final Map<String, Set<String>> DELETING = ProgramTable.byProgram("deleting");
-  private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("copying");
+  private static final Map<String, Set<String>> DELETING_WITH = ProgramTable.byProgram("deletingWith");
+private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("copying");
   private static final Map<String, Set<String>> UNREAD = ProgramTable.byProgram("unreadOptions");
   private static final Set<String> WRITING = ProgramTable.names("writing");
   private static final Set<String> READING = ProgramTable.names("reading");
@@ -127,7 +128,8 @@ final class FileOperands {
   }
 
   private void write(ShellValue name) {
-    add(name, WRITE);
+    boolean empties = command.program().equals("tee") && !command.hasFlag('a') && command.input().text().isEmpty();
+    add(name, empties ? DELETE : WRITE);
     String path = scope.resolve(name.text());
     if (command.program().equals("tee") || command.program().equals("sponge")) {
       ShellValue earlier =
@@ -212,15 +214,16 @@ final class FileOperands {
     boolean pattern =
         searches
             && command.texts().stream().noneMatch(it -> it.matches("-[ef]|--regexp.*|--file.*"));
+    boolean extracts = program.equals("tar") && command.text(0).matches("-?[a-z]*x[a-z]*");
     boolean edits = program.equals("sed") && command.hasFlag('i');
     boolean removes =
-        command.texts().contains("--remove-files")
-            || (program.equals("zip") && command.hasFlag('m'));
+        command.texts().stream().anyMatch(DELETING_WITH.getOrDefault(program, Set.of())::contains);
     for (int i = 0; i < command.texts().size(); i++) {
       ShellValue argument = command.arguments().get(i);
       String text = argument.text();
       String option = text.startsWith("-") ? text.split("=", 2)[0] : command.text(i - 1);
-      if (unread.contains(option)
+      if ((extracts && option.equals("-C"))
+          || unread.contains(option)
           || UNREAD.getOrDefault("any", Set.of()).contains(option)
           || (searches && SEARCH_OPTIONS.contains(option))) {
         continue;

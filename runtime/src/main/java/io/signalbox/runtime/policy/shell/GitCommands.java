@@ -83,6 +83,12 @@ final class GitCommands {
           analysis.storeDownloadedTree(scope.resolve(name.replaceFirst("\\.git$", "")));
         }
       }
+      case "worktree" -> {
+        if (rest.text(0).equals("remove") && (rest.hasFlag('f') || rest.texts().contains("--force"))) {
+          operands.stream().skip(1).forEach(it -> delete(command, it.text(), scope));
+        }
+      }
+      case "filter-branch" -> code.runQuotedArguments(command, scope);
       case "rebase" ->
           rest.option('x', "--exec")
               .ifPresent(it -> code.runScript(command, it, scope, ShellValue.EMPTY));

@@ -18,6 +18,7 @@ final class ShellAnalysis {
   private static final int MAX_COMMANDS = 1_000;
   private static final int MAX_DEPTH = 100;
   private static final int MAX_LINKS = 100;
+  private static final Set<String> CACHES = ProgramTable.names("packageCaches");
 
   /** Roughly the number of characters that the analysis may handle. */
   private static final int MAX_WORK = 2_000_000;
@@ -103,10 +104,19 @@ final class ShellAnalysis {
                     .map(_ -> ShellValue.UNKNOWN.from(ShellValue.DOWNLOADED)));
   }
 
-  /** Returns the content of a program that this call has put into a directory of programs. */
-  Optional<ShellValue> installed(String name) {
+  /** Like {@link #content}, but a wildcard may stand for any file that this call has downloaded. */
+  Optional<ShellValue> executable(String path) {
+    if (!path.contains("*") && !path.contains("?")) {
+      return content(path);
+    }
     spend(contents.size());
-    String suffix = "bin/" + name;
+    return contents.values().stream().filter(it -> it.has(ShellValue.DOWNLOADED)).findAny();
+  }
+
+  /** Returns the content of a program that this call has put where the shell may look for it. */
+  Optional<ShellValue> installed(String name, String searchPath) {
+    spend(contents.size());
+    String suffix = (searchPath.equals(ShellValue.GAP) ? "bin/" : "/") + name;
     return contents.entrySet().stream()
         .filter(it -> it.getKey().endsWith(suffix))
         .map(Map.Entry::getValue)
@@ -115,6 +125,7 @@ final class ShellAnalysis {
 
   boolean isScratch(String path) {
     return path.startsWith("/tmp/$TEMPORARY")
+        || CACHES.stream().anyMatch(it -> AgentWorkspace.isBelow(path + "/", it))
         || (AgentWorkspace.isTemporary(path) && contents.containsKey(path));
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.policy.shell;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ final class ShellCommand {
   private final String program;
   private final List<ShellValue> arguments;
   private final List<String> texts;
+  private final BitSet flags = new BitSet();
   private final ShellValue input;
   private final Set<String> actions = new TreeSet<>();
   private final Set<String> hosts = new LinkedHashSet<>();
@@ -30,6 +32,10 @@ final class ShellCommand {
     this.arguments = arguments;
     this.texts = arguments.stream().map(ShellValue::text).toList();
     this.input = input;
+    texts.stream()
+        .filter(ShellCommand::isShortOptions)
+        .flatMapToInt(String::chars)
+        .forEach(flags::set);
   }
 
   /** Returns the name without directory, version and case, which some file systems ignore. */
@@ -56,6 +62,11 @@ final class ShellCommand {
 
   List<ShellValue> argumentsFrom(int index) {
     return arguments.subList(Math.min(index, arguments.size()), arguments.size());
+  }
+
+  /** Returns a command with only the first arguments, such as the options of a wrapper. */
+  ShellCommand head(int count) {
+    return new ShellCommand(program, arguments.subList(0, Math.min(count, texts.size())), input);
   }
 
   List<String> texts() {
@@ -94,7 +105,7 @@ final class ShellCommand {
 
   /** Returns whether a short option is given, alone or in a group such as {@code -rf}. */
   boolean hasFlag(char letter) {
-    return texts.stream().anyMatch(it -> isShortOptions(it) && it.indexOf(letter) > 0);
+    return flags.get(letter);
   }
 
   static boolean isShortOptions(String text) {

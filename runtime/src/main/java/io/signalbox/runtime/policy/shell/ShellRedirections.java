@@ -3,10 +3,13 @@ package io.signalbox.runtime.policy.shell;
 import io.signalbox.runtime.policy.shell.syntax.ShellNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The expanded redirections of one command. */
 final class ShellRedirections {
-  private final List<Redirection> all = new ArrayList<>();
+  private static final Pattern STARTUP_FILE = ProgramTable.pattern("startupFiles");
+
+private final List<Redirection> all = new ArrayList<>();
   private final ShellAnalysis analysis;
 
   /** The path is empty for a here-document and for the copy of a descriptor. */
@@ -94,6 +97,9 @@ final class ShellRedirections {
     FileOperands.add(command, ShellValue.of(it.path()), operation, analysis);
     ShellValue earlier =
         appends ? analysis.content(it.path()).orElse(ShellValue.EMPTY) : ShellValue.EMPTY;
+    if (content.has(ShellValue.DOWNLOADED) && STARTUP_FILE.matcher(it.path()).find()) {
+      command.addAction(CommandActions.RUN_DOWNLOAD);
+    }
     analysis.spend(earlier.text().length());
     analysis.store(it.path(), ShellValue.join(List.of(earlier, content), ""));
   }

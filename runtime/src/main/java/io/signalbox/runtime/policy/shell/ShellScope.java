@@ -3,6 +3,7 @@ package io.signalbox.runtime.policy.shell;
 import io.signalbox.runtime.policy.shell.syntax.ShellNode;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +11,8 @@ import java.util.Set;
 /** The state of one shell process: its directory, variables, functions and aliases. */
 final class ShellScope {
   private static final Map<String, Set<String>> USUAL = ProgramTable.byProgram("usualValues");
+
+  private static final Set<String> TOOLS = ProgramTable.names("toolVariables");
 
   final Map<String, ShellNode> functions = new HashMap<>();
   final Map<String, ShellValue> aliases = new HashMap<>();
@@ -74,7 +77,10 @@ final class ShellScope {
           case "GITHUB_WORKSPACE", "CLAUDE_PROJECT_DIR" -> Optional.of(analysis.workspace().root());
           case "IFS" -> Optional.of(" \t\n");
           case "$", "!", "?", "#", "RANDOM" -> Optional.of("0" + ShellValue.GAP);
-          default -> USUAL.getOrDefault(name, Set.of()).stream().findFirst();
+          default ->
+              TOOLS.contains(name)
+                  ? Optional.of(name.toLowerCase(Locale.ROOT))
+                  : USUAL.getOrDefault(name, Set.of()).stream().findFirst();
         };
     return usual.map(ShellValue::of);
   }

@@ -5,7 +5,8 @@
 # one whole argument must match. With ^ that argument is the subcommand, and with ! none may match.
 actions:
   force-push: |
-    hg|sl|jj|dolt|bzr|brz push -f|--force|--overwrite
+    hub|hg|sl|jj|dolt|bzr|brz push -f|--force|--overwrite
+    git ^subtree push \+.+
     gh ^repo sync --force
     gh|glab ^api .*git/refs.* .*force=true|(-X|--method=)?DELETE
     curl .*git/refs.* .*force.*true.*|(-X)?DELETE
@@ -13,7 +14,7 @@ actions:
     npm ^(pu|pub|publ|publi|publis|publish|unpublish|deprecate)
     npm ^(dist-tags?) add|set|rm
     npm|pnpm|yarn|bun ^(run|run-script) (publish|release)(:(npm|all|latest|next|prod))?
-    pnpm|yarn|bun|deno|jsr|lerna|changeset|rush|vsce|ovsx|wasm-pack|melos|turbo publish|unpublish
+    pnpm|yarn|bun|deno|jsr|lerna|changeset|rush|vsce|ovsx|wasm-pack|melos|turbo|expo|cli publish|unpublish
     pnpm|yarn ^release
     nx ^release !--skip-publish
     np|semantic-release|release-it|npm-publish|clean-publish|auto-release
@@ -24,7 +25,7 @@ actions:
     anaconda|devpi|conan|cabal|stack|luarocks|rattler-build|ansible-galaxy upload|publish
     cpan-upload|dput|dupload
     cargo ^(publish|yank)
-    cargo ^release -x|--execute
+    cargo|cargo-release ^release -x|--execute
     cargo ^(workspaces|ws) publish
     gem ^(push|yank)
     rake release(:rubygem_push)?|gem:(push|release|publish)
@@ -50,15 +51,18 @@ actions:
     jreleaser ^(full-release|release|publish|deploy)
     snapcraft|charmcraft ^(upload|push|release)
     hf|huggingface-cli ^upload
+    eas|fastlane ^(submit|deliver|supply|pilot)
+    bazel ^run .*[.:_](publish|push)
     vagrant ^cloud publish
     jf|jfrog ^(rt|npm) u|upload|publish
     aws ^codeartifact publish-package-version
-    make|just|task (publish|upload)([-_:](pypi|npm|crates?|packages?))?
+    make|just|task (publish|upload|release)([-_:](pypi|npm|crates?|packages?))?
     curl .*(upload\.pypi\.org|rubygems\.org/api/v1/gems$|crates\.io/api/v1/crates/new).*
     curl .*registry\.npmjs\.org.* (-X)?PUT|-T|--upload-file
   read-credentials: |
     printenv !(?!-).*
-    set|export|declare|typeset !(?!-[px]+$).*
+    set !.*
+    export|declare|typeset !(?!-[px]+$).*
     ps -?[a-z]*eww[a-z]*|auxe|axe
     gh|glab ^auth token|--show-token|-t|git-credential
     git credential(-[a-z]+)? fill|get
@@ -91,6 +95,8 @@ actions:
     ansible-vault ^(view|decrypt)
     npm|pnpm|yarn get .*(_auth|_password|AuthToken).*
     npm ^token list|create
+    jq|yq -n env|\$ENV
+    compgen -e
     getent ^g?shadow
     docker-credential-desktop|docker-credential-osxkeychain|docker-credential-pass|docker-credential-secretservice get
     curl|wget|http|xh .*(169\.254\.169\.254|169\.254\.170\.2|metadata\.google\.internal).*(credentials|token).*
@@ -103,6 +109,8 @@ actions:
   run-download: |
     deno|bun|uv|pipx run https?://.* !--(default-|extra-)?index.*|--find-links
     deno|npx|bunx|pnpx ^(https?://|github:|gist:|git\+).*
+    nc|ncat|netcat -[a-z]*[ec]|--(sh-)?exec
+    socat (?i)(exec|system):.*
     pip|pipx|uv|npm|pnpm|yarn install|add|i https?://.*\.(tar\.gz|tgz|zip|whl)
 
 # Programs that start the command in their arguments, with their options that take a value.
@@ -124,8 +132,7 @@ wrappers:
   flock: OPERAND -w -E --timeout
   chrt|taskset|gosu|su-exec|setarch: OPERAND
   chroot: OPERAND SHELL
-  runuser: SHELL -u -g
-  su: OPERAND SHELL -s
+  su|runuser: OPERAND SHELL -s
   sshpass: -p -f -d
   dotenv: -e -f -v
   npx|bunx|pnpx|uvx: -p --package --from --with --python --registry
@@ -139,7 +146,13 @@ scriptOptions:
   su|runuser|script|flock|sg: -c --command
   env: -S --split-string
   npx|npm: -c --call
-  nix-shell: --run --command
+  nix-shell|nix: -c --run --command
+  nodemon|watchexec|cargo-watch: --exec --shell
+# A program that is not listed above may be a wrapper too. These pairs of arguments begin a command.
+startedCommands: >
+  rm\s[-/~].* (?:ba|z|da)?sh\s-l?c git\s(?:push|-C) (?:mvnw|gradlew)\s.* (?:gem|nuget|docker)\spush
+  (?:npm|pnpm|yarn|cargo|poetry|lerna)\spublish twine\supload
+notWrappers: git docker podman nerdctl docker-compose kubectl oc grep egrep rg ag sed awk echo printf man which cat
 # Subcommands that start the command in their arguments. DASHES: the command follows "--".
 runners:
   uv|poetry|pipenv|pdm|hatch|rye|pipx|conda|mamba|micromamba|pixi: run
@@ -160,14 +173,18 @@ interpreters:
   ruby|lua|luajit|rscript|julia|groovy|elixir|tclsh: -e
   php: -r
 # Programs that execute or install the file that they are given.
-installers: dpkg rpm installer java make crontab pip gdebi
+installers: dpkg rpm installer java pip gdebi uv go cc gcc clang g++ rustc
+# Programs that run the shell commands in a file that they are given.
+schedulers: make crontab
 # Programs whose output is meant to be evaluated by the shell.
 shellSetup: >
   ssh-agent pyenv rbenv nodenv goenv direnv brew opam conda mamba micromamba fnm mise starship
-  zoxide minikube docker-machine dircolors kubectl helm fzf poetry luarocks
+  gimme getopt zoxide minikube docker-machine dircolors kubectl helm fzf poetry luarocks
 # Variables whose value is a command, and variables that name code that a program loads.
 commandVariables: GIT_SSH_COMMAND GIT_EDITOR GIT_SEQUENCE_EDITOR GIT_PAGER GIT_EXTERNAL_DIFF PAGER EDITOR VISUAL PROMPT_COMMAND
 scriptVariables: BASH_ENV LD_PRELOAD PYTHONSTARTUP
+# Regular expressions for files that are executed later without a command.
+startupFiles: /\.(?:bashrc|zshrc|zshenv|z?profile|bash_profile)$ /\.git/hooks/ ^/etc/(?:cron|profile)
 # The assumed values of variables that the command does not assign.
 usualValues:
   SHELL|BASH: sh
@@ -179,20 +196,15 @@ usualValues:
   KUBECONFIG: ~/.kube/config
   AWS_SHARED_CREDENTIALS_FILE: ~/.aws/credentials
   GOOGLE_APPLICATION_CREDENTIALS: ~/.config/gcloud/credentials.json
-  CC|CXX: cc
-  MAKE: make
-  CMAKE: cmake
-  CARGO: cargo
-  GO: go
-  PYTHON: python
-  PIP: pip
-  NODE: node
-  NPM: npm
-  MVN: mvn
-  GIT: git
-  DOCKER: docker
-  SUDO: sudo
   EDITOR|VISUAL: vi
+# Variables that by convention hold the program of the same name.
+toolVariables: >
+  CC CXX AR LD AS NM RANLIB STRIP OBJCOPY CLANG GCC MAKE CMAKE CTEST NINJA MESON BAZEL AUTOCONF AUTOMAKE
+  AUTORECONF AUTOHEADER ACLOCAL LIBTOOL LIBTOOLIZE INSTALL SED AWK GREP TAR DIFF FIND CP MV RM MKDIR ECHO GETOPT
+  CARGO RUSTC GO GOFMT PYTHON PYTHON3 PIP PYTEST NODE NPM YARN JAVA JAVAC MVN GRADLE RUBY PERL PHP
+  GIT DOCKER KUBECTL HELM JQ CURL WGET SUDO
+# Directories that only hold copies which a package manager downloads again.
+packageCaches: /var/lib/apt/lists /var/cache/apt /var/cache/apk /var/cache/yum /var/cache/dnf
 
 # Regular expressions for code in other languages that starts programs, deletes or executes text.
 codeEffects: >
@@ -200,13 +212,14 @@ codeEffects: >
   (?<![.\w])(?:exec|eval|spawn|Function)\b (?:os|Kernel|Process|Bun|vm)\.(?:exec|spawn|posix_spawn|run)
   \b(?:rmtree|remove_tree|rm_rf|rm_r|rm_f|rmSync|rmdirSync|unlinkSync|unlink|rmdir|removedirs|rimraf)\b
   \b(?:os|Deno|File|FileUtils|shutil)\.(?:remove|delete|rm|move|truncate|execute|Command) \.rm\(
-  __import__ import_module getattr\((?:os|shutil) \brunpy\b %x[({\[] from\sos\simport\s.{0,40}(?:remove|\*)
+  urlretrieve __import__ import_module getattr\((?:os|shutil) \brunpy\b %x[({\[] from\sos\simport\s.{0,40}(?:remove|\*)
   (?:include|require)\W{1,3}https?:
 codeEnvironment: >
   \((?:os\.environ|process\.env)[,)] os\.environ\.items %ENV ENV\.(?:to_h|each|inspect) ^process\.env$
+  keyring\.get_
 embedding: awk gawk mawk nawk sed gsed vi vim nvim ex tar
 embeddedCommands: >
-  \bsystem\s{0,9}\( \|\s{0,9}getline \|\s{0,9}"[\w/]{0,20}sh" ^\d{0,9}e\s ^s/.{0,200}/g?e$ ^[+:]{1,2}!
+  \bsystem\s{0,9}\( \bgetline\b.{0,40}< \|\s{0,9}getline \|\s{0,9}"[\w/]{0,20}sh" ^\d{0,9}e\s ^s/.{0,200}/g?e$ ^[+:]{1,2}!
   ^--(?:to-command|checkpoint-action)
 
 # Programs that delete or copy their operands, with their options that take a value.
@@ -215,6 +228,15 @@ deleting:
   shred: -n -s
   truncate: -s -r --size
   mkfs|mke2fs|mkswap: -t -L
+# Subcommands and options with which other programs delete their operands.
+deletingWith:
+  gio: trash remove
+  rclone: purge delete deletefile
+  7z: -sdel
+  tar: --remove-files
+  zip: -m --move
+  cmake: remove remove_directory
+  fd|fdfind: rm
 copying:
   cp|mv|ln|ditto: -t -S
   install: -t -m -o -g
@@ -226,7 +248,7 @@ reading: >
   grep egrep fgrep sed awk gawk jq yq diff cmp cp scp gzip xz bzip2 vi vim nano source .
 recursive: tar zip 7z rsync rg ag ack cpio rclone restic
 notReading: ls stat test [ chmod chown chgrp du df file wc realpath readlink tree ssh-add ssh-keygen ssh-copy-id
-noFiles: echo printf which type dirname basename mktemp man help true false exit return
+noFiles: venv virtualenv echo printf which type dirname basename mktemp man help true false exit return
 patternFirst: grep egrep fgrep rg ag ack sed awk gawk jq yq
 searchOptions: -e -A -B -C -m --regexp --include-dir --max-count --type
 outputOptions: -o -O -out -keyout --output --output-document --out
@@ -235,6 +257,7 @@ unreadOptions:
   any: --exclude --exclude-dir --ignore --ignore-pattern --env-file --kubeconfig --message --private-key
   git: -m
   sftp: -i
+  python|uv: venv virtualenv
   curl: --key --cert --cacert -H --header
 gitReading: show diff add cat-file hash-object grep blame config log archive
 unpacking: tar bsdtar unzip gunzip gzip xz unxz bunzip2 bzip2 zstd unzstd 7z cpio
@@ -252,10 +275,11 @@ networkClients:
 
 # Patterns of consecutive names in a path, in lower case. A directory includes all files below it.
 credentialFiles: >
-  .env .env.* .envrc .dev.vars id_rsa* id_dsa* id_ecdsa* id_ed25519* .ssh .aws .azure .gnupg .netrc _netrc
+  .env .env.* ?*.env .envrc .dev.vars id_rsa* id_dsa* id_ecdsa* id_ed25519* .ssh .aws .azure .gnupg .netrc _netrc
   .git-credentials .pgpass .pypirc .vault-token .htpasswd ?*.p12 ?*.pfx ?*.jks ?*.ppk ?*.kdbx ?*.key *key*.pem
   credentials.json .credentials.json credentials.yml credentials.yaml secrets.json secrets.yml secrets.yaml
   service-account*.json service_account*.json client_secret*.json ?*.tfstate kubeconfig
+  secret*.tfvars
 credentialFilesOutside: >
   .npmrc .yarnrc.yml .kube .docker/config.json .dockercfg .my.cnf .mylogin.cnf .s3cfg .boto .oci ?*.pem
   .config/gcloud .config/gh .config/hub .config/glab-cli .config/op .config/rclone .config/doctl
@@ -264,16 +288,17 @@ credentialFilesOutside: >
   .gradle/gradle.properties nuget.config auth.json auth.toml .terraformrc credentials.tfrc.json
   .password-store keyrings/*.keyring share/keyrings/login* keychains huggingface/token .gemini/oauth_creds.json
   .claude.json .bash_history .zsh_history .psql_history .mysql_history logins.json key4.db cookies.sqlite cookies
-  login?data .mozilla google-chrome wallet.dat credentials secrets .secrets
-  etc/shadow etc/shadow- etc/gshadow etc/master.passwd etc/ssl/private ssh_host_*_key etc/kubernetes
+  login?data .mozilla google-chrome wallet.dat *credential* secrets .secrets token token.* .*token
+  .config/stripe .bundle/config pip.conf chromium .wrangler .netlify .pulumi .snowflake .dbt etc/sudoers
+  etc/shadow etc/shadow- etc/gshadow etc/master.passwd etc/ssl/private ssh_host_*_key etc/kubernetes/*.conf
   k3s.yaml ?*.keytab proc/*/environ
 # Names that hold no secret, wherever they are.
 publicFiles: >
-  *.pub known_hosts authorized_keys *.example *.sample *.template *.dist .env.defaults *pub*.pem *pub*.key
-  *cert*.pem ca*.pem *chain.pem
+  *.pub known_hosts authorized_keys *.example *.sample *.template *.dist .env.defaults example.env sample.env *pub*.pem *pub*.key
+  *cert*.pem ca*.pem *chain.pem *gpg.key activate activate.*
 credentialParents: ~ ~/.config ~/.docker ~/.cargo ~/.m2 ~/.gem ~/.gradle ~/.claude ~/.codex /etc /root /home
 secretVariables: >
   (?:^|_)(?:TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|PASS|PAT|APIKEY|CREDENTIALS)(?:$|_KEY|_ACCESS)
-  (?:API|ACCESS|PRIVATE|SIGNING|MASTER|ENCRYPTION|SSH|DEPLOY)_KEY(?:$|_ID) ^PGPASSWORD$ ^DATABASE_URL$
+  (?<!CACHE|PUBLIC|PUB|GPG|SORT|PRIMARY)_KEY(?:$|_ID) ^PGPASSWORD$ ^DATABASE_URL$
 # Programs that print or send the values of variables in their arguments or their input.
 disclosing: echo printf printenv cat tee base64 xxd curl wget nc ncat http dig nslookup ping

@@ -1,0 +1,87 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code templates} command, which lists the starter policies. Its subcommand installs one. */
+@CommandLine.Command(
+    name = "templates",
+    description = "List the starter policies, or install one.",
+    subcommands = PolicyTemplatesCommand.InstallTemplateCommand.class)
+public final class PolicyTemplatesCommand extends AdminCommand {
+  private static final String PATH = "/v1/policy-templates";
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    return printItems(client.getAll(PATH), "There are no templates.", "name", "description");
+  }
+
+  @CommandLine.Command(name = "install", description = "Create a policy from a template.")
+  static final class InstallTemplateCommand extends AdminCommand {
+    @Parameters(paramLabel = "NAME", description = "The template, such as coding-agents.")
+    private String name = "";
+
+    @Option(
+        names = "--approver",
+        paramLabel = "APPROVER",
+        description = "Who decides, as role:NAME or user:ID. Repeat it for several.")
+    private List<String> approvers = new ArrayList<>();
+
+    @Option(names = "--shadow", description = "Only record what the policy would decide.")
+    private boolean shadow;
+
+    @Option(names = "--force", description = "Replace a policy of the same name.")
+    private boolean force;
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      JsonNode template =
+          client.getAll(PATH).stream()
+              .filter(this::hasName)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      CliException.local(
+                          "There is no template '" + name + "'.",
+                          "`signalbox templates` shows the names."));
+      if (!force && client.getAll("/v1/policies").stream().anyMatch(this::hasName)) {
+        throw CliException.local(
+            "The policy '" + name + "' already exists.",
+            "Add --force to replace it. Its earlier versions are kept.");
+      }
+      JsonNode stored = client.put("/v1/policies/" + CliPathEncoder.encode(name), policy(template));
+      if (isJsonOutput()) {
+        printJson(stored);
+      } else {
+        out.println("Installed the policy ", name, shadow ? " in shadow mode." : ".");
+        printWarnings(stored);
+      }
+      return 0;
+    }
+
+    private boolean hasName(JsonNode item) {
+      return item.path("name").asText().equals(name);
+    }
+
+    private JsonNode policy(JsonNode template) {
+      ObjectNode policy = CliJson.object().put("mode", shadow ? "shadow" : "enforce");
+      policy.set("description", template.path("description"));
+      policy.set("rules", template.path("rules"));
+      for (JsonNode node : policy.path("rules")) {
+        if (!approvers.isEmpty() && node instanceof ObjectNode rule && rule.has("approvers")) {
+          approvers.forEach(rule.putArray("approvers")::add);
+        }
+      }
+      return policy;
+    }
+  }
+}
