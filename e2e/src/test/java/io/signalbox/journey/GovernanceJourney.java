@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests roles, policies and keys over HTTP, including how soon a change applies. */
 class GovernanceJourney {
@@ -109,7 +109,8 @@ class GovernanceJourney {
     CliSession cli = CliSession.of(admin, folder);
     cli.run("templates", "install", "coding-agents", "--approver", "role:lead").expect(0);
     assertThat(cli.run("templates", "install", "coding-agents").expect(1)).contains("--force");
-    assertThat(admin.get("/v1/policies/coding-agents").expect(200).json().at("/rules/5/when").asText())
+    assertThat(
+            admin.get("/v1/policies/coding-agents").expect(200).json().at("/rules/5/when").asText())
         .isEqualTo("shell.opaque");
     String call =
         "{principal: 'user:ada', localTool: Bash, workingDirectory: /work/a,"
@@ -119,18 +120,34 @@ class GovernanceJourney {
             "the policy is in force",
             () -> admin.post("/v1/policies/simulate", call.formatted("b")).expect(200).json(),
             it -> it.path("decision").asText().equals("ask"));
-    assertThat(held.path("rule").asText()).isEqualTo("policy:coding-agents/delete-outside-workspace");
+    assertThat(held.path("rule").asText())
+        .isEqualTo("policy:coding-agents/delete-outside-workspace");
     assertThat(held.at("/approvers/0").asText()).isEqualTo("role:lead");
-    assertThat(admin.post("/v1/policies/simulate", call.formatted("a/x")).json().path("decision").asText())
+    assertThat(
+            admin
+                .post("/v1/policies/simulate", call.formatted("a/x"))
+                .json()
+                .path("decision")
+                .asText())
         .isEqualTo("allow");
     admin.send("DELETE", "/v1/policies/coding-agents", "").expect(204);
     String draft =
         """
         {principal: 'user:ada', roles: [admin], tool: echo, arguments: {command: '%s'},
          policies: [{name: d, rules: [{effect: deny, tools: [echo], when: '"rm" in shell.programs'}]}]}""";
-    assertThat(admin.post("/v1/policies/simulate", draft.formatted("sudo rm x")).json().path("rule").asText())
+    assertThat(
+            admin
+                .post("/v1/policies/simulate", draft.formatted("sudo rm x"))
+                .json()
+                .path("rule")
+                .asText())
         .isEqualTo("policy:d/rule-1");
-    assertThat(admin.post("/v1/policies/simulate", draft.formatted("ls rm")).json().path("decision").asText())
+    assertThat(
+            admin
+                .post("/v1/policies/simulate", draft.formatted("ls rm"))
+                .json()
+                .path("decision")
+                .asText())
         .isEqualTo("allow");
   }
 

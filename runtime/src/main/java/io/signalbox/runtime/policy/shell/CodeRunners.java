@@ -12,7 +12,7 @@ final class CodeRunners {
   private static final Set<String> OTHER_SHELLS = ProgramTable.names("otherShells");
   private static final Set<String> SETUP = ProgramTable.names("shellSetup");
   private static final Set<String> SCHEDULERS = ProgramTable.names("schedulers");
-private static final Set<String> INSTALLERS = ProgramTable.names("installers");
+  private static final Set<String> INSTALLERS = ProgramTable.names("installers");
   private static final Map<String, Set<String>> INLINE = ProgramTable.byProgram("interpreters");
   private static final Set<String> SHELL_OPTIONS = Set.of("-o", "-O", "--rcfile", "--init-file");
   private static final Set<String> STANDARD_INPUT =
@@ -87,7 +87,9 @@ private static final Set<String> INSTALLERS = ProgramTable.names("installers");
             ? command.option('f', "--file").map(ShellValue::text).orElse("Makefile")
             : command.text(command.texts().size() - 1);
     Optional<ShellValue> content =
-        STANDARD_INPUT.contains(file) ? Optional.of(command.input()) : analysis.content(scope.resolve(file));
+        STANDARD_INPUT.contains(file)
+            ? Optional.of(command.input())
+            : analysis.content(scope.resolve(file));
     if (content.filter(it -> it.has(ShellValue.DOWNLOADED)).isPresent()) {
       command.addAction(CommandActions.RUN_DOWNLOAD);
     } else if (content.isPresent()) {
@@ -178,7 +180,9 @@ private static final Set<String> INSTALLERS = ProgramTable.names("installers");
       } else if (text.equals("-m")) {
         return;
       } else if (text.matches("-r|--require|--import")) {
-        analysis.content(scope.resolve(command.text(++i))).ifPresent(it -> InlineCode.inspect(command, it, scope, analysis));
+        analysis
+            .content(scope.resolve(command.text(++i)))
+            .ifPresent(it -> InlineCode.inspect(command, it, scope, analysis));
       } else if (text.matches("-[WXI]")) {
         i++;
       } else if (text.equals("-") || (!text.startsWith("-") && !text.equals("run"))) {

@@ -15,8 +15,8 @@ final class CommandWrappers {
   private static final Set<String> RUNNER_OPTIONS = ProgramTable.names("runnerOptions");
   private static final Set<String> CONTAINER_FLAGS = ProgramTable.names("containerFlags");
   private static final Set<String> NOT_WRAPPERS = ProgramTable.names("notWrappers");
-private static final Pattern STARTED = ProgramTable.pattern("startedCommands");
-private static final String REMOTE = "/$REMOTE";
+  private static final Pattern STARTED = ProgramTable.pattern("startedCommands");
+  private static final String REMOTE = "/$REMOTE";
 
   private final CommandDispatcher dispatcher;
   private final ShellInterpreter interpreter;
@@ -66,7 +66,8 @@ private static final String REMOTE = "/$REMOTE";
         if (WRAPPERS.containsKey(program)) {
           return Optional.of(wrapper(command, scope, valued));
         }
-        runner(command, scope); }
+        runner(command, scope);
+      }
     }
     return Optional.empty();
   }
@@ -103,7 +104,8 @@ private static final String REMOTE = "/$REMOTE";
     if (program.equals("sudo") && options.hasFlag('i')) {
       scope.changeDirectory("~root");
     }
-    if (valued.contains("OPERAND")) { first = command.skipOptions(first + 1, valued);
+    if (valued.contains("OPERAND")) {
+      first = command.skipOptions(first + 1, valued);
     }
     while (first < command.texts().size()
         && interpreter.assign(command.arguments().get(first), scope)) {

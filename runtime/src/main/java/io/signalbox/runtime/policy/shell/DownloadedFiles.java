@@ -51,7 +51,9 @@ final class DownloadedFiles {
     command.option('O', "--output-document").ifPresent(names::add);
     boolean keepsName =
         command.program().equals("wget") ? !command.hasFlag('O') : command.hasFlag('O');
-    if (keepsName && (command.hasFlag('J') || names.stream().anyMatch(it -> it.text().equals(ShellValue.GAP)))) {
+    if (keepsName
+        && (command.hasFlag('J')
+            || names.stream().anyMatch(it -> it.text().equals(ShellValue.GAP)))) {
       // The server or a variable chooses the name, so any file there may be the download.
       analysis.storeDownloadedTree(scope.resolve(directory));
     }

@@ -37,7 +37,12 @@ final class FileListCommands {
             .anyMatch(it -> it.startsWith("--arg") || it.startsWith("--del"))) {
       items = List.of(command.allInput());
     }
-    options.option('a', "--arg-file").ifPresent(it -> FileOperands.add(command, it.withText(scope.resolve(it.text())), FileAccess.READ, analysis));
+    options
+        .option('a', "--arg-file")
+        .ifPresent(
+            it ->
+                FileOperands.add(
+                    command, it.withText(scope.resolve(it.text())), FileAccess.READ, analysis));
     boolean parallel = command.program().equals("parallel");
     String placeholder =
         options.option('I', "-J").map(ShellValue::text).filter(it -> !it.isEmpty()).orElse("{}");

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 /** Decides which arguments of a command are files, and what the command does with them. */
 final class FileOperands {
   private static final Map<String, Set<String>> DELETING = ProgramTable.byProgram("deleting");
-  private static final Map<String, Set<String>> DELETING_WITH = ProgramTable.byProgram("deletingWith");
-private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("copying");
+  private static final Map<String, Set<String>> DELETING_WITH =
+      ProgramTable.byProgram("deletingWith");
+  private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("copying");
   private static final Map<String, Set<String>> UNREAD = ProgramTable.byProgram("unreadOptions");
   private static final Set<String> WRITING = ProgramTable.names("writing");
   private static final Set<String> READING = ProgramTable.names("reading");
@@ -128,7 +129,10 @@ private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("
   }
 
   private void write(ShellValue name) {
-    boolean empties = command.program().equals("tee") && !command.hasFlag('a') && command.input().text().isEmpty();
+    boolean empties =
+        command.program().equals("tee")
+            && !command.hasFlag('a')
+            && command.input().text().isEmpty();
     add(name, empties ? DELETE : WRITE);
     String path = scope.resolve(name.text());
     if (command.program().equals("tee") || command.program().equals("sponge")) {
@@ -214,7 +218,7 @@ private static final Map<String, Set<String>> COPYING = ProgramTable.byProgram("
     boolean pattern =
         searches
             && command.texts().stream().noneMatch(it -> it.matches("-[ef]|--regexp.*|--file.*"));
-    boolean extracts = program.equals("tar") && command.text(0).matches("-?[a-z]*x[a-z]*");
+    boolean extracts = program.equals("tar") && (command.hasFlag('x') || command.text(0).startsWith("x"));
     boolean edits = program.equals("sed") && command.hasFlag('i');
     boolean removes =
         command.texts().stream().anyMatch(DELETING_WITH.getOrDefault(program, Set.of())::contains);

@@ -84,7 +84,8 @@ final class GitCommands {
         }
       }
       case "worktree" -> {
-        if (rest.text(0).equals("remove") && (rest.hasFlag('f') || rest.texts().contains("--force"))) {
+        if (rest.text(0).equals("remove")
+            && (rest.hasFlag('f') || rest.texts().contains("--force"))) {
           operands.stream().skip(1).forEach(it -> delete(command, it.text(), scope));
         }
       }

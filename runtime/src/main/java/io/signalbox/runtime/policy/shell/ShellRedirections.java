@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 final class ShellRedirections {
   private static final Pattern STARTUP_FILE = ProgramTable.pattern("startupFiles");
 
-private final List<Redirection> all = new ArrayList<>();
+  private final List<Redirection> all = new ArrayList<>();
   private final ShellAnalysis analysis;
 
   /** The path is empty for a here-document and for the copy of a descriptor. */
