@@ -108,9 +108,9 @@ final class TextParserFuzzTest {
     new Fuzzer(5 * ROUNDS)
         .text(
             it ->
-                LocalCallViews.of("Bash", Json.object().put("command", it), Optional.of("/w"))
-                    .shell()
-                    .size(),
+                Json.tree(
+                    LocalCallViews.of("Bash", Json.object().put("command", it), Optional.of("/w"))
+                        .shell()),
             "a=(x 'y'); for f in ${a[@]:-b} {c,d}; do cd $f && echo \"$(cat <$f)\" `id` >>o; done",
             "f() { case $1 in a|b) echo $'\\x41' $((1+2));; esac; }; if [[ -n x ]]; then f a; fi",
             "cat <<-E | sudo -u a env -C / xargs -I% sh -c 'rm %' 2>&1\n\t$x\n\tE\n",

@@ -105,7 +105,8 @@ class GovernanceJourney {
   }
 
   @Test
-  void theStarterPolicyIsInstalledAndGatewayToolsHaveTheShellView(@TempDir Path folder) throws Exception {
+  void theStarterPolicyIsInstalledAndGatewayToolsHaveTheShellView(@TempDir Path folder)
+      throws Exception {
     CliSession cli = CliSession.of(admin, folder);
     cli.run("templates", "install", "coding-agents", "--approver", "role:lead").expect(0);
     assertThat(cli.run("templates", "install", "coding-agents").expect(1)).contains("--force");

@@ -218,7 +218,8 @@ final class FileOperands {
     boolean pattern =
         searches
             && command.texts().stream().noneMatch(it -> it.matches("-[ef]|--regexp.*|--file.*"));
-    boolean extracts = program.equals("tar") && (command.hasFlag('x') || command.text(0).startsWith("x"));
+    boolean extracts =
+        program.equals("tar") && (command.hasFlag('x') || command.text(0).startsWith("x"));
     boolean edits = program.equals("sed") && command.hasFlag('i');
     boolean removes =
         command.texts().stream().anyMatch(DELETING_WITH.getOrDefault(program, Set.of())::contains);

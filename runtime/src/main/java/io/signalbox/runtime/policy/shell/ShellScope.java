@@ -26,7 +26,7 @@ final class ShellScope {
   }
 
   ShellScope copy() {
-    analysis.spend(10 * (variables.size() + functions.size() + aliases.size()));
+    analysis.spend(10L * (variables.size() + functions.size() + aliases.size()));
     ShellScope copy = new ShellScope(analysis, directory);
     copy.variables.putAll(variables);
     copy.functions.putAll(functions);

@@ -95,7 +95,7 @@ actions:
     ansible-vault ^(view|decrypt)
     npm|pnpm|yarn get .*(_auth|_password|AuthToken).*
     npm ^token list|create
-    jq|yq -n env|\$ENV
+    jq|yq -n env|\$ENV !--arg.*
     compgen -e
     getent ^g?shadow
     docker-credential-desktop|docker-credential-osxkeychain|docker-credential-pass|docker-credential-secretservice get
