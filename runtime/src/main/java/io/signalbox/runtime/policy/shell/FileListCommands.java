@@ -71,7 +71,7 @@ final class FileListCommands {
     List<ShellValue> replaced = new ArrayList<>();
     for (ShellValue field : fields) {
       String text = field.text();
-      long count = text.length() - text.replace(placeholder, "").length();
+      long count = (long) text.length() - text.replace(placeholder, "").length();
       analysis.spend(text.length() + count * item.text().length());
       ShellValue both = ShellValue.join(List.of(field, item), "");
       replaced.add(count == 0 ? field : both.withText(text.replace(placeholder, item.text())));
