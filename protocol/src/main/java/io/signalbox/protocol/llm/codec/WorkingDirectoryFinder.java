@@ -21,10 +21,11 @@ public final class WorkingDirectoryFinder {
   private static final Pattern IN_INSTRUCTIONS =
       Pattern.compile("(?m)^[ -]{0,8}(?:Primary working|Working) directory: " + PATH + "$");
 
-  /** Codex and Gemini CLI state it in a user message of their own. */
+  /** Codex, Gemini CLI and, for some models, Claude Code state it in a user text of their own. */
   private static final Pattern IN_CONTEXT =
       Pattern.compile(
           "(?s)\\s{0,8}(?:<environment_context>.{0,2000}?<cwd>"
+              + "|<system-reminder>\\s{1,4}# Environment\\n.{0,200}?Primary working directory: "
               + "|<session_context>.{0,2000}?Workspace Directories:\\W{1,12}- )"
               + PATH);
 
@@ -40,7 +41,9 @@ public final class WorkingDirectoryFinder {
       }
       if (kind.equals("system") || kind.equals("developer")) {
         found = inInstructions(messages.parse(i));
-      } else if (kind.equals("user") && messages.contains(i, "_context")) {
+      } else if (kind.equals("user")
+          && (messages.contains(i, "_context")
+              || messages.contains(i, "Primary working directory"))) {
         found = first(messages.parse(i), IN_CONTEXT, Matcher::lookingAt);
       }
     }
@@ -62,6 +65,9 @@ public final class WorkingDirectoryFinder {
   }
 
   private static Stream<String> texts(JsonNode content) {
+    if (content.path("type").asText().equals("tool_result")) {
+      return Stream.empty();
+    }
     if (content.isObject()) {
       return Stream.of("content", "parts", "text").flatMap(it -> texts(content.path(it)));
     }

@@ -76,5 +76,13 @@ class LocalCallHistoryTest {
     assertThat(WorkingDirectoryFinder.find(chat(codex))).contains("/src");
     assertThat(WorkingDirectoryFinder.find(chat("{'role':'user'," + stated))).isEmpty();
     assertThat(WorkingDirectoryFinder.find(chat(DENIED + codex))).isEmpty();
+    String reminder = "'<system-reminder>\\n# Environment\\n - Primary working directory: /a\\n'";
+    String block = "{'role':'user','content':[{'type':'%s','%s':" + reminder + "}]},";
+    assertThat(WorkingDirectoryFinder.find(chat(block.formatted("text", "text")))).contains("/a");
+    assertThat(WorkingDirectoryFinder.find(chat(block.formatted("tool_result", "content"))))
+        .isEmpty();
+    String gemini = "<session_context>\\n- **Workspace Directories:**\\n  - /b\\n";
+    assertThat(WorkingDirectoryFinder.find(chat("{'role':'user','content':'" + gemini + "'},")))
+        .contains("/b");
   }
 }
