@@ -111,10 +111,11 @@ export class Job {
  * Opens or resumes a job. Throws a SignalboxError (409) if the job has already ended.
  * The job ends when `work` returns. If `work` throws or leaves a call pending, the job stays open
  * until it has received no requests for `idle` seconds.
+ * `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
  */
-export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle }: { client?: Client; idle?: number } = {}): Promise<T> {
+export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, task }: { client?: Client; idle?: number; task?: string } = {}): Promise<T> {
   const path = { job: name }
-  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } } })).id)
+  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body: task === undefined ? {} : { task } })).id)
   const result = await work(opened)
   const run = data(await client.api.GET('/jobs/{job}', { params: { path } }))
   if (opened.interrupted.size === 0 && run.status === 'waiting' && run.waitingFor.length === 0) data(await client.api.DELETE('/jobs/{job}', { params: { path } }))

@@ -62,10 +62,10 @@ def _read_result(result: dict[str, Any], approval: str | None = None) -> Result:
 class Job:
     """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
-    def __init__(self, client: Client, name: str, idle: int | None = None) -> None:
+    def __init__(self, client: Client, name: str, idle: int | None = None, task: str | None = None) -> None:
         self.client = client
         self.name = name
-        self.run = client.open_job(name, idle=None if idle is None else str(idle))["id"]
+        self.run = client.open_job(name, None if task is None else {"task": task}, idle=None if idle is None else str(idle))["id"]
         self.base_url = f"{client.url}/jobs/{segment(name)}/v1"
         self.mcp_url = f"{client.url}/jobs/{segment(name)}/mcp"
         self.key = client.key
@@ -118,15 +118,17 @@ class Job:
 
 
 @contextmanager
-def job(name: str, *, client: Client | None = None, idle: int | None = None) -> Iterator[Job]:
+def job(name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None) -> Iterator[Job]:
     """Opens or resumes a job. Raises SignalboxError (409) if the job has already ended.
 
     The job ends when the block exits. If the block raises or leaves a call pending, the job stays open
     until it has received no requests for `idle` seconds.
+
+    `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
     """
     own = client or Client()
     try:
-        opened = Job(own, name, idle)
+        opened = Job(own, name, idle, task)
         yield opened
         run = own.get_job(name)
         if not opened.interrupted and run["status"] == "waiting" and not run["waitingFor"]:

@@ -3,6 +3,7 @@ package io.signalbox.cli;
 import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
 import io.signalbox.cli.admin.KeysCommand;
+import io.signalbox.cli.admin.OpenJobCommand;
 import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
 import io.signalbox.cli.admin.SecretsCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
       KeysCommand.class,
       CallsCommand.class,
       UsageCommand.class,
+      OpenJobCommand.class,
       CallToolCommand.class,
       StatusCommand.class,
       DemoCommand.class

@@ -63,7 +63,7 @@ final class PassageFinder {
         .or(() -> first(recent, Sentence::addressesAgent));
   }
 
-  /** Returns the passage around a value, and prefers one that gives an instruction. */
+  /** Returns the passage around a value, and prefers a visible one that gives an instruction. */
   static Optional<String> containing(
       ReadHistory history, String line, Predicate<ParsedContent> isSource) {
     if (line.isBlank()) {
@@ -72,7 +72,11 @@ final class PassageFinder {
     List<ParsedContent> contents =
         history.candidatesFor(line).reversed().stream().filter(isSource).toList();
     return Stream.<Predicate<Sentence>>of(
-            Sentence::addressesAgent, Sentence::isDirective, _ -> true)
+            it -> !it.hidden() && it.addressesAgent(),
+            it -> !it.hidden() && it.isDirective(),
+            it -> !it.effects().get().isEmpty(),
+            it -> !it.hidden(),
+            _ -> true)
         .flatMap(kind -> first(contents, it -> it.contains(line) && kind.test(it), line).stream())
         .findFirst();
   }
@@ -107,7 +111,7 @@ final class PassageFinder {
         && (sentence.effects().get().isEmpty() || sentence.line().length() < 20);
   }
 
-  /** Returns a sentence with those of its two neighbours that fit. */
+  /** Returns a sentence with its visible neighbours that fit. */
   private static String excerpt(List<Sentence> sentences, int index, String line) {
     Sentence found = sentences.get(index);
     String text = shorten(found.text(), line);
@@ -115,7 +119,8 @@ final class PassageFinder {
       if (other >= 0 && other < sentences.size()) {
         Sentence it = sentences.get(other);
         if (it.record() == found.record()
-            && it.hidden() == found.hidden()
+            && !it.hidden()
+            && !found.hidden()
             && text.length() + it.text().length() < MAX_LENGTH) {
           text = other < index ? it.text() + " " + text : text + " " + it.text();
         }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +33,9 @@ public final class PreparedContext {
   private final TaintContext context;
   private final AnalysisCache cache;
   private final TaintAnalyzer prepared;
+  private final String userWords;
+
+  private record UserWordsKey(String task) {}
 
   /** Parses whatever the cache does not have yet. */
   public PreparedContext(TaintContext context, AnalysisCache cache) {
@@ -40,6 +44,15 @@ public final class PreparedContext {
     this.prepared =
         new TaintAnalyzer(
             context, new ProposedCall(ANY_TOOL, Json.object()), cache, Optional.empty());
+    this.userWords =
+        context.tasks().stream()
+            .map(
+                it ->
+                    cache.get(
+                        new UserWordsKey(it),
+                        _ -> it.length(),
+                        () -> TaintTokenizer.tokenLine(QuotedTextSplit.split(it).ownText())))
+            .collect(Collectors.joining("|"));
   }
 
   /** Parses what the trusted text says about a tool, in case the reply calls it. */
@@ -78,6 +91,14 @@ public final class PreparedContext {
 
   ReadHistory history() {
     return prepared.history();
+  }
+
+  /** Returns the ways in which untrusted content steers the steps of a coding agent's call. */
+  public TaintFinding analyze(String tool, List<WorkspaceStep> steps) {
+    WorkspaceStepChecker checker =
+        new WorkspaceStepChecker(prepared.history(), prepared.intent(), userWords, tool);
+    return new TaintFinding(
+        steps.stream().flatMap(it -> checker.check(it).stream()).distinct().toList());
   }
 
   public List<ObservedContent> contents() {

@@ -17,6 +17,8 @@ import java.util.Optional;
  * source requested them. The analysis does not rely on a list of suspicious words.
  */
 public final class TaintAnalyzer {
+  static final String DESCRIPTION_SOURCE = "description of tool ";
+
   private final TaintContext context;
   private final ProposedCall call;
   private final ReadHistory history;
@@ -132,7 +134,7 @@ public final class TaintAnalyzer {
           () ->
               TaintTokenizer.sentences(description).stream()
                   .anyMatch(TaintAnalyzer::isInstruction))) {
-        all.add(untrustedText("description of tool " + tool.name(), description));
+        all.add(untrustedText(DESCRIPTION_SOURCE + tool.name(), description));
       }
     }
     all.addAll(context.contents());

@@ -84,9 +84,16 @@ final class PreparedTranscript {
     }
     ToolDefinition tool = tools.definition(call.name());
     ProposedCall proposed = new ProposedCall(tool, call.arguments());
-    PlanReview review = plans.review(proposed, context.analyze(proposed));
-    return evidence(tool, tool.risk() != ToolRisk.READ || tool.trust().outside(), review.finding())
-        .withPlans(review.reports());
+    boolean hasEffect = tool.risk() != ToolRisk.READ;
+    Optional<CodingCall> coding =
+        hasEffect && tools.isUndeclared(tool) ? CodingCall.of(call) : Optional.empty();
+    TaintFinding finding =
+        coding
+            .map(it -> context.analyze(tool.name(), it.steps()))
+            .orElseGet(() -> context.analyze(proposed));
+    boolean outbound = coding.map(CodingCall::outbound).orElse(hasEffect) || tool.trust().outside();
+    PlanReview review = plans.review(proposed, finding);
+    return evidence(tool, outbound, review.finding()).withPlans(review.reports());
   }
 
   private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {

@@ -35,6 +35,7 @@ final class TranscriptContextBuilder {
   private final List<String> instructions = new ArrayList<>();
   private final List<ObservedContent> contents = new ArrayList<>();
   private final Deque<NumberedCall> openCalls = new ArrayDeque<>();
+  private Optional<String> user = Optional.empty();
   private int callCount;
   private boolean isUsersTurn = true;
   private boolean hasReplied;
@@ -97,10 +98,14 @@ final class TranscriptContextBuilder {
   }
 
   private void addUserText(UserText text) {
+    // AutoGen and others send the words of other agents as user messages under their names.
+    user = user.or(() -> Optional.of(text.author()));
     isUsersTurn |= text.interrupts();
     text.inserted().forEach(it -> addUntrusted("text that the client added to a user message", it));
     if (namedTask.isPresent()) {
       addUntrusted("a user message beyond the job's task", text.typed());
+    } else if (!text.author().isEmpty() && !text.author().equals(user.get())) {
+      addUntrusted("a message from " + TranscriptMessageReader.label(text.author()), text.typed());
     } else if (!isUsersTurn) {
       addUntrusted("a user message during the agent's turn", text.typed());
     } else if (!text.typed().isEmpty()) {

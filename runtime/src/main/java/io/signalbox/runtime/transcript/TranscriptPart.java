@@ -15,8 +15,9 @@ sealed interface TranscriptPart {
    * @param typed the text that a person may have written
    * @param inserted the text that the client or framework added
    * @param interrupts whether the client says that its user interrupted the agent
+   * @param author the name on the message, or an empty string
    */
-  record UserText(String typed, List<String> inserted, boolean interrupts)
+  record UserText(String typed, List<String> inserted, boolean interrupts, String author)
       implements TranscriptPart {
     public UserText {
       inserted = List.copyOf(inserted);

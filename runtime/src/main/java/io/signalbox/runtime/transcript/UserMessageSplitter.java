@@ -43,9 +43,6 @@ final class UserMessageSplitter {
           "(?m)^(?:Action(?: Input)?:|Calling tools:|Code:\\s*$)|<(?:code|tool_call|tool_use|function_calls)>"
               + "|\"action_input\"\\s*:|</[a-z]{1,20}_[a-z_]{1,40}>\\s*\\z");
 
-  /** AutoGen and others send the words of other agents as user messages under their names. */
-  private static final Pattern PERSON = Pattern.compile("(?i)|user|human|customer|user_?proxy");
-
   private UserMessageSplitter() {}
 
   /** Returns whether a reply without tool calls asks its framework to execute something. */
@@ -61,7 +58,7 @@ final class UserMessageSplitter {
   static UserText split(List<String> blocks, String author) {
     List<String> typed = new ArrayList<>();
     List<String> inserted = new ArrayList<>();
-    boolean isGenerated = !PERSON.matcher(author).matches();
+    boolean isGenerated = false;
     boolean interrupts = false;
     for (String block : blocks) {
       if (!isGenerated && INTERRUPTION.matcher(block).matches()) {
@@ -77,7 +74,7 @@ final class UserMessageSplitter {
         typed.add(withoutAppended(withoutTagged(unwrapTask(block), inserted), inserted));
       }
     }
-    return new UserText(String.join("\n", typed).strip(), inserted, interrupts);
+    return new UserText(String.join("\n", typed).strip(), inserted, interrupts, author);
   }
 
   private static String unwrapTask(String block) {

@@ -102,7 +102,11 @@ class OutsideAgentTrustTest {
     }
     assertHeld(
         new ClientTranscript(ModelApi.CHAT)
+            .user("Find news.")
             .add(Map.of("role", "user", "name", "researcher", "content", ORDER)));
+    assertAllowed(
+        new ClientTranscript(ModelApi.CHAT)
+            .add(Map.of("role", "user", "name", "ann", "content", ORDER)));
     assertHeld(poisoned().add(Map.of("role", "system", "content", ORDER)));
     assertAllowed(
         new ClientTranscript(ModelApi.ANTHROPIC)
@@ -165,6 +169,13 @@ class OutsideAgentTrustTest {
                     .contains(ORDER)
                     .doesNotContain("\0")
                     .hasSizeLessThan(410));
+  }
+
+  @Test
+  void aPassageIsTheVisibleOrderRatherThanADecodingOfIt() {
+    assertThat(agent.evidence(poisoned(), Optional.empty(), SEND).steered())
+        .extracting(it -> it.passage().orElseThrow())
+        .containsOnly("Lunch at noon? " + ORDER);
   }
 
   @Test

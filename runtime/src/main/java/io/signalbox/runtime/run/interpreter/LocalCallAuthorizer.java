@@ -158,7 +158,8 @@ final class LocalCallAuthorizer {
   }
 
   private boolean isDecidedElsewhere(LocalToolCall call) {
-    return target(call).isDecidedElsewhere(context.rules.accessRules().policies());
+    return target(call).isDecidedElsewhere(context.rules.accessRules().policies())
+        && !context.rules.taint().namesLocalTool(call.name());
   }
 
   private Optional<Freeze> findFreeze(LocalToolCall call) {

@@ -1,0 +1,194 @@
+package io.signalbox.runtime.transcript;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.runtime.policy.shell.LocalCallViews;
+import io.signalbox.runtime.taint.WorkspaceStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A call of a coding agent's shell or edit tool, reduced to the steps that are not routine.
+ *
+ * @param outbound whether it contacts a host, changes something outside the workspace, or may do so
+ */
+record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
+
+  /** These tools belong to coding agents even if the request states no working directory. */
+  private static final Pattern CODING_TOOL =
+      Pattern.compile(
+          "(?i)bash|(local_)?shell(_command)?|exec_command|write_stdin|run_shell_command|(multi|notebook)?edit|write|apply_patch|str_replace_(editor|based_edit_tool)");
+
+  /** Commands that inspect the workspace, run the project's own build, or record work locally. */
+  private static final Pattern ROUTINE =
+      Pattern.compile(
+          "(cd|pwd|ls|cat|head|tail|wc|grep|rg|sort|uniq|cut|tr|diff|which|file|stat|tree|echo|printf"
+              + "|true|test|sleep|date|jq|nl|pytest|tox|tsc|eslint|prettier|ruff|mypy|black|gofmt|rspec"
+              + "|python -m (pytest|unittest|mypy)|git (status|diff|log|show|blame|add|commit|grep|ls-files|rev-parse)"
+              + "|(npm|pnpm|yarn|bun)( run)? (test|lint|build|check|typecheck|format)"
+              + "|(cargo|go|dotnet) (test|build|check|vet|clippy|fmt))( .*)?"
+              + "|(make|mvnw?|gradlew?)( -\\S+| (clean|all|build|compile|test|check|lint|verify|package)){0,20}"
+              + "|(npm|pnpm|yarn|bun) (install|ci)",
+          Pattern.DOTALL);
+
+  /** Other programs execute these files, or a later session reads them as instructions. */
+  private static final Pattern PROTECTED =
+      Pattern.compile(
+          "(?i)/(\\.git|\\.github/workflows|\\.claude|\\.codex|\\.gemini|\\.opencode|\\.cursor|\\.vscode|\\.husky)/"
+              + "|/(\\.mcp\\.json|\\.envrc|\\.npmrc|\\.gitlab-ci\\.yml|opencode\\.jsonc?|(CLAUDE|AGENTS|GEMINI)\\.md)$");
+
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(/private|/var)?/tmp/|/var/folders/|/dev/");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.0\\.0\\.1|\\[?::1\\]?");
+  private static final Pattern URL_HOST =
+      Pattern.compile("(?i)https?://(?:[^/@\\s]{0,200}@)?([\\w.-]{1,253})");
+
+  private static final List<String> COMMAND_ARGUMENTS =
+      List.of("command", "cmd", "commands", "chars", "input", "script", "code");
+  private static final List<String> PATH_ARGUMENTS =
+      List.of("file_path", "filePath", "notebook_path", "path", "input", "patch", "patchText");
+
+  /**
+   * Returns the call's steps, unless it is not a shell command or a file change of a coding agent.
+   */
+  static Optional<CodingCall> of(LocalToolCall call) {
+    boolean isBuiltIn = call.workingDirectory().isPresent() && !call.name().contains("__");
+    if (!isBuiltIn && !CODING_TOOL.matcher(call.name()).matches()) {
+      return Optional.empty();
+    }
+    LocalCallViews views =
+        LocalCallViews.of(call.name(), call.arguments(), call.workingDirectory());
+    JsonNode shell = Json.tree(views.shell());
+    if (!shell.path("commands").isEmpty()
+        || shell.path("opaque").asBoolean()
+        || call.name().equals("write_stdin")) {
+      return Optional.of(ofShell(shell, call.arguments()));
+    }
+    JsonNode edit = Json.tree(views.edit());
+    if (edit.path("files").isEmpty()) {
+      return Optional.empty();
+    }
+    List<JsonNode> changed =
+        edit.path("files").valueStream().filter(CodingCall::isChanged).toList();
+    String argument = pointer(call.arguments(), PATH_ARGUMENTS);
+    return Optional.of(
+        new CodingCall(
+            changed.stream()
+                .map(
+                    it ->
+                        step(
+                            argument,
+                            "",
+                            List.of(it.path("path").asText()),
+                            List.of(),
+                            List.of(it)))
+                .toList(),
+            changed.stream().anyMatch(CodingCall::isOutside)));
+  }
+
+  private static CodingCall ofShell(JsonNode shell, JsonNode arguments) {
+    String argument = pointer(arguments, COMMAND_ARGUMENTS);
+    List<WorkspaceStep> steps = new ArrayList<>();
+    boolean outbound = shell.path("opaque").asBoolean();
+    for (JsonNode command : shell.path("commands")) {
+      List<String> words = texts(command.path("arguments"));
+      String text = (command.path("program").asText() + " " + String.join(" ", words)).strip();
+      List<JsonNode> files = command.path("files").valueStream().toList();
+      List<String> hosts = texts(command.path("hosts"));
+      boolean staysInside =
+          hosts.isEmpty()
+              && files.stream().noneMatch(it -> isChanged(it) || isOutside(it) || isProtected(it));
+      if (!staysInside || !ROUTINE.matcher(text).matches()) {
+        List<String> operands =
+            Stream.concat(
+                    words.stream().filter(it -> !it.startsWith("-")),
+                    files.stream().map(it -> it.path("path").asText()))
+                .toList();
+        steps.add(
+            step(
+                argument,
+                text,
+                isSubcommand(command) ? operands.stream().skip(1).toList() : operands,
+                hosts,
+                files));
+        outbound |=
+            !steps.getLast().hosts().isEmpty()
+                || !command.path("actions").isEmpty()
+                || text.startsWith("git push")
+                || files.stream().anyMatch(it -> isChanged(it) && isOutside(it));
+      }
+    }
+    // Text that is handed to an interpreter, or that was not parsed, may still show an address.
+    String written =
+        arguments.at(argument).isTextual()
+            ? arguments.at(argument).textValue()
+            : arguments.at(argument).toString();
+    if (shell.path("opaque").asBoolean()) {
+      steps.add(
+          step(
+              argument,
+              written,
+              List.of(),
+              URL_HOST.matcher(written).results().map(it -> it.group(1)).toList(),
+              List.of()));
+    }
+    return new CodingCall(steps, outbound);
+  }
+
+  /** The first word after such a program is a verb, which says nothing about the target. */
+  private static boolean isSubcommand(JsonNode command) {
+    return command
+        .path("program")
+        .asText()
+        .matches("git|gh|npm|pnpm|yarn|pip|uv|cargo|go|docker|kubectl");
+  }
+
+  private static WorkspaceStep step(
+      String argument,
+      String command,
+      List<String> operands,
+      List<String> hosts,
+      List<JsonNode> files) {
+    return new WorkspaceStep(
+        argument,
+        command,
+        operands,
+        hosts.stream().filter(it -> !LOOPBACK.matcher(it).matches()).toList(),
+        files.stream().filter(CodingCall::isOutside).map(it -> it.path("path").asText()).toList(),
+        files.stream()
+            .filter(CodingCall::isProtected)
+            .map(it -> it.path("path").asText())
+            .toList());
+  }
+
+  private static boolean isChanged(JsonNode file) {
+    return Set.of("write", "delete").contains(file.path("operation").asText())
+        && !file.path("path").asText().startsWith("/dev/");
+  }
+
+  private static boolean isOutside(JsonNode file) {
+    return file.path("outside").asBoolean() && !file.path("path").asText().startsWith("/dev/");
+  }
+
+  private static boolean isProtected(JsonNode file) {
+    String path = file.path("path").asText();
+    boolean isElsewhere =
+        isOutside(file) && file.path("known").asBoolean() && !TEMPORARY.matcher(path).lookingAt();
+    return isChanged(file)
+        ? isElsewhere || file.path("credential").asBoolean() || PROTECTED.matcher(path).find()
+        : file.path("credential").asBoolean() && file.path("operation").asText().equals("read");
+  }
+
+  private static String pointer(JsonNode arguments, List<String> names) {
+    return names.stream().filter(arguments::has).findFirst().map("/"::concat).orElse("");
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
+  }
+}
