@@ -2071,17 +2071,17 @@ paths:
       responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
     delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{$ref: "#/components/parameters/IfUnused"}, {name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
-    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putPolicy
       summary: Create or update a policy
       description: Each change creates a new version and takes effect on every node within 2 s.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}
-      responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, "201": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, "201": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}
     delete: {operationId: deletePolicy, summary: Delete a policy, description: Its rules no longer apply. Its version history is kept., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}/versions:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2094,7 +2094,7 @@ paths:
       responses:
         "200":
           description: Each version as it was saved, with `version` and `createdAt`.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Policy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policy-templates:
     get:
@@ -2111,7 +2111,7 @@ paths:
                 type: object
                 required: [items]
                 properties:
-                  items: {type: array, items: {$ref: "#/components/schemas/Policy"}}
+                  items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
@@ -3212,18 +3212,24 @@ components:
         version: {type: string}
         rules:
           type: array
-          items:
-            type: object
-            required: [effect]
-            properties:
-              id: {type: string}
-              effect: {enum: [deny, allow, ask]}
-              tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
-              localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
-              approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "How approval is requested, for a rule that asks about `localTools` alone. Such an approval expires after 24 hours by default."}
-              when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage` and `time`."}
-              approvers: {type: array, items: {type: string}}
-              reason: {type: string}
+          items: {$ref: "#/components/schemas/PolicyRule"}
+    PolicyRule:
+      type: object
+      required: [effect]
+      properties:
+        id: {type: string}
+        effect: {enum: [deny, allow, ask]}
+        tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
+        localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
+        approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "How approval is requested, for a rule that asks about `localTools` alone. Such an approval expires after 24 hours by default."}
+        when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage` and `time`."}
+        approvers: {type: array, items: {type: string}}
+        reason: {type: string}
+    StoredPolicy:
+      description: A policy as the gateway returns it. Every rule has `tools`, which may be empty.
+      allOf:
+        - {$ref: "#/components/schemas/Policy"}
+        - {properties: {rules: {type: array, items: {allOf: [{$ref: "#/components/schemas/PolicyRule"}], required: [tools]}}}}
     AuditPage:
       type: object
       required: [items]
@@ -3620,6 +3626,7 @@ components:
         toolDigest: {type: string, description: "The digest of the tool's kind, config and connector, which the gateway sets. The grant covers no calls while the tool has another digest. A request that names another digest than the current one is refused with 409."}
     Grant:
       allOf: [{$ref: "#/components/schemas/GrantDefinition"}, {$ref: "#/components/schemas/Stamp"}]
+      required: [tool]
       properties: {grantedBy: {type: string}, notice: {type: string, description: Says that the tool did not exist when the grant was put.}, ownToo: {type: boolean, description: "Whether the grant was created by the single user of local mode, so that it also covers that user's own calls."}}
     GrantPage:
       type: object

@@ -185,6 +185,11 @@ final class LocalCallHandler {
    * Applies today's rules to a reply that a job sends again, because its client acts on it again.
    */
   void onRecalled(TaskExecution modelCall) {
+    Optional<LocalReply> undecided = result(modelCall).flatMap(LocalReply::readUndecided);
+    if (undecided.isPresent()) {
+      store(modelCall, review(modelCall, undecided.get()));
+      return;
+    }
     Optional<LocalReply> reply = findReply(modelCall).filter(_ -> !isWithheld(modelCall));
     reply
         .map(it -> review(modelCall, it))

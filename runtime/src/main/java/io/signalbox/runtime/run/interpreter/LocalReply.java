@@ -11,6 +11,8 @@ import io.signalbox.protocol.local.LocalCallDecisions;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.runtime.policy.LocalToolCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,7 @@ import java.util.Set;
 record LocalReply(long version, List<Entry> entries) {
 
   private static final String FIELD = "localChecks";
+  private static final long NEVER_DECIDED = -1;
 
   LocalReply {
     entries = List.copyOf(entries);
@@ -123,6 +126,28 @@ record LocalReply(long version, List<Entry> entries) {
               check.edited()));
     }
     return Optional.of(new LocalReply(checks.path("version").asLong(), entries));
+  }
+
+  /** Returns the calls of a job's reply that an earlier version journalled without decisions. */
+  static Optional<LocalReply> readUndecided(JsonNode result) {
+    if (result.has(LocalCallDecisions.FIELD) || !result.has(ModelCallReference.RESPONSE_FIELD)) {
+      return Optional.empty();
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (JsonNode it : result.at(ChatFormat.MESSAGE_POINTER).path("tool_calls")) {
+      LocalToolCall call =
+          LocalToolCall.parse(
+              it.path("id").asText(),
+              it.at("/function/name").asText(),
+              it.at("/function/arguments").asText());
+      entries.add(
+          new Entry(
+              LocalCallDecision.allow(call.id(), LocalToolCheck.RULE),
+              Optional.of(call),
+              Set.of(),
+              false));
+    }
+    return Optional.of(new LocalReply(NEVER_DECIDED, entries)).filter(_ -> !entries.isEmpty());
   }
 
   private static List<ModelToolCall> writtenCalls(JsonNode result) {

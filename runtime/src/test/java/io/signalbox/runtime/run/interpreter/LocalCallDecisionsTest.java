@@ -171,6 +171,20 @@ class LocalCallDecisionsTest {
   }
 
   @Test
+  void aReplyThatAnEarlierVersionJournalledIsDecidedWhenItIsRecalled() {
+    LocalCallScenario it = new LocalCallScenario(true).enforce(DENY_X).ask();
+    it.run.succeed(
+        it.run.lastSent().key(),
+        1,
+        """
+        {"storedResponse": {}, "choices": [{"message": {"tool_calls": [
+          {"id": "1", "function": {"name": "Bash", "arguments": "{\\"command\\": \\"x\\"}"}},
+          {"id": "2", "function": {"name": "Read", "arguments": ""}}]}}]}
+        """);
+    assertThat(it.ask().verdicts()).containsExactly("policy:p/x", "allowed");
+  }
+
+  @Test
   void aRecalledReplyKeepsItsDenialsAndMeetsNewRulesAndFreezes() {
     LocalCallScenario it =
         new LocalCallScenario(true).enforce(DENY_X).reply(bash("x"), bash("y"), named("Read"));
