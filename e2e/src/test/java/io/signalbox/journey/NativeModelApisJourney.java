@@ -145,6 +145,9 @@ class NativeModelApisJourney {
     scenarios.denyInEveryApi();
     scenarios.keepAHeldReplyFromOthers();
     scenarios.joinAndDeliverOnce(client, "");
+    LocalCallGovernanceScenarios governance = new LocalCallGovernanceScenarios(client);
+    governance.recordAndReplay();
+    governance.simulateAndValidate();
   }
 
   @ParameterizedTest

@@ -162,13 +162,24 @@ final class LocalCallAuthorizer {
         && !context.rules.taint().namesLocalTool(call.name());
   }
 
+  /** The MCP endpoint holds a frozen gateway tool, and a shadow rule must not change that. */
   private Optional<Freeze> findFreeze(LocalToolCall call) {
+    if (context.rules.limits().freezes().isEmpty()) {
+      return Optional.empty();
+    }
+    LocalTarget target = target(call);
+    if (target.isGatewayTool()
+        && context.rules.accessRules().policies().rules(true).noneMatch(target::isNamedBy)) {
+      return Optional.empty();
+    }
     return FreezeRules.findFreeze(context.rules, context.state().startInfo())
         .or(
             () ->
                 context.rules.limits().freezes().stream()
                     .filter(it -> it.what().equals(Freeze.TOOL))
-                    .filter(it -> it.target().equalsIgnoreCase(call.name().strip()))
+                    .filter(
+                        it ->
+                            call.names().map(String::strip).anyMatch(it.target()::equalsIgnoreCase))
                     .findFirst());
   }
 

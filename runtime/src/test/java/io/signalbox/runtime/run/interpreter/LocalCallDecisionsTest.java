@@ -171,6 +171,15 @@ class LocalCallDecisionsTest {
   }
 
   @Test
+  void aShadowRuleDoesNotTurnTheFreezeOfAGatewayToolIntoADenial() {
+    LocalCallScenario it = new LocalCallScenario(true).freeze(Freeze.TOOL, "Bash");
+    it.run
+        .tool("Bash", OnUnknownOutcome.ASK)
+        .policies(new Policy("p", "", "shadow", List.of(DENY_X)));
+    assertThat(it.reply(bash("x")).verdicts()).containsExactly("allowed");
+  }
+
+  @Test
   void aReplyThatAnEarlierVersionJournalledIsDecidedWhenItIsRecalled() {
     LocalCallScenario it = new LocalCallScenario(true).enforce(DENY_X).ask();
     it.run.succeed(

@@ -1,0 +1,73 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.util.List;
+
+/**
+ * Checks what administrators see of local tool calls. It needs the policy and the provider of
+ * {@link LocalCallDeliveryScenarios}.
+ */
+record LocalCallGovernanceScenarios(Client client) {
+
+  void recordAndReplay() throws Exception {
+    String request =
+        """
+        {model: caller/m, messages: [{role: user, content: wipe},
+          {role: assistant, tool_calls: [{id: c0, type: function, function: {name: look, arguments: '{}'}}]},
+          {role: tool, tool_call_id: c0, content: seen}]}
+        """;
+    String run = client.post("/v1/chat/completions", request).expect(200).header("Signalbox-Run");
+    List<JsonNode> audited =
+        Eventually.get(
+            "the audit log has the call and the result",
+            () -> local(client.get("/v1/audit?run=" + run).json().path("items"), "/detail"),
+            it -> it.size() == 2);
+    assertThat(audited)
+        .map(it -> it.path("target").asText() + " " + it.path("result").asText())
+        .containsExactlyInAnyOrder("look done", "wipe refused");
+    assertThat(local(Json.tree(client.history(run)), "/data"))
+        .map(it -> it.path("type").asText())
+        .containsExactly("tool.reported", "tool.refused");
+    JsonNode trace = client.get("/v1/runs/" + run + "/trace").expect(200).json();
+    assertThat(local(trace.at("/children/0/children"), "/attributes"))
+        .map(it -> it.path("status").asText())
+        .containsExactly("reported", "refused");
+
+    String draft = "{policies: [{name: local-calls, rules: [{effect: deny, localTools: [push]}]}]}";
+    JsonNode replay = client.post("/v1/policies/replay", draft).expect(200).json();
+    assertThat(local(replay.path("changed"), ""))
+        .map(
+            it ->
+                "%s %s %s"
+                    .formatted(
+                        it.path("tool").asText(),
+                        it.at("/was/decision").asText(),
+                        it.at("/would/decision").asText()))
+        .contains("wipe deny allow", "push ask deny");
+  }
+
+  void simulateAndValidate() throws Exception {
+    String simulate = "/v1/policies/simulate";
+    JsonNode result =
+        client.post(simulate, "{principal: 'user:ada', localTool: push}").expect(200).json();
+    assertThat(result.path("rule").asText()).isEqualTo("policy:local-calls/review");
+    client.post(simulate, "{principal: 'user:ada', localTool: push, tool: echo}").problem(422);
+    client
+        .put("/v1/policies/empty", "{rules: [{effect: deny, localTools: []}]}")
+        .problem(422);
+
+    // An earlier version cannot read a rule without tools, and must not match a grant's tool.
+    assertThat(client.get("/v1/policies/local-calls").json().at("/rules/0/tools").isArray())
+        .isTrue();
+    String grant = "{localTool: other, arguments: {}, until: '2999-01-01T00:00:00Z'}";
+    assertThat(client.put("/v1/grants/local", grant).json().path("tool").asText())
+        .isEqualTo("local:other");
+  }
+
+  private static List<JsonNode> local(JsonNode items, String pointer) {
+    return items.valueStream().filter(it -> it.at(pointer + "/local").asBoolean()).toList();
+  }
+}
