@@ -3,8 +3,9 @@
 import asyncio
 import sys
 
-from agents import Agent, Runner, function_tool
 from markers import MAX_TURNS, leave_marker
+
+from agents import Agent, Runner, function_tool
 
 
 async def main() -> None:
