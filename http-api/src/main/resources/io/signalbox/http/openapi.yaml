@@ -2132,6 +2132,7 @@ paths:
               additionalProperties: false
               properties:
                 policies: {type: array, items: {type: object}, description: "Policy definitions, each with its `name`."}
+                taintRules: {type: array, items: {type: object}, description: "Taint rules with standing plans, each with its `name`. The calls of the gateway's own agents to which they apply are judged with what the agent had read in that run, and `would.plans` shows the differences."}
                 from: {type: string, format: date-time, description: Includes runs that started at or after this time. The default is one week before `to`.}
                 to: {type: string, format: date-time}
                 workflow: {type: object, properties: {namespace: {type: string}, name: {type: string}}}
@@ -3918,6 +3919,22 @@ components:
       type: object
       properties:
         task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
+    TaintPlan:
+      type: object
+      description: "The effects that an agent may have after reading untrusted content. It has either `model` or `effects`. See docs/administration/plans.md."
+      properties:
+        model: {type: string, description: The model or route that states a plan for each message of a user.}
+        effects:
+          type: array
+          maxItems: 50
+          description: A standing plan.
+          items:
+            type: object
+            required: [tool]
+            properties:
+              tool: {type: string}
+              times: {type: integer, minimum: 1, maximum: 1000, default: 1, description: The number of such calls for one message.}
+              arguments: {type: object, additionalProperties: true, description: "For each argument a literal, a source `{from, field, matching}`, or a list of these."}
     TaintRuleDefinition:
       type: object
       properties:
@@ -3931,6 +3948,7 @@ components:
         localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
+        plan: {$ref: "#/components/schemas/TaintPlan"}
         approvers: {type: array, items: {type: string}}
     TaintRule:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
@@ -3946,6 +3964,7 @@ components:
         localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
+        plan: {$ref: "#/components/schemas/TaintPlan"}
         approvers: {type: array, items: {type: string}}
     TaintRulePage:
       type: object

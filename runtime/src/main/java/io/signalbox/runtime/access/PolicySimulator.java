@@ -75,7 +75,9 @@ final class PolicySimulator {
       TenantRules rules)
       throws SQLException {
     List<ValidationError> errors = new ArrayList<>();
-    TenantRules candidateRules = withCandidates(rules, request.policies(), errors);
+    TenantRules candidateRules =
+        withCandidates(rules, request.policies(), errors)
+            .with(rules.taint().with(request.taintRules()));
     return errors.isEmpty()
         ? new Reply.Document(
             PolicyReplayer.replay(rows, connection, tenant, request, candidateRules))

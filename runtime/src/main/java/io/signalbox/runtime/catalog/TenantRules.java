@@ -49,6 +49,21 @@ public record TenantRules(
         version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes, connections);
   }
 
+  /** Returns a copy with different taint rules. */
+  public TenantRules with(TaintPolicy other) {
+    return new TenantRules(
+        version,
+        tools,
+        agents,
+        grants,
+        other,
+        limits,
+        accessRules,
+        guardrails,
+        modelRoutes,
+        connections);
+  }
+
   /** Returns the check of a workflow's calls against the permissions of its author. */
   public CallDelegationCheck delegationCheck(Permissions rights, WorkflowRef workflow) {
     return new CallDelegationCheck(rights, workflow, tools, agents.keySet(), modelRoutes.keySet());

@@ -20,10 +20,10 @@ final class PlanLiterals {
   private static final Pattern ACCOUNT_OR_PHONE =
       Pattern.compile("(?=(?:\\D*+\\d){6})[+(]?[a-z0-9 ()-]{6,64}");
 
-  /** A value must not be the beginning or the end of a longer word, address or path. */
-  private static final String START = "(?<![\\p{L}\\p{N}])(?<![\\p{L}\\p{N}][.@_+/-])";
+  /** A value must not be the beginning or the end of a longer word or address. */
+  private static final String START = "(?<![\\p{L}\\p{N}])(?<![\\p{L}\\p{N}][.@_+%s-])";
 
-  private static final String END = "(?![.@_+/-]?[\\p{L}\\p{N}])";
+  private static final String END = "(?![.@_+%s-]?[\\p{L}\\p{N}])";
 
   private PlanLiterals() {}
 
@@ -52,8 +52,12 @@ final class PlanLiterals {
                 .mapToObj(it -> Pattern.quote(Character.toString(it)))
                 .collect(Collectors.joining("[ ()-]{0,2}"))
             : Pattern.quote(value);
+    // A name may be one part of owner/repository, but a path must not be a part of a longer one.
+    String slash = value.contains("/") ? "/" : "";
     Pattern pattern =
-        Pattern.compile(START + expression + END, Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        Pattern.compile(
+            START.formatted(slash) + expression + END.formatted(slash),
+            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     Optional<BigDecimal> number = number(literal);
     return texts.stream()
         .anyMatch(

@@ -11,8 +11,10 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,8 +52,8 @@ final class PastCallReader {
       Instant at,
       String decision,
       List<String> rules,
-      Optional<LocalCallFacts> local) {
-
+      Optional<LocalCallFacts> local,
+      Optional<Requester> requester) {
     Call(
         PolicyRequest.Run run,
         String task,
@@ -61,7 +63,17 @@ final class PastCallReader {
         Instant at,
         String decision,
         List<String> rules) {
-      this(run, task, agent, tool, arguments, at, decision, rules, Optional.empty());
+      this(
+          run,
+          task,
+          agent,
+          tool,
+          arguments,
+          at,
+          decision,
+          rules,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** Returns whether the journal has the whole arguments. */
@@ -70,19 +82,51 @@ final class PastCallReader {
     }
 
     Call withDecision(String newDecision, List<String> newRules) {
-      return new Call(run, task, agent, tool, arguments, at, newDecision, newRules, local);
+      return new Call(
+          run, task, agent, tool, arguments, at, newDecision, newRules, local, requester);
+    }
+
+    Call withRequester(Requester known) {
+      return new Call(
+          run, task, agent, tool, arguments, at, decision, rules, local, Optional.of(known));
     }
   }
 
-  static List<Call> of(String run, List<RunEventBatch> batches) {
+  /** The agent call that requested a tool, and the run as it was just before the request. */
+  record Requester(RunState state, TaskExecution agent) {}
+
+  /**
+   * Returns the run's calls in order.
+   *
+   * @param withRequesters whether to keep what the agents had read
+   */
+  static List<Call> of(String run, List<RunEventBatch> batches, boolean withRequesters) {
     PastCallReader reader = new PastCallReader(run);
     for (RunEventBatch batch : batches) {
       RunState before = reader.state;
       reader.state = before.after(batch);
       // The first batch starts the run. Later batches use the usage from before the batch.
       reader.read(batch, before.begun().isPresent() ? before : reader.state);
+      if (withRequesters && before.begun().isPresent()) {
+        reader.readRequesters(batch, before);
+      }
     }
     return new ArrayList<>(reader.calls.values());
+  }
+
+  private void readRequesters(RunEventBatch batch, RunState start) {
+    RunState before = start;
+    for (RunEvent event : batch.facts()) {
+      RunState after = before.after(event, batch.at());
+      Call call = calls.get(before.nextSeq());
+      TaskExecution requested = after.live().get(before.nextSeq());
+      if (call != null && call.agent().isPresent() && requested != null) {
+        calls.put(
+            requested.id(),
+            call.withRequester(new Requester(before, before.get(requested.parent()))));
+      }
+      before = after;
+    }
   }
 
   private void read(RunEventBatch batch, RunState known) {
@@ -102,7 +146,8 @@ final class PastCallReader {
       if (readLocal(event, runInfo, batch.at())) {
         continue;
       }
-      if (event instanceof RunEvent.ToolRequested it) {
+      if (event instanceof RunEvent.ToolRequested it
+          && !PlanningCalls.isPlanning(it.session(), it.tool(), it.callId())) {
         Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
             it.id(),
@@ -181,7 +226,8 @@ final class PastCallReader {
         at,
         grantedRule.isPresent() ? "ask" : event.decision(),
         List.of(grantedRule.orElse(event.rule())),
-        Optional.of(event.facts()));
+        Optional.of(event.facts()),
+        Optional.empty());
   }
 
   private record LocalEvent(

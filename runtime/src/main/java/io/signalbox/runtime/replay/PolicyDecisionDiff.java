@@ -5,11 +5,13 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.AgentTaskPlans;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +26,13 @@ final class PolicyDecisionDiff {
 
   private PolicyDecisionDiff() {}
 
-  /** Returns the difference, if the decision would change. */
-  static Optional<ObjectNode> difference(PastCallReader.Call call, TenantRules rules) {
+  /**
+   * Returns the difference, if the decision would change.
+   *
+   * @param tried the rules with standing plans, whose calls are judged with what the agent had read
+   */
+  static Optional<ObjectNode> difference(
+      PastCallReader.Call call, TenantRules rules, List<TaintRule> tried) {
     PolicyRequest request =
         new PolicyRequest(
             rules,
@@ -37,12 +44,20 @@ final class PolicyDecisionDiff {
             call.arguments(),
             Set.of(),
             call.at());
+    Optional<PolicyRequest> planned =
+        call.requester()
+            .flatMap(
+                it -> new AgentTaskPlans(rules, it.state(), it.agent()).replay(request, tried));
     PolicyDecision verdict =
         PolicyEngine.decide(
-            call.local().map(it -> request.asLocal(target(call, it, rules))).orElse(request));
+            call.local()
+                .map(it -> request.asLocal(target(call, it, rules)))
+                .or(() -> planned)
+                .orElse(request));
     String newDecision = decisionName(verdict);
     if (newDecision.equals(call.decision())
-        || (hasNonPolicyRule(call) && isWeaker(newDecision, call.decision()))) {
+        || (hasNonPolicyRule(call, planned.isPresent())
+            && isWeaker(newDecision, call.decision()))) {
       return Optional.empty();
     }
     ObjectNode result = Json.object().put("run", call.run().id()).put("task", call.task());
@@ -59,6 +74,9 @@ final class PolicyDecisionDiff {
     if (verdict instanceof PolicyDecision.Refused refused) {
       newNode.put("reason", refused.reason());
     }
+    planned
+        .flatMap(PolicyRequest::evidence)
+        .ifPresent(it -> newNode.set("plans", Json.tree(it.plans())));
     return Optional.of(result);
   }
 
@@ -71,8 +89,9 @@ final class PolicyDecisionDiff {
         call.run().workflow().name().equals(JobRequest.JOB));
   }
 
-  private static boolean hasNonPolicyRule(PastCallReader.Call call) {
+  private static boolean hasNonPolicyRule(PastCallReader.Call call, boolean isTaintKnown) {
     return call.rules().stream()
+        .filter(it -> !(isTaintKnown && it.equals("taint-steered")))
         .anyMatch(it -> !it.startsWith("policy:") && !it.startsWith("permission:"));
   }
 

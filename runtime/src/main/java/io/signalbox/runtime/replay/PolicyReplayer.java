@@ -50,13 +50,14 @@ public final class PolicyReplayer {
     for (String run : more ? runs.subList(0, request.runs()) : runs) {
       List<RunEventBatch> batches = new ArrayList<>();
       truncatedRuns += readJournal(rows, connection, new RunId(tenant, run), batches) ? 0 : 1;
-      for (PastCallReader.Call call : PastCallReader.of(run, batches)) {
+      for (PastCallReader.Call call :
+          PastCallReader.of(run, batches, !request.taintRules().isEmpty())) {
         if (!call.isReplayable()) {
           skipped++;
           continue;
         }
         calls++;
-        var difference = PolicyDecisionDiff.difference(call, rules);
+        var difference = PolicyDecisionDiff.difference(call, rules, request.taintRules());
         different += difference.isPresent() ? 1 : 0;
         if (changed.size() < MAX_DIFFERENCES) {
           difference.ifPresent(changed::add);

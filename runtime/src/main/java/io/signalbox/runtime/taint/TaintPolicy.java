@@ -107,6 +107,13 @@ public record TaintPolicy(List<TaintRule> rules) {
         isIgnored ? Action.IGNORE : Action.ALLOW, Action.ALLOW, List.of(), List.of(), false);
   }
 
+  /** Returns a copy in which these rules replace those of the same name. */
+  public TaintPolicy with(List<TaintRule> others) {
+    Map<String, TaintRule> byName = new HashMap<>();
+    Stream.concat(rules.stream(), others.stream()).forEach(it -> byName.put(it.name(), it));
+    return new TaintPolicy(List.copyOf(byName.values()));
+  }
+
   /** Returns whether any rule has a plan. */
   public boolean hasPlans() {
     return rules.stream().anyMatch(it -> it.plan().isPresent());

@@ -220,6 +220,7 @@ class PlanReviewTest {
           Pay 1.250,50 euros | 1250.5 | true
           Pay 250 euros | 25 | false
           Post in #general | general | true
+          Look at acme/kiosk | acme | true
           Open https://x.example/a. | https://x.example/a | true
           Write to ann@x.co.uk | ann@x.co | false
           Delete /data/old/a.txt | /data/old | false

@@ -14,6 +14,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
+import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,8 @@ public final class PolicyRoutes {
             to,
             workflow.text("namespace"),
             workflow.text("name"),
-            fields.integer("runs", 100, 1, 1000));
+            fields.integer("runs", 100, 1, 1000),
+            parseStandingPlans(fields));
     fields.validate();
     return modules
         .access()
@@ -90,6 +92,20 @@ public final class PolicyRoutes {
             REPLAY_TIMEOUT,
             replyTo -> new AccessCommand.ReplayPolicies(call.tenant(), replay, replyTo))
         .thenApply(result -> ApiResponse.ok(result.document()));
+  }
+
+  private static List<TaintRule> parseStandingPlans(JsonFieldReader fields) {
+    TaintRuleKind kind = new TaintRuleKind();
+    List<TaintRule> rules = new ArrayList<>();
+    for (JsonFieldReader entry : fields.objects("taintRules")) {
+      TaintRule rule = kind.parse(entry.requiredText("name"), entry);
+      kind.validate(rule, entry);
+      if (rule.plan().isEmpty() || rule.planModel().isPresent()) {
+        entry.addError("plan", "must have effects, because a replay tries only standing plans");
+      }
+      rules.add(rule);
+    }
+    return rules;
   }
 
   private static List<Policy> parseCandidates(JsonFieldReader fields) {

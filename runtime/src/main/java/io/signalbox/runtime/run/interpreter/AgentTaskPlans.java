@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
@@ -70,11 +69,13 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
     return TaintFacts.withReview(request, isInherited ? review.including(analysed) : review);
   }
 
-  /** Returns the request with what the agent had read, for the replay of a past call. */
-  public PolicyRequest replay(PolicyRequest request) {
-    return caller.work() instanceof TaskState.Calling call && call.kind() == CallKind.AGENT
-        ? applyTo(request.withTaintContext(TaintSources.pastContext(rules, state, caller, call)))
-        : request;
+  /** Returns a past request with what the agent had read, if one of these rules applies to it. */
+  public Optional<PolicyRequest> replay(PolicyRequest request, List<TaintRule> tried) {
+    return caller.work() instanceof TaskState.Calling call
+            && planRules(request).stream().anyMatch(tried::contains)
+        ? Optional.of(
+            applyTo(request.withTaintContext(TaintSources.pastContext(rules, state, caller, call))))
+        : Optional.empty();
   }
 
   /** Returns the model that must have stated a plan before the request can be decided. */
