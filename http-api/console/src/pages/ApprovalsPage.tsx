@@ -16,6 +16,7 @@ import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
 import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
@@ -159,6 +160,7 @@ function ApprovalDetails({ id }: { id: string }) {
         {faulty.length > 0 && <p role="alert" className={css.changed}>{joinWords(faulty.map(heading))}: the value has the wrong type.</p>}
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
+      <PlanDifferences approval={seen} />
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
           <h3><Warning size={16} aria-hidden />The arguments changed while you were reviewing them</h3>
