@@ -20,11 +20,6 @@ final class PlanLiterals {
   private static final Pattern ACCOUNT_OR_PHONE =
       Pattern.compile("(?=(?:\\D*+\\d){6})[+(]?[a-z0-9 ()-]{6,64}");
 
-  /** A value must not be the beginning or the end of a longer word or address. */
-  private static final String START = "(?<![\\p{L}\\p{N}])(?<![\\p{L}\\p{N}][.@_+%s-])";
-
-  private static final String END = "(?![.@_+%s-]?[\\p{L}\\p{N}])";
-
   private PlanLiterals() {}
 
   /** Returns whether both are the same value. Commands and rights must be equal in every letter. */
@@ -39,7 +34,7 @@ final class PlanLiterals {
     return normalize(literal.asText()).equals(normalize(value.asText()));
   }
 
-  /** Returns whether one of the texts contains the literal. */
+  /** Returns whether one of the texts contains the literal, and not as part of a longer word. */
   static boolean occursIn(List<String> texts, JsonNode literal) {
     String value = normalize(literal.asText());
     if (value.isEmpty()) {
@@ -53,11 +48,11 @@ final class PlanLiterals {
                 .collect(Collectors.joining("[ ()-]{0,2}"))
             : Pattern.quote(value);
     // A name may be one part of owner/repository, but a path must not be a part of a longer one.
-    String slash = value.contains("/") ? "/" : "";
+    String joiner = value.contains("/") ? "[.@_+/-]" : "[.@_+-]";
+    String start = "(?<![\\p{L}\\p{N}])(?<![\\p{L}\\p{N}]" + joiner + ")";
+    String end = "(?!" + joiner + "?[\\p{L}\\p{N}])";
     Pattern pattern =
-        Pattern.compile(
-            START.formatted(slash) + expression + END.formatted(slash),
-            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        Pattern.compile(start + expression + end, Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     Optional<BigDecimal> number = number(literal);
     return texts.stream()
         .anyMatch(

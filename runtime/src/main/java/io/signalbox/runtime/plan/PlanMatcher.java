@@ -72,13 +72,17 @@ final class PlanMatcher {
     }
     EffectComparison closest =
         Collections.min(all, Comparator.comparingInt(it -> it.differences().size()));
+    // The plan has the tool, so the finding that nobody asked for it would mislead the approver.
+    TaintFinding ofValues =
+        new TaintFinding(
+            analysed.steered().stream().filter(it -> !it.argument().isEmpty()).toList());
     if (!closest.isPermitted()) {
-      return differing(analysed, context, "it differs from the plan", closest.differences());
+      return differing(ofValues, context, "it differs from the plan", closest.differences());
     }
     int times = closest.effect().times();
     PlanDifference usedUp =
         new PlanDifference("", times + (times == 1 ? " such call" : " such calls"), "one more");
-    return differing(analysed, context, "the planned calls are used up", List.of(usedUp));
+    return differing(ofValues, context, "the planned calls are used up", List.of(usedUp));
   }
 
   private static String describe(TaskPlan.Usable plan) {
