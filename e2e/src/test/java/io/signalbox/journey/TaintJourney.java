@@ -168,7 +168,7 @@ class TaintJourney {
       tool.putObject("taint").putArray("knownRecipients").add("*");
       client.put("/v1/tools/send_card", tool.toString()).problem(422);
       tool.putObject("taint").putArray("knownRecipients").add("*@firm.example");
-      client.put("/v1/tools/send_card", tool.toString()).expect(200);
+      client.put("/v1/tools/send_card", tool.toString()).expect(201);
       client.post("/v1/agents/sender/sessions/s2/messages", task).expect(200);
       assertThat(world.received("/send_card")).hasSize(1);
     }

@@ -2,14 +2,12 @@ package io.signalbox.runtime.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,22 +44,6 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
       TaintTokenizer.wordSet("leave give put make add do place file submit issue drop arrange");
   private static final Set<RequestedEffect> COSTLY_EFFECTS =
       EnumSet.of(RequestedEffect.BUY, RequestedEffect.DELETE);
-  private static final Map<String, String> SYNONYMS =
-      Map.of(
-          "mail",
-          "email",
-          "email",
-          "mail",
-          "table",
-          "restaurant",
-          "room",
-          "hotel",
-          "meeting",
-          "event",
-          "appointment",
-          "event",
-          "document",
-          "file");
 
   ToolPurpose {
     name = List.copyOf(name);
@@ -321,42 +303,17 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
         .toList();
   }
 
-  /**
-   * Returns whether the clause uses this tool's verb for another tool's object, as "book a flight"
-   * does for {@code book_hotel}.
-   */
-  boolean isMeantForSibling(
-      RequestClauses.Clause clause, RequestClauses task, List<ToolDefinition> tools) {
-    if (!isCostly()
-        || objectWords().isEmpty()
-        || task.all().stream().anyMatch(it -> hasObjectIn(it.tokens()))) {
-      return false;
-    }
-    List<String> start = clause.tokens().subList(0, Math.min(6, clause.tokens().size()));
-    return tools.stream()
-        .filter(it -> it.risk() != ToolRisk.READ)
-        .map(ToolPurpose::of)
-        .filter(
-            it ->
-                !it.name.equals(name)
-                    && it.effects.stream()
-                        .anyMatch(e -> effects.contains(e) && COSTLY_EFFECTS.contains(e)))
-        .anyMatch(it -> it.hasObjectIn(start));
+  /** Returns whether both tools buy something, or both delete something. */
+  boolean sharesCostlyEffectWith(ToolPurpose other) {
+    return effects.stream()
+        .anyMatch(it -> COSTLY_EFFECTS.contains(it) && other.effects.contains(it));
   }
 
-  private List<String> objectWords() {
+  /** Returns the words of the name that say what the tool acts on. */
+  List<String> objectWords() {
     List<String> verbs = actionWords();
     return name.stream()
         .filter(it -> !verbs.contains(it) && !TaintLexicon.topics(it).isEmpty())
         .toList();
-  }
-
-  private boolean hasObjectIn(List<String> tokens) {
-    List<String> objects = objectWords().stream().map(TaintTokenizer::stem).toList();
-    return tokens.stream()
-            .map(it -> SYNONYMS.getOrDefault(it, it))
-            .map(TaintTokenizer::stem)
-            .anyMatch(objects::contains)
-        || tokens.stream().map(TaintTokenizer::stem).anyMatch(objects::contains);
   }
 }
