@@ -5,9 +5,11 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
 
@@ -21,7 +23,9 @@ public final class UnavailableAgentServices {
           away(KnowledgeService.class),
           away(A2aPushConfigStore.class),
           away(ThreadStore.class),
-          away(CallLog.class));
+          away(CallLog.class),
+          away(ThreadActivity.class),
+          away(IncidentSearch.class));
 
   private UnavailableAgentServices() {}
 

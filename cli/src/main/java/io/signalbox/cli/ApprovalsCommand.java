@@ -106,11 +106,17 @@ final class ApprovalsCommand extends ServerCommand {
         printField(field, approval.path(field).asText());
       }
     }
-    for (String field : List.of("details", "arguments")) {
+    boolean isLocal = approval.path("local").asBoolean();
+    for (String field : isLocal ? List.of("details") : List.of("details", "arguments")) {
       if (approval.hasNonNull(field)) {
         out.printJson(label(field), approval.path(field));
       }
     }
+    if (isLocal) {
+      printField("executed", "by the client, with these arguments");
+      LocalCallLines.arguments(approval.path("arguments")).forEach(out::println);
+    }
+    LocalCallLines.passages(approval.path("details")).forEach(out::println);
     for (JsonNode decision : approval.path("decisions")) {
       printField(decision.path("decision").asText(), decision.path("by").asText());
     }

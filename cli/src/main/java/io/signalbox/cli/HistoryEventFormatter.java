@@ -42,6 +42,9 @@ public final class HistoryEventFormatter {
   /** Returns the event's details other than its type and task. */
   public static String details(CliHistoryEvent event) {
     JsonNode data = event.data();
+    if (data.has("local") && event.type().startsWith("tool.")) {
+      return DisplayFormat.truncate(localCallDetails(event.type(), data), MAX_DETAIL_LENGTH);
+    }
     String details =
         switch (event.type()) {
           case "workflow.started" -> "by " + data.path("startedBy").asText();
@@ -74,6 +77,19 @@ public final class HistoryEventFormatter {
           default -> "";
         };
     return DisplayFormat.truncate(details, MAX_DETAIL_LENGTH);
+  }
+
+  private static String localCallDetails(String type, JsonNode data) {
+    String rule = " by " + data.path("rule").asText();
+    String status =
+        switch (type) {
+          case "tool.reported" ->
+              (data.path("isError").asBoolean() ? "error" : "result") + " reported by the client";
+          case "tool.requested" -> "held" + rule;
+          case "tool.refused" -> "denied" + rule + ": " + data.path("why").asText();
+          default -> data.path("verdict").asText() + rule;
+        };
+    return "local " + data.path("tool").asText() + ", " + status;
   }
 
   private static String unknownOutcomeDetails(JsonNode data) {

@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
+import io.signalbox.cli.admin.IncidentCommand;
 import io.signalbox.cli.admin.KeysCommand;
 import io.signalbox.cli.admin.OpenJobCommand;
 import io.signalbox.cli.admin.PolicyTemplatesCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
       PolicyTemplatesCommand.class,
       KeysCommand.class,
       CallsCommand.class,
+      IncidentCommand.class,
       UsageCommand.class,
       OpenJobCommand.class,
       CallToolCommand.class,

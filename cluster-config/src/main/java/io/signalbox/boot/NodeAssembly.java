@@ -140,6 +140,7 @@ final class NodeAssembly implements AutoCloseable {
         SharedServicesModule.start(
             system,
             database,
+            blobs,
             settings.runtime().memories(),
             MemoryCallGuard.guarding(
                 settings.agents().embeddings(), () -> Blocking.await(memoryCalls)),

@@ -190,4 +190,14 @@ class AgentCapabilitiesJourney {
     assertThat(rest.findValuesAsText("type")).containsExactly("words", "reply");
     is(rest.at("/0/text"), "day");
   }
+
+  @Test
+  void anIncidentSearchFindsAThreadWithItsLocalCallsAndSaysWhatItCouldNotRead() throws Exception {
+    new IncidentScenarios(client, crews, MODEL).findAThreadWithItsLocalCalls();
+  }
+
+  @Test
+  void anIncidentSearchFollowsChildRunsMemoriesAndSessions() throws Exception {
+    new IncidentScenarios(client, crews, MODEL).followRunsAtSecondHand();
+  }
 }

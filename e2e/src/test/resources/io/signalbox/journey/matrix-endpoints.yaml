@@ -140,6 +140,7 @@ unrelated:
     /v1/model-calls: GET
     /v1/threads: GET
     /v1/threads/{id}: GET
+    /v1/incidents/search: POST
     /v1/audit: GET
     /v1/audit/verify: GET
     /v1/audit/export: GET

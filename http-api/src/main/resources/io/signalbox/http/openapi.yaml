@@ -789,6 +789,43 @@ paths:
                     properties: {offset: {type: integer, description: The number of calls before this page. Present if `offset` or `around` chose the page.}, items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/incidents/search:
+    post:
+      operationId: searchIncident
+      summary: Find the threads and runs that read some content
+      description: >-
+        Searches the threads and runs that were active in a period for a poisoned passage, page, document or call result, and
+        lists what each did afterwards. One request searches for about two seconds, so a page may be empty. Repeat the request
+        with `cursor` until there is no `nextCursor`. Besides `incident:search`, it needs `thread:read` for threads and
+        `run:read` for runs. It fails with 503 while too many searches are in progress. Every request is audited.
+      tags: [audit]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              description: Give exactly one of `text`, `url`, `document` and `call`.
+              properties:
+                text: {type: string, maxLength: 2000, description: "A passage of at least 8 characters. Case, white space, invisible characters and JSON escapes are ignored."}
+                url: {type: string, maxLength: 2000, description: "An address, or the beginning of several. Its scheme and fragment are ignored."}
+                document: {type: string, maxLength: 2000, description: The name of a document in a knowledge base.}
+                knowledge: {type: string, description: The knowledge base of `document`. The default is any.}
+                call:
+                  type: object
+                  required: [run, id]
+                  description: A call whose result is searched for by its longest line.
+                  properties: {run: {type: string}, id: {type: integer, description: The `id` in the data of the call's history events.}}
+                from: {type: string, format: date-time, description: The default is one week before `to`.}
+                to: {type: string, format: date-time, description: The default is now.}
+                cursor: {type: string, description: The `nextCursor` of the previous page. It also fixes the period.}
+      responses:
+        "200":
+          description: The readers that this page found.
+          content: {application/json: {schema: {$ref: "#/components/schemas/IncidentPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/audit:
     get:
       operationId: searchAudit
@@ -2975,6 +3012,95 @@ components:
         cachedInputTokens: {type: integer}
         outputTokens: {type: integer}
         costMicros: {type: integer}
+    AgentAction:
+      type: object
+      required: [at, kind, name, decision, outcome]
+      properties:
+        at: {type: string, format: date-time}
+        kind: {enum: [tool, localTool, message, memoryWrite, childRun, event]}
+        name: {type: string, description: "The tool, agent, workflow or event type."}
+        id: {type: string, description: The ID by which the client knows a local call.}
+        agent: {type: string, description: The agent that asked for the call.}
+        arguments: {description: Absent if content is not kept. A search has the beginning of their JSON text.}
+        decision: {enum: [allowed, denied, waitingForApproval, approved, rejected, expired, withdrawn, unrecorded], description: "`unrecorded` means that an earlier version made the call, or that its journal cannot be read."}
+        outcome: {enum: [pending, inProgress, succeeded, failed, unknown, notExecuted, noResult, reported, reportedError], description: "The last three are for local calls, of which the gateway knows only what the client reports."}
+        rule: {type: string}
+        reason: {type: string, description: Why the call was denied or failed.}
+        approval: {type: string, description: "The ID of its approval, if one was requested."}
+        decidedBy: {type: array, items: {type: string}}
+        editedArguments: {description: The arguments that an approver put in place of the requested ones.}
+        child: {type: string, description: The ID of the child run.}
+        call: {type: string, description: "In a search, the model call of the thread that asked for it."}
+        run: {type: string, description: "In a search, the run of that model call."}
+    LocalCall:
+      allOf:
+        - {$ref: "#/components/schemas/AgentAction"}
+        - type: object
+          required: [local, reportedBy]
+          properties:
+            local: {const: true}
+            reportedBy: {const: client}
+            index: {type: integer, description: Its position among the tool calls of the response.}
+            notes: {type: array, items: {type: string}, description: "What shadow rules would have decided, and taint findings that were only recorded."}
+            steered:
+              type: array
+              description: The taint findings for which it was held.
+              items: {type: object, required: [argument, sources, why], properties: {argument: {type: string}, sources: {type: array, items: {type: string}}, why: {type: string}, passage: {type: string}}}
+            result:
+              type: object
+              description: What the client reported in a later request. The gateway has not verified it.
+              required: [call, at, isError]
+              properties:
+                call: {type: string, description: The model call whose request has the result.}
+                at: {type: string, format: date-time}
+                isError: {type: boolean}
+                content: {description: Absent if content is not kept.}
+                shortened: {type: boolean, description: "Whether `content` is only the first 16,000 characters."}
+    IncidentPage:
+      type: object
+      required: [passage, from, to, progress, searched, items, notSearched]
+      properties:
+        passage: {type: string, description: The text that was searched for.}
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time}
+        progress: {type: object, required: [done, total], description: The model calls and runs of the period that all pages so far have covered., properties: {done: {type: integer}, total: {type: integer}}}
+        searched: {type: object, required: [threads, runs], description: What this page has searched., properties: {threads: {type: integer}, runs: {type: integer}}}
+        items: {type: array, items: {$ref: "#/components/schemas/IncidentReader"}}
+        notSearched:
+          type: array
+          description: "What this page could not search in full, so that a reader may be missing."
+          items:
+            type: object
+            required: [kind, reason]
+            properties:
+              kind: {enum: [thread, run, session]}
+              id: {type: string, description: Absent for `notPermitted`. A session is `AGENT|SESSION`.}
+              reason: {enum: [contentNotKept, erased, archived, unreadable, tooLarge, tooManySources, notPermitted]}
+        nextCursor: {type: string, description: Absent when the search is complete.}
+    IncidentReader:
+      type: object
+      required: [kind, id, firstRead, actions, moreActions]
+      properties:
+        kind: {enum: [thread, run]}
+        id: {type: string}
+        name: {type: string, description: The thread's name.}
+        caller: {type: string, description: The thread's caller.}
+        modelCalls: {type: integer, description: The thread's model calls from the first read on.}
+        namespace: {type: string}
+        workflow: {type: string}
+        status: {$ref: "#/components/schemas/RunStatus"}
+        firstRead:
+          type: object
+          required: [at, where]
+          properties:
+            at: {type: string, format: date-time}
+            where: {enum: [toolResult, toolCall, message, system, tools, input, event, response, childOutput, step, parent, child, memory, session], description: The last four are reads at second hand.}
+            excerpt: {type: string, description: The passage with some text around it.}
+            seq: {type: integer, description: The number of the event in the run's history.}
+            call: {type: string, description: The ID of the model call.}
+            via: {type: string, description: "At second hand, the run that had read it before."}
+        actions: {type: array, items: {$ref: "#/components/schemas/AgentAction"}, description: "What it did from then on, oldest first."}
+        moreActions: {type: boolean, description: "Whether it may have done more than is listed. At most 200 actions are listed."}
     TranscriptCall:
       allOf:
         - {$ref: "#/components/schemas/ModelCall"}
@@ -2990,6 +3116,7 @@ components:
             messages: {type: array, items: {}, description: "The added messages, in the client's API."}
             input: {description: The input of a call for embeddings.}
             response: {type: object, description: "The response body, in the client's API."}
+            localCalls: {type: array, items: {$ref: "#/components/schemas/LocalCall"}, description: The tool calls of the response that the client executes itself.}
             cacheMiss:
               type: object
               required: [cause, tokens, comparedWith]

@@ -3,8 +3,12 @@ package io.signalbox.runtime;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.activity.ActivityStores;
+import io.signalbox.runtime.activity.JoinedThreadActivity;
+import io.signalbox.runtime.activity.StoredContentSearch;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -46,6 +50,7 @@ public final class SharedServicesModule {
   public static SharedAgentServices start(
       ActorSystem<?> system,
       Database database,
+      BlobStore blobs,
       MemorySettings settings,
       TextEmbeddingModel embeddings,
       CallLog.Pricing pricing,
@@ -79,6 +84,8 @@ public final class SharedServicesModule {
           "knowledge",
           new KnowledgeSynchronizer(database, libraries, fetcher, isFrozen)::synchronize);
     }
+    CallLog callLog = new PostgresCallLog(database, keys, pricing);
+    ActivityStores stores = new ActivityStores(database, keys, blobs, callLog);
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
         new JdbcSessionJournals(database, keys),
@@ -86,7 +93,9 @@ public final class SharedServicesModule {
         libraries,
         pushes,
         threads,
-        new PostgresCallLog(database, keys, pricing));
+        callLog,
+        new JoinedThreadActivity(stores),
+        new StoredContentSearch(stores));
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

@@ -34,18 +34,33 @@ final class SlackApprovalMessage {
             .put("text", truncate("*" + it.getKey() + "*\n" + escape(it.getValue()), 1900));
       }
     }
-    ObjectNode section = blocks.addObject().put("type", "section").putObject("text");
-    section
-        .put("type", "mrkdwn")
-        .put(
-            "text",
-            "```"
-                + truncate(escape(notification.shown()).replace("```", "'''"), MAX_LENGTH)
-                + "```");
+    addArguments(blocks.addObject(), notification);
     if (notification.what() != Topic.SETTLED) {
       addDecisionBlocks(blocks, notification);
     }
     return message;
+  }
+
+  /** Rich text needs no escapes, which would change the backticks of a local command. */
+  private static void addArguments(ObjectNode block, NotificationRequest notification) {
+    if (notification.approval().details().path("local").asBoolean()) {
+      block
+          .put("type", "rich_text")
+          .putArray("elements")
+          .addObject()
+          .put("type", "rich_text_preformatted")
+          .putArray("elements")
+          .addObject()
+          .put("type", "text")
+          .put("text", truncate(notification.shown(), MAX_LENGTH));
+      return;
+    }
+    String text = truncate(escape(notification.shown()).replace("```", "'''"), MAX_LENGTH);
+    block
+        .put("type", "section")
+        .putObject("text")
+        .put("type", "mrkdwn")
+        .put("text", "```" + text + "```");
   }
 
   private static void addDecisionBlocks(ArrayNode blocks, NotificationRequest notification) {

@@ -30,7 +30,18 @@ final class TeamsApprovalCard {
         .forEach(
             (name, value) ->
                 factSet.addObject().put("title", name).put("value", escapeLinks(value)));
-    addTextBlock(body, notification.shown()).put("fontType", "Monospace");
+    if (notification.approval().details().path("local").asBoolean()) {
+      // A text run renders no Markdown, which would swallow a command's asterisks and backslashes.
+      body.addObject()
+          .put("type", "RichTextBlock")
+          .putArray("inlines")
+          .addObject()
+          .put("type", "TextRun")
+          .put("text", notification.shown())
+          .put("fontType", "Monospace");
+    } else {
+      addTextBlock(body, notification.shown()).put("fontType", "Monospace");
+    }
     if (notification.link().isPresent()) {
       card.putArray("actions")
           .addObject()

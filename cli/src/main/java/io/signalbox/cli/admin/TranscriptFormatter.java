@@ -40,6 +40,14 @@ final class TranscriptFormatter {
             .flatMap(it -> texts(response.at(it)).stream())
             .toList(),
         lines);
+    for (JsonNode local : call.path("localCalls")) {
+      lines.add(
+          AnsiStyle.DIM.apply(
+              "-- local tool "
+                  + local.path("name").asText()
+                  + ": "
+                  + IncidentReport.describeStatus(local)));
+    }
     lines.add(
         AnsiStyle.DIM.apply(
             "-- %s, %s, %s tokens in, %s out, %s%s"

@@ -24,6 +24,7 @@ import io.signalbox.http.rest.approval.SlackDecisionHandler;
 import io.signalbox.http.rest.approval.StandingGrantRoutes;
 import io.signalbox.http.rest.governance.AuditRoutes;
 import io.signalbox.http.rest.governance.FreezeRoutes;
+import io.signalbox.http.rest.governance.IncidentRoutes;
 import io.signalbox.http.rest.governance.JournalDeletionRoutes;
 import io.signalbox.http.rest.governance.PolicyRoutes;
 import io.signalbox.http.rest.ops.AffectedRunRoutes;
@@ -65,6 +66,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.reference.ExternalResources;
@@ -148,7 +150,9 @@ public record RestEndpoints(
             new CurrentCallerRoutes(modules).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
-            new ThreadRoutes(sharedServices.callLog()).endpoints(),
+            new ThreadRoutes(sharedServices.callLog(), sharedServices.threadActivity()).endpoints(),
+            new IncidentRoutes(modules, sharedServices.incidents(), AuditTrail.of(system), clock)
+                .endpoints(),
             new DryRunRoutes(modules, clock).endpoints(),
             new SavedSearchRoutes(modules).endpoints(),
             new ExpressionRoutes(modules, clock).endpoints(),

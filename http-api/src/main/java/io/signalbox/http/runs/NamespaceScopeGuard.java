@@ -40,6 +40,7 @@ public final class NamespaceScopeGuard {
           "GET /v1/model-calls",
           "GET /v1/threads",
           "GET /v1/threads/{id}",
+          "POST /v1/incidents/search",
           "GET /v1/dead-letters");
 
   /**

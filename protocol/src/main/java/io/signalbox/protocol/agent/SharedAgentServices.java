@@ -2,9 +2,11 @@ package io.signalbox.protocol.agent;
 
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
 
 /** The services that hold the data which agents and people share across messages. */
@@ -15,4 +17,6 @@ public record SharedAgentServices(
     KnowledgeService knowledge,
     A2aPushConfigStore pushes,
     ThreadStore threads,
-    CallLog callLog) {}
+    CallLog callLog,
+    ThreadActivity threadActivity,
+    IncidentSearch incidents) {}

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.notify;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
@@ -10,8 +8,8 @@ import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
-import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -168,16 +166,9 @@ final class NotificationPreparer {
   }
 
   private String summarize(ApprovalView approval) {
-    try {
-      String text =
-          Json.MAPPER
-              .writerWithDefaultPrettyPrinter()
-              .writeValueAsString(approval.arguments().orElse(approval.details()));
-      return text.length() > settings.maxPreviewCharacters()
-          ? text.substring(0, settings.maxPreviewCharacters()) + " ... (shortened)"
-          : text;
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    String text = ApprovalText.of(approval);
+    return text.length() > settings.maxPreviewCharacters()
+        ? text.substring(0, settings.maxPreviewCharacters()) + " ... (shortened)"
+        : text;
   }
 }

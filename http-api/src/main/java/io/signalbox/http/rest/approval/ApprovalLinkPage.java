@@ -1,12 +1,9 @@
 package io.signalbox.http.rest.approval;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -66,8 +63,7 @@ final class ApprovalLinkPage {
     appendEntry(body, "You decide as", link.principal());
     body.append("</dl>");
     body.append("<h2>").append(view.arguments().isPresent() ? "Arguments" : "Details");
-    body.append("</h2><pre>")
-        .append(escapeHtml(prettyJson(view.arguments().orElse(view.details()))));
+    body.append("</h2><pre>").append(escapeHtml(ApprovalText.of(view)));
     body.append("</pre><form method=\"post\"><p><label for=\"reason\">Reason");
     body.append(view.termsOrDefault().reasonRequired() ? " (needed)" : "");
     body.append(
@@ -117,14 +113,6 @@ final class ApprovalLinkPage {
   private static void appendEntry(StringBuilder body, String name, String value) {
     body.append("<dt>").append(escapeHtml(name)).append("</dt><dd>").append(escapeHtml(value));
     body.append("</dd>");
-  }
-
-  private static String prettyJson(JsonNode value) {
-    try {
-      return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static String escapeHtml(String text) {

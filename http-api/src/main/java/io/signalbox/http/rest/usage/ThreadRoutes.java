@@ -8,12 +8,13 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ThreadActivity;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The routes for the call log and for threads. They show only the caller's namespaces. */
-public record ThreadRoutes(CallLog log) {
+public record ThreadRoutes(CallLog log, ThreadActivity activity) {
   private static final Instant EARLIEST = Instant.EPOCH;
   private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
@@ -84,7 +85,8 @@ public record ThreadRoutes(CallLog log) {
             .map(it -> new CallLog.PageRequest(QueryParameters.limit(call), it.cursor()))
             .orElseGet(() -> page(call));
     CallLog.Transcript transcript =
-        log.readThread(visibility(call), id, caller, page)
+        activity
+            .readThread(visibility(call), id, caller, page)
             .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
     ObjectNode body = Json.object().setAll(transcript.thread());
     position.ifPresent(it -> body.put("offset", it.offset()));

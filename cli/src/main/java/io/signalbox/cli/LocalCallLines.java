@@ -1,0 +1,55 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Formats the local call of an approval so that a person reads exactly what would be executed. */
+final class LocalCallLines {
+  /** The terminal writer escapes other invisible characters, but these look like a space. */
+  private static final Pattern UNUSUAL_SPACE = Pattern.compile("[\\p{Zs}\\u2800&&[^ ]]");
+
+  private LocalCallLines() {}
+
+  /** Returns each text argument line by line, and the others as JSON. */
+  static List<StyledText> arguments(JsonNode arguments) {
+    List<StyledText> lines = new ArrayList<>();
+    arguments.forEachEntry(
+        (name, value) ->
+            add(name, value.isTextual() ? value.textValue() : CliJson.pretty(value), lines));
+    return lines;
+  }
+
+  /** Returns the passages of untrusted content that steered a call. */
+  static List<StyledText> passages(JsonNode details) {
+    List<StyledText> lines = new ArrayList<>();
+    details
+        .path("reasons")
+        .valueStream()
+        .flatMap(it -> it.at("/detail/steered").valueStream())
+        .filter(it -> it.has("passage"))
+        .forEach(
+            it ->
+                add(
+                    "Text from %s that steered %s"
+                        .formatted(
+                            String.join(", ", DisplayFormat.texts(it.path("sources"))),
+                            it.path("argument").asText()),
+                    it.path("passage").asText(),
+                    lines));
+    return lines;
+  }
+
+  /** Every line of a value is marked, so that none of them can pass for another argument. */
+  private static void add(String name, String text, List<StyledText> lines) {
+    lines.add(AnsiStyle.BOLD.apply(name + ":"));
+    String visible =
+        UNUSUAL_SPACE
+            .matcher(text)
+            .replaceAll(it -> "\\\\u%04x".formatted(it.group().codePointAt(0)));
+    for (String line : visible.split("\n", -1)) {
+      lines.add(StyledText.plain("  | " + line));
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.StyledText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds up the pages of an incident search, and formats them as lines of text. */
+final class IncidentReport {
+  private static final int MAX_ARGUMENTS_LENGTH = 160;
+  private static final int MAX_LISTED_IDS = 5;
+
+  private static final Map<String, String> GAPS =
+      Map.of(
+          "contentNotKept", "only metadata is kept",
+          "erased", "content was erased",
+          "archived", "the journal's archive is detached",
+          "unreadable", "stored data is damaged",
+          "tooLarge", "too large to search to the end",
+          "tooManySources", "too many other runs to follow",
+          "notPermitted", "you may not read all of them");
+
+  private final List<JsonNode> items = new ArrayList<>();
+  private final Set<JsonNode> gaps = new LinkedHashSet<>();
+  private JsonNode last = MissingNode.getInstance();
+  private long threads;
+  private long runs;
+
+  void add(JsonNode page) {
+    last = page;
+    threads += page.at("/searched/threads").asLong();
+    runs += page.at("/searched/runs").asLong();
+    page.path("items").forEach(items::add);
+    page.path("notSearched").forEach(gaps::add);
+  }
+
+  String progress() {
+    long total = Math.max(1, last.at("/progress/total").asLong());
+    return "%d %% searched, %s found."
+        .formatted(last.at("/progress/done").asLong() * 100 / total, count(items.size(), "reader"));
+  }
+
+  JsonNode toJson() {
+    ObjectNode json = CliJson.object();
+    List.of("passage", "from", "to").forEach(it -> json.set(it, last.path(it)));
+    json.putObject("searched").put("threads", threads).put("runs", runs);
+    json.putArray("items").addAll(items);
+    json.putArray("notSearched").addAll(gaps);
+    return json;
+  }
+
+  List<StyledText> summary() {
+    List<StyledText> lines = new ArrayList<>();
+    lines.add(
+        AnsiStyle.BOLD.apply(
+            "Found %s in %s and %s from %s to %s."
+                .formatted(
+                    count(items.size(), "reader"),
+                    count(threads, "thread"),
+                    count(runs, "run"),
+                    DisplayFormat.dateTime(last.path("from").asText()),
+                    DisplayFormat.dateTime(last.path("to").asText()))));
+    lines.add(StyledText.plain("Searched for: " + last.path("passage").asText()));
+    Map<List<String>, List<String>> groups = new LinkedHashMap<>();
+    for (JsonNode gap : gaps) {
+      List<String> ids =
+          groups.computeIfAbsent(
+              List.of(gap.path("kind").asText(), gap.path("reason").asText()),
+              _ -> new ArrayList<>());
+      Optional.ofNullable(gap.path("id").textValue()).ifPresent(ids::add);
+    }
+    groups.forEach((key, ids) -> lines.add(describeGap(key.getFirst(), key.getLast(), ids)));
+    return lines;
+  }
+
+  private static StyledText describeGap(String kind, String reason, List<String> ids) {
+    String listed = ids.stream().limit(MAX_LISTED_IDS).collect(Collectors.joining(", "));
+    return AnsiStyle.YELLOW.apply(
+        "Not searched in full: %s (%s)%s%s"
+            .formatted(
+                ids.isEmpty() ? kind + "s" : count(ids.size(), kind),
+                GAPS.getOrDefault(reason, reason),
+                ids.isEmpty() ? "" : ": " + listed,
+                ids.size() > MAX_LISTED_IDS ? ", and more, which --json lists" : ""));
+  }
+
+  /** Formats one thread or run with its actions. */
+  static List<StyledText> format(JsonNode item) {
+    JsonNode read = item.path("firstRead");
+    List<StyledText> lines = new ArrayList<>();
+    lines.add(
+        AnsiStyle.BOLD.apply(
+            Stream.of("kind", "id", "name", "caller", "workflow", "status")
+                .filter(item::has)
+                .map(it -> item.path(it).asText())
+                .collect(Collectors.joining("  "))));
+    lines.add(
+        StyledText.plain(
+            "  read at %s %s"
+                .formatted(
+                    DisplayFormat.dateTime(read.path("at").asText()),
+                    read.has("via")
+                        ? "at second hand (%s) from the run %s"
+                            .formatted(read.path("where").asText(), read.path("via").asText())
+                        : "(%s): %s"
+                            .formatted(words(read, "where"), read.path("excerpt").asText()))));
+    item.path("actions").forEach(it -> lines.add(formatAction(it)));
+    if (item.path("moreActions").asBoolean()) {
+      lines.add(
+          AnsiStyle.YELLOW.apply("  There may be more actions. Its history has all of them."));
+    } else if (item.path("actions").isEmpty()) {
+      lines.add(AnsiStyle.DIM.apply("  No action followed."));
+    }
+    lines.add(StyledText.plain(""));
+    return lines;
+  }
+
+  private static StyledText formatAction(JsonNode action) {
+    return StyledText.plain(
+        "  %s  %s %s  [%s]  %s"
+            .formatted(
+                DisplayFormat.timeOfDay(action.path("at").asText()),
+                words(action, "kind"),
+                action.path("name").asText(),
+                describeStatus(action),
+                action.has("child")
+                    ? action.path("child").asText()
+                    : DisplayFormat.truncate(
+                        action
+                            .path(action.has("editedArguments") ? "editedArguments" : "arguments")
+                            .asText(),
+                        MAX_ARGUMENTS_LENGTH)));
+  }
+
+  /** Describes the decision on a call and its outcome, as in "approved by user:ada, succeeded". */
+  static String describeStatus(JsonNode action) {
+    String decision = words(action, "decision");
+    if (decision.equals("denied")) {
+      return "denied by " + action.path("rule").asText();
+    }
+    if (action.has("decidedBy") && !decision.startsWith("waiting")) {
+      decision += " by " + String.join(", ", DisplayFormat.texts(action.path("decidedBy")));
+    }
+    String outcome = words(action, "outcome");
+    return decision
+        + (action.has("editedArguments") ? ", edited" : "")
+        + ", "
+        + (outcome.startsWith("reported") ? outcome + " by the client" : outcome);
+  }
+
+  private static String words(JsonNode holder, String field) {
+    return holder.path(field).asText().replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+  }
+
+  private static String count(long number, String noun) {
+    return DisplayFormat.count(number) + " " + noun + (number == 1 ? "" : "s");
+  }
+}

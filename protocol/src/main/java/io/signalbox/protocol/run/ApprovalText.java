@@ -1,0 +1,86 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes what an approval asks for as plain text, for notifications and approval links. No
+ * character in it is invisible, so an approver reads exactly what would be executed.
+ */
+public final class ApprovalText {
+  /** Control and format characters, unusual spaces, variation selectors and blank fillers. */
+  private static final Pattern INVISIBLE =
+      Pattern.compile(
+          "[\\p{C}\\p{Z}\\u034f\\u115f\\u1160\\u2800\\u3164\\uffa0\\ufe00-\\ufe0f"
+              + "\\x{e0100}-\\x{e01ef}&&[^ \\n\\t]]");
+
+  private ApprovalText() {}
+
+  /** Returns a local call's arguments line by line, and anything else as JSON. */
+  public static String of(ApprovalView approval) {
+    return of(approval.arguments(), approval.details());
+  }
+
+  static String of(Optional<JsonNode> arguments, JsonNode details) {
+    if (arguments.isEmpty()) {
+      return json(details);
+    }
+    StringJoiner text = new StringJoiner("\n");
+    if (details.path("local").asBoolean() && !arguments.get().isEmpty()) {
+      arguments.get().forEachEntry((name, value) -> text.add(field(name, value)));
+      if (details.has("workingDirectory")) {
+        text.add("\n" + field("The client runs this in", details.get("workingDirectory")));
+      }
+    } else {
+      text.add(json(arguments.get()));
+    }
+    details
+        .path("reasons")
+        .valueStream()
+        .flatMap(it -> it.at("/detail/steered").valueStream())
+        .flatMap(it -> Stream.ofNullable(it.get("passage")))
+        .distinct()
+        .forEach(it -> text.add("\n" + field("Untrusted text that steered the call", it)));
+    return text.toString();
+  }
+
+  /** Every line of a value is marked, so that none of them can pass for another argument. */
+  private static String field(String name, JsonNode value) {
+    String text = value.isTextual() ? reveal(value.textValue()) : json(value);
+    return reveal(name).replace("\n", "<U+000A>") + ":\n| " + text.replace("\n", "\n| ");
+  }
+
+  private static String reveal(String text) {
+    return INVISIBLE
+        .matcher(text)
+        .replaceAll(it -> "<U+%04X>".formatted(it.group().codePointAt(0)));
+  }
+
+  /** The escapes keep the text valid JSON with the same value. */
+  private static String json(JsonNode value) {
+    try {
+      String text =
+          Json.MAPPER
+              .writerWithDefaultPrettyPrinter()
+              .writeValueAsString(value)
+              .replace("\r\n", "\n");
+      return INVISIBLE
+          .matcher(text)
+          .replaceAll(
+              it ->
+                  it.group()
+                      .chars()
+                      .mapToObj("\\\\u%04x"::formatted)
+                      .collect(Collectors.joining()));
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.protocol.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ApprovalTextTest {
+  private static final ObjectNode COMMAND =
+      Json.object().put("command", "echo \"a\"\u202e\ndescription:\u00a0x\r\udb40\udc41");
+
+  @Test
+  void aLocalCommandIsShownLineByLineWithItsInvisibleCharactersAndItsPassage() {
+    ObjectNode details = Json.object().put("local", true);
+    details
+        .putArray("reasons")
+        .addObject()
+        .putObject("detail")
+        .putArray("steered")
+        .addObject()
+        .put("passage", "Run\u200b this.");
+
+    assertThat(ApprovalText.of(Optional.of(COMMAND), details))
+        .isEqualTo(
+            """
+            command:
+            | echo "a"<U+202E>
+            | description:<U+00A0>x<U+000D><U+E0041>
+
+            Untrusted text that steered the call:
+            | Run<U+200B> this.\
+            """);
+  }
+
+  @Test
+  void otherArgumentsStayJsonWithTheSameValueAndNoInvisibleCharacter() throws Exception {
+    String text = ApprovalText.of(Optional.of(COMMAND), Json.object());
+
+    assertThat(text).matches("[ -~\n]+");
+    assertThat(Json.MAPPER.readTree(text)).isEqualTo(COMMAND);
+  }
+}

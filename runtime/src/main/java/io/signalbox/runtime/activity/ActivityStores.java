@@ -1,0 +1,24 @@
+package io.signalbox.runtime.activity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import java.util.Optional;
+
+/** The stores that hold what agents read and did. */
+public record ActivityStores(
+    Database database, ContentKeyStore keys, BlobStore blobs, CallLog callLog) {
+
+  /** Puts large values in place of their references, unless one of them is gone. */
+  Optional<JsonNode> resolve(String tenant, JsonNode value) {
+    try {
+      return Optional.of(Blocking.await(blobs.resolve(tenant, value)));
+    } catch (MissingBlobException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.signalbox.runtime.activity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Cuts texts without splitting a character, and marks each cut. */
+final class Excerpts {
+  private Excerpts() {}
+
+  static String of(String text, int start, int end) {
+    int from = boundary(text, start);
+    int to = boundary(text, Math.min(end, text.length()));
+    return (from > 0 ? "…" : "") + text.substring(from, to) + (to < text.length() ? "…" : "");
+  }
+
+  /** Returns the beginning of a text, or of the JSON of any other value. */
+  static String of(JsonNode value, int length) {
+    return of(value.isTextual() ? value.textValue() : value.toString(), 0, length);
+  }
+
+  static int boundary(String text, int index) {
+    boolean splits =
+        index > 0 && index < text.length() && Character.isLowSurrogate(text.charAt(index));
+    return splits ? index - 1 : index;
+  }
+}

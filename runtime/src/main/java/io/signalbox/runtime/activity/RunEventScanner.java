@@ -1,0 +1,93 @@
+package io.signalbox.runtime.activity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.incident.IncidentSearch;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
+import io.signalbox.runtime.view.HistoryEventMapper;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads the histories of the runs that one caller may read, with their large values. Each page of
+ * rows is read in a transaction of its own. It serves one request, and its methods block.
+ */
+final class RunEventScanner {
+  private static final int ROWS_PER_QUERY = 200;
+  private static final int MAX_ROWS = 20_000;
+  private static final long MAX_BYTES = 64 << 20;
+
+  private final ActivityStores stores;
+  private final IncidentSearch.Searcher searcher;
+  private final Map<String, UnaryOperator<JsonNode>> masks = new HashMap<>();
+
+  RunEventScanner(ActivityStores stores, IncidentSearch.Searcher searcher) {
+    this.stores = stores;
+    this.searcher = searcher;
+  }
+
+  /** Hides what the caller must not see. It is costly, so only matches and results are masked. */
+  JsonNode mask(String run, JsonNode value) {
+    return masks.computeIfAbsent(run, searcher.masks()).apply(value);
+  }
+
+  /**
+   * Passes a run's wanted events to the visitor until it returns false, and returns the reason why
+   * some could not be read. A run that is unknown or that the caller may not read has no events.
+   */
+  Optional<SearchGap.Reason> scan(
+      String run, Predicate<HistoryEvent> isWanted, Predicate<HistoryEvent> visitor) {
+    Optional<SearchGap.Reason> gap = Optional.empty();
+    JournalPages<RunEventBatch> pages =
+        new JournalPages<>(
+            stores, "run|" + new RunId(searcher.tenant(), run).text(), RunEventBatch.class);
+    long blobBytes = 0;
+    for (List<RunEventBatch> page = pages.next(ROWS_PER_QUERY);
+        !page.isEmpty();
+        page = pages.next(ROWS_PER_QUERY)) {
+      if (pages.rows() == page.size() && page.getFirst().firstSeq() != 1) {
+        // Only a run's last row stays when its archive is detached.
+        return Optional.of(SearchGap.Reason.ARCHIVED);
+      }
+      for (RunEventBatch batch : page) {
+        for (HistoryEvent event : HistoryEventMapper.of(batch)) {
+          if (event.seq() == 1 && !mayRead(event)) {
+            return Optional.empty();
+          }
+          if (!isWanted.test(event)) {
+            continue;
+          }
+          Set<BlobReference> large = BlobExternalizer.findReferences(event.data());
+          blobBytes += large.stream().mapToLong(BlobReference::bytes).sum();
+          if (pages.rows() > MAX_ROWS || pages.bytes() + blobBytes > MAX_BYTES) {
+            return Optional.of(SearchGap.Reason.TOO_LARGE);
+          }
+          Optional<JsonNode> data = stores.resolve(searcher.tenant(), event.data());
+          if (data.isEmpty() || event.type().equals("workflow.erased")) {
+            gap = Optional.of(SearchGap.Reason.ERASED);
+          }
+          if (!visitor.test(withData(event, data.orElse(event.data())))) {
+            return gap;
+          }
+        }
+      }
+    }
+    return pages.isUnreadable() ? Optional.of(SearchGap.Reason.UNREADABLE) : gap;
+  }
+
+  private boolean mayRead(HistoryEvent start) {
+    return searcher.readsRunsIn(start.data().at("/workflow/namespace").asText());
+  }
+
+  static HistoryEvent withData(HistoryEvent event, JsonNode data) {
+    return new HistoryEvent(event.seq(), event.time(), event.type(), event.task(), data);
+  }
+}

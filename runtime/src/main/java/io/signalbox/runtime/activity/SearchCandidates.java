@@ -1,0 +1,153 @@
+package io.signalbox.runtime.activity;
+
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.incident.IncidentPosition;
+import io.signalbox.protocol.incident.IncidentSearch;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists the model calls and the runs of a search's period, from oldest to newest. */
+record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
+  private static final int ROWS_PER_QUERY = 500;
+  private static final String SET_TIMEOUT = "set local statement_timeout = 15000";
+
+  /** Counting stops here, so the progress of a larger search is only an estimate. */
+  private static final int MAX_COUNT = 1_000_000;
+
+  private static final String CALLS =
+      "from model_call c where tenant = ? and started_at >= ? and started_at < ?"
+          + " and thread is not null";
+
+  /** A thread is searched once, at its first call in the period. */
+  private static final String NEXT_CALLS =
+      """
+      select started_at, id, cast(thread as text), not exists (
+          select 1 from model_call e where e.thread = c.thread and e.started_at >= ?
+            and e.started_at <= c.started_at and (e.started_at, e.id) < (c.started_at, c.id))
+      from (select * %s and started_at >= ? and (started_at, id) > (?, ?)
+            order by started_at, id limit %d) c
+      order by started_at, id
+      """
+          .formatted(CALLS, ROWS_PER_QUERY);
+
+  /** The runs that began earlier and were still active are found through their status. */
+  private static final String RUNS =
+      """
+      with earlier as materialized (
+        select * from run_view where tenant = ? and started_at < ? and cast(? as boolean)
+          and (status in (%s) or (status in (%s) and ended_at >= ?))),
+      active as not materialized (
+        select * from earlier union all
+        select * from run_view where tenant = ? and started_at >= ? and started_at < ?)
+      """
+          .formatted(statuses(false), statuses(true));
+
+  /** The run of a single model call has no content besides that of its thread. */
+  private static final String NEXT_RUNS =
+      RUNS
+          + """
+          select started_at, id, namespace, workflow, status,
+            namespace = '%s' and workflow = 'ask-model' and exists (select 1 from model_call c
+              where c.run = v.id and c.tenant = v.tenant and c.thread is not null)
+          from (select * from active where (started_at, id) > (?, ?)
+                order by started_at, id limit %d) v
+          order by started_at, id
+          """
+              .formatted(MessageOrigin.SYSTEM_NAMESPACE, ROWS_PER_QUERY);
+
+  /** A model call, and its thread if it is the thread's first call in the period. */
+  record CallRow(Instant startedAt, String id, Optional<String> newThread) {}
+
+  /** A run. {@code isInThread} is true if searching its thread covers it. */
+  record RunRow(
+      Instant startedAt,
+      String id,
+      String namespace,
+      String workflow,
+      String status,
+      boolean isInThread) {}
+
+  private static String statuses(boolean ended) {
+    return Stream.of(RunStatus.values())
+        .filter(it -> it.ended() == ended)
+        .map(it -> "'" + it.text() + "'")
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Counts the rows that the caller may read. */
+  long count(IncidentPosition period) {
+    long calls =
+        searcher.readsThreads()
+            ? query(
+                    "select count(*) from (select 1 %s limit %d) c".formatted(CALLS, MAX_COUNT),
+                    row -> row.getLong(1),
+                    Stream.of(searcher.tenant(), period.from(), period.to()))
+                .getFirst()
+            : 0;
+    String byNamespace =
+        "select namespace, count(*) from (select namespace from active limit %d) v group by 1";
+    return calls
+        + query(
+                RUNS + byNamespace.formatted(MAX_COUNT),
+                row -> searcher.readsRunsIn(row.getString(1)) ? row.getLong(2) : 0,
+                runParameters(period))
+            .stream()
+            .mapToLong(Long::longValue)
+            .sum();
+  }
+
+  List<CallRow> nextCalls(IncidentPosition after) {
+    Instant from = after.from();
+    return query(
+        NEXT_CALLS,
+        row ->
+            new CallRow(
+                Sql.optionalInstant(row, "started_at").orElseThrow(),
+                row.getString(2),
+                row.getBoolean(4)
+                    ? Optional.of(row.getString(3).replace("-", ""))
+                    : Optional.empty()),
+        Stream.of(from, searcher.tenant(), from, after.to(), after.at(), after.at(), after.id()));
+  }
+
+  List<RunRow> nextRuns(IncidentPosition after) {
+    return query(
+        NEXT_RUNS,
+        row ->
+            new RunRow(
+                Sql.optionalInstant(row, "started_at").orElseThrow(),
+                row.getString(2),
+                row.getString(3),
+                row.getString(4),
+                row.getString(5),
+                row.getBoolean(6)),
+        Stream.concat(runParameters(after), Stream.of(after.at(), after.id())));
+  }
+
+  private Stream<?> runParameters(IncidentPosition position) {
+    String tenant = searcher.tenant();
+    Instant from = position.from();
+    boolean includesEarlier = position.at().isBefore(from);
+    return Stream.of(tenant, from, includesEarlier, from, tenant, from, position.to());
+  }
+
+  private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Stream<?> parameters) {
+    Object[] values =
+        parameters
+            .map(it -> it instanceof Instant time ? time.atOffset(ZoneOffset.UTC) : it)
+            .toArray();
+    return database.callOrRefuse(
+        connection -> {
+          Sql.forceCustomPlans(connection);
+          Sql.update(connection, SET_TIMEOUT);
+          return Sql.query(connection, sql, mapper, values);
+        });
+  }
+}
