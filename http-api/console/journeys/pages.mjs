@@ -33,7 +33,7 @@ export const pageJourneys = {
       ...await crewPages(env),
       ...await conversationPages(env),
       ...await formPages(env),
-      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
+      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'incidents', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
     }
     const page = await open('/')
     const faults = []

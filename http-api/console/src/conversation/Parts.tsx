@@ -2,11 +2,15 @@ import { useQuery } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'react-aria-components'
 import { read } from '../api/gateway'
+import { FindReaders } from '../incidents/FindReaders'
+import { ExactArguments } from '../ui/ExactText'
 import { Down } from '../ui/icons'
+import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Value } from '../ui/Value'
 import { brief } from '../workflow/sample'
 import css from './ConversationView.module.css'
+import { LocalCallDetails, LocalCallSummary } from './LocalCallDetails'
 import { Markdown, MessageImage, PlainText } from './Markdown'
 import type { Outcome, Part, ToolCall } from './model'
 import { count } from './usage'
@@ -83,22 +87,27 @@ export function Disclosure({ summary, children }: { summary: ReactNode; children
 function ToolCallView({ call }: { call: ToolCall }) {
   const { state, label, explanation } = OUTCOMES[call.outcome]
   const given = call.editedArguments ?? call.arguments
+  const Arguments = call.local ? ExactArguments : Value
   const summary = (
     <span className={css.call}>
       <code>{call.name}</code>
-      <span className={css.arguments}>{given !== undefined && brief(given, 120)}</span>
+      {call.local && <span>local</span>}
+      <span className={css.arguments}>{given !== undefined && withVisibleCodes(brief(given, 120))}</span>
       <StatusBadge state={state} word={label} small />
     </span>
   )
   return (
     <div className={css.tool} data-outcome={call.outcome}>
       <Disclosure summary={summary}>
-        {call.arguments !== undefined && <><p className="quiet">Arguments</p><div><Value value={call.arguments} /></div></>}
-        {call.editedArguments !== undefined && <><p className="quiet">Changed by an approver to</p><div><Value value={call.editedArguments} /></div></>}
+        {call.arguments !== undefined && <><p className="quiet">Arguments</p><div><Arguments value={call.arguments} /></div></>}
+        {call.editedArguments !== undefined && <><p className="quiet">Changed by an approver to</p><div><Arguments value={call.editedArguments} /></div></>}
         {call.result && <><p className="quiet">Result</p><Parts parts={call.result} formatted={false} /></>}
+        {call.result && <FindReaders content={call.result.map((part) => (part.type === 'data' ? part.value : part.type === 'text' && part.text))} />}
+        {call.local && <LocalCallDetails local={call.local} />}
         {explanation && <p className="quiet">{explanation}</p>}
         {call.approval && call.outcome !== 'approval' && <Link href={`/approvals/${encodeURIComponent(call.approval)}`}>View the approval</Link>}
       </Disclosure>
+      {call.local && <LocalCallSummary local={call.local} />}
       {call.outcome === 'approval' && <p className={css.review}><Link href={`/approvals/${encodeURIComponent(call.approval!)}`}>Review this call</Link></p>}
     </div>
   )

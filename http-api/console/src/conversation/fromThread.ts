@@ -1,6 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import { describeFailure } from '../calls/status'
 import { slotKey, type JournalCall } from './journal'
+import { addLocalResults, applyLocalCalls } from './localCalls'
 import { readMessage, readResponse, readSystemPrompt, type Message, type ToolResult } from './messages'
 import { mergeByTime, toolCalls, toPart, type Entry, type Part, type ToolCall } from './model'
 
@@ -21,17 +22,20 @@ const MISSING_CONTENT = {
 export function fromThread(calls: TranscriptCall[]): Entry[] {
   const earlier = new Map<string, Earlier>()
   const responses = new Map<string, Part[]>()
-  return calls.flatMap((call, i) => {
+  const all = calls.flatMap((call, i) => {
     const before = earlier.get(call.continues ?? '')
     const { entries, open } = readRequest(call, before, responses)
     const response = call.response ? readResponse(call.response) : []
+    const unshown = applyLocalCalls(response, call.localCalls ?? [])
     const shared = call.sharedMessages ?? 0
     earlier.set(call.id, { messageCount: shared + (call.addedMessages ?? 0), open, response })
     if (call.response) responses.set(signature(response), response)
     const notice = i === 0 ? undefined : describeBranch(call, calls[i - 1]!, before)
     const note: Entry[] = notice ? [{ id: `${call.id}/branch`, role: 'notice', speaker: '', at: call.startedAt, parts: [{ type: 'note', text: notice }] }] : []
-    return [...note, ...entries, answer(call, response)]
+    return [...note, ...entries, answer(call, [...response, ...unshown])]
   })
+  all.forEach(({ parts }) => addLocalResults(parts))
+  return all
 }
 
 /**
@@ -81,14 +85,26 @@ function readRequest(call: TranscriptCall, before: Earlier | undefined, response
       // A client sends the previous response back, and that response has been shown already.
       const sent = signature(message.parts)
       const original = i > 0 || !call.continues ? undefined : before && signature(before.response) === sent ? before.response : responses.get(sent)
-      open = toolCalls(original ?? message.parts).map((each, index) => ({ id: message.callIds[index], call: each }))
-      if (!original) add('assistant', 'Assistant, as sent by the client', message.parts)
+      const delivered = i === 0 && !original ? findDelivered(before, message) : undefined
+      open = delivered ?? toolCalls(original ?? message.parts).map((each, index) => ({ id: message.callIds[index], call: each }))
+      if (!original && !delivered) add('assistant', 'Assistant, as sent by the client', message.parts)
       continue
     }
     add('user', 'Client', message.results.flatMap((result) => report(result, open)))
     add(message.role, message.role === 'user' ? 'User' : 'System message', message.parts)
   }
   return { entries, open }
+}
+
+/**
+ * If the gateway removed or edited local calls of a response, the client sends the changed one back.
+ * Returns the calls that the client received, provided that the message has no others.
+ */
+function findDelivered(before: Earlier | undefined, message: Message): OpenCall[] | undefined {
+  const calls = toolCalls(before?.response ?? [])
+  if (!calls.some(({ local }) => local?.outcome === 'notExecuted' || local?.decision === 'denied' || local?.editedArguments !== undefined)) return undefined
+  const delivered = calls.map((call) => ({ id: call.local?.id, call })).filter(({ id }) => id && message.callIds.includes(id))
+  return delivered.length === message.callIds.length ? delivered : undefined
 }
 
 /** The Responses API sends one answer as several items. */

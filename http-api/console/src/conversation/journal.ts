@@ -36,7 +36,8 @@ export function journalCalls(events: HistoryEvent[]): JournalCall[] {
   for (const { type, time, data } of events) {
     const id = Number(data.id)
     if (type === 'model.returned') responses.set(id, ((data.outcome as Settlement).result ?? {}) as ModelResult)
-    if (type === 'tool.requested' || type === 'tool.refused') calls.set(id, requested(id, time, data, type === 'tool.refused'))
+    // The thread has the local calls, each with its decision.
+    if ((type === 'tool.requested' || type === 'tool.refused') && !data.local) calls.set(id, requested(id, time, data, type === 'tool.refused'))
     if (ENDS.includes(type)) calls.forEach(abandon)
     const found = calls.get(id)
     if (!found) continue

@@ -1,4 +1,5 @@
 import { parseExactJson } from '../api/exactJson'
+import type { Schemas } from '../api/gateway'
 
 /**
  * What is known about a tool call. Only the journal can establish `succeeded`.
@@ -18,6 +19,8 @@ export interface ToolCall {
   editedArguments?: unknown
   /** The ID of the approval, if one was requested. */
   approval?: string
+  /** What the gateway recorded, if the client executes the call itself. */
+  local?: Schemas['LocalCall']
 }
 
 export type Part =

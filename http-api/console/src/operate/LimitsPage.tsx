@@ -11,6 +11,7 @@ import { moment } from '../ui/time'
 import { BudgetBalance } from '../usage/BudgetBalance'
 import { BudgetForm } from './BudgetForm'
 import { describeLimits, describeScope } from './budgets'
+import { useLocalToolNames } from './localTools'
 import { usePages } from './usePages'
 import { useScopeChoices } from './useScopeChoices'
 
@@ -40,12 +41,13 @@ export default function LimitsPage() {
 }
 
 function Freeze() {
-  const choices = [{ value: 'everything' }, ...useScopeChoices()]
+  const localTools = useLocalToolNames().map((tool) => ({ value: `tool:${tool}`, label: `local tool ${tool}` }))
+  const choices = [{ value: 'everything' }, ...useScopeChoices(), ...localTools]
   return (
     <FormDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop
       fields={[{ name: 'scope', needed: true, value: 'everything', choices, allowCustom: true }, { name: 'reason', needed: true }]}
       send={({ scope, reason }) => unwrap(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}>
-      <p>New calls in this scope stop within two seconds. Runs wait until you unfreeze the scope, and direct model calls fail.</p>
+      <p>New calls in this scope stop within two seconds. Runs wait until you unfreeze the scope, and direct model calls fail. Calls of a frozen local tool are denied. Enter tool:NAME for one that is not listed.</p>
     </FormDialog>
   )
 }

@@ -4,6 +4,7 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
+import { DialogButton } from '../ui/DialogForm'
 import { FormDialog, json, splitList, type FormValues } from '../ui/Form'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
@@ -12,6 +13,7 @@ import { Value } from '../ui/Value'
 import { formatApprovers } from '../workflow/names'
 import { PolicyCard } from './PolicyCard'
 import { EFFECTS, savePolicy, ruleOf, useRuleFields } from './rules'
+import { StarterPolicyForm } from './StarterPolicy'
 import { usePages } from './usePages'
 
 export default function PoliciesPage() {
@@ -24,8 +26,8 @@ export default function PoliciesPage() {
   }
   return (
     <Page title="Policies" lead="Policies allow a call, deny it or require approval. When several rules match, the strictest one applies."
-      actions={<FormDialog button="New policy …" title="New policy" act="Save" look="main" fields={[{ name: 'name', needed: true }, { name: 'description' }, ...ruleFields()]} send={create} done={setSaved}>
-        <p className="quiet">The policy starts in shadow mode with this rule. Shadow mode records decisions without enforcing them.</p></FormDialog>}>
+      actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><FormDialog button="New policy …" title="New policy" act="Save" look="main" fields={[{ name: 'name', needed: true }, { name: 'description' }, ...ruleFields()]} send={create} done={setSaved}>
+        <p className="quiet">The policy starts in shadow mode with this rule. Shadow mode records decisions without enforcing them.</p></FormDialog></>}>
       <SaveWarnings saved={saved} />
       <Simulate />
       {ready && rows.length === 0 && <Card title="No policies yet"><p>Tool settings and roles decide every call. Select “New policy” to add rules.</p></Card>}
@@ -41,8 +43,9 @@ function Simulate() {
   const [roles, setRoles] = useState('')
   const [agent, setAgent] = useState('')
   const [tool, setTool] = useState('')
+  const [kind, setKind] = useState<'tool' | 'localTool'>('tool')
   const [given, give] = useState('{}')
-  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, roles: splitList(roles), tool, ...(agent && { agent }), arguments: json(given) as Record<string, never> } })) })
+  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, roles: splitList(roles), [kind]: tool, ...(agent && { agent }), arguments: json(given) as Record<string, never> } })) })
   const said = ask.data
   return (
     <Card title="Policy simulator" lead="See the decision for a call without executing it. Enter the roles of the caller’s API key or SSO login, because they are not looked up.">
@@ -50,7 +53,11 @@ function Simulate() {
         <Toolbar>
           <TextField value={who} onChange={setWho} isRequired><Label>Principal</Label><Input placeholder="user:carol" /></TextField>
           <TextField value={roles} onChange={setRoles}><Label>Roles (optional)</Label><Input placeholder="billing, support" /></TextField>
-          <TextField value={tool} onChange={setTool} isRequired><Label>Tool name</Label><Input placeholder="shop.refund" /></TextField>
+          <div>
+            <label htmlFor="executor">Executed by</label>
+            <select id="executor" value={kind} onChange={({ target }) => setKind(target.value as typeof kind)}><option value="tool">The gateway</option><option value="localTool">The client (local)</option></select>
+          </div>
+          <TextField value={tool} onChange={setTool} isRequired><Label>Tool name</Label><Input placeholder={kind === 'tool' ? 'shop.refund' : 'Bash'} /></TextField>
           <TextField value={agent} onChange={setAgent}><Label>Agent (optional)</Label><Input /></TextField>
           <TextField value={given} onChange={give}><Label>Arguments (JSON)</Label><Input spellCheck={false} /></TextField>
           <Button type="submit" look="main" isDisabled={ask.isPending}>Simulate</Button>

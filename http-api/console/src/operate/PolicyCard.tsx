@@ -27,8 +27,8 @@ export function PolicyCard({ policy }: { policy: Policy }) {
       <FormDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" fields={[]} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
     </>}>
       <SaveWarnings saved={saved} />
-      <Table label={`Rules of ${name}`} rows={rules} of={({ id, tools }) => id ?? tools.join()} empty="This policy has no rules." columns={[
-        { name: 'Tools', show: ({ tools }) => joinWords(tools) },
+      <Table label={`Rules of ${name}`} rows={rules} of={(rule) => rule.id ?? rules.indexOf(rule)} empty="This policy has no rules." columns={[
+        { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{joinWords(tools)}{localTools.length > 0 && <p>Local: {joinWords(localTools)}</p>}</div> },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },

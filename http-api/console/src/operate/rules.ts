@@ -1,6 +1,7 @@
 import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
 import { useApproverChoices, useNameChoices } from '../forms/useChoices'
 import { splitList, type Field, type FormValues } from '../ui/Form'
+import { useLocalToolNames } from './localTools'
 
 export type Policy = Schemas['Policy']
 type Rule = Policy['rules'][number]
@@ -12,12 +13,14 @@ export const savePolicy = ({ name, description, mode, rules }: Policy) => unwrap
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. */
 export function useRuleFields(): (rule?: Rule) => Field[] {
   const tools = useNameChoices('/v1/tools')
+  const localTools = useLocalToolNames()
   const approvers = useApproverChoices()
   const effects = Object.entries(EFFECTS).map(([value, { word }]) => ({ value, label: word }))
   const picker = { multiple: true, allowCustom: true }
   return (rule) => [
-    { name: 'tools', needed: true, ...picker, choices: tools, value: rule?.tools.join('\n'), hint: 'A pattern such as jira.* includes all matching tools.' },
-    { name: 'when', value: rule?.when, hint: 'For example, arguments.amount > 100. Leave empty to match every call.' },
+    { name: 'tools', ...picker, choices: tools, value: rule?.tools?.join('\n'), hint: 'A pattern such as jira.* includes all matching gateway tools.' },
+    { name: 'localTools', label: 'Local tools', ...picker, choices: localTools, value: rule?.localTools?.join('\n'), hint: 'Tools that a client executes itself. A rule needs tools, local tools or both.' },
+    { name: 'when', value: rule?.when, lines: rule?.when?.includes('\n') || (rule?.when?.length ?? 0) > 60 ? 6 : undefined, hint: 'For example, arguments.amount > 100. Leave empty to match every call.' },
     { name: 'effect', needed: true, choices: effects, value: rule?.effect ?? 'ask' },
     { name: 'approvers', ...picker, choices: approvers, value: rule?.approvers?.join('\n'), hint: 'They decide the calls that require approval.' },
     { name: 'reason', value: rule?.reason },
@@ -25,5 +28,5 @@ export function useRuleFields(): (rule?: Rule) => Field[] {
 }
 
 /** An edited rule keeps its ID, because run histories and the audit log refer to it. */
-export const ruleOf = ({ tools, when, effect, approvers, reason }: FormValues, id = `${effect}-${randomId().slice(0, 4)}`): Rule =>
-  ({ id, tools: splitList(tools!), effect: effect as Rule['effect'], when: when?.trim() || undefined, approvers: effect === 'ask' ? splitList(approvers!) : undefined, reason: reason?.trim() || undefined })
+export const ruleOf = ({ tools, localTools, when, effect, approvers, reason }: FormValues, id = `${effect}-${randomId().slice(0, 4)}`): Rule =>
+  ({ id, tools: splitList(tools!), localTools: localTools ? splitList(localTools) : undefined, effect: effect as Rule['effect'], when: when?.trim() || undefined, approvers: effect === 'ask' ? splitList(approvers!) : undefined, reason: reason?.trim() || undefined })

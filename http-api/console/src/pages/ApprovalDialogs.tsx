@@ -32,8 +32,8 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   const [days, setDays] = useState('7')
   const [reason, setReason] = useState('')
   const grant = useMutation({
-    mutationFn: () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool}-${randomId().slice(0, 6)}` } }, body: {
-      tool: approval.tool!, until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
+    mutationFn: () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
+      ...(approval.local ? { localTool: approval.tool! } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
       agent: agentOf(approval),
       arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
     } })),

@@ -4,6 +4,7 @@ import { useRef, useState } from 'react'
 import { Input, Label, TextArea, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
 import { definition, diagnosis, myApprovals } from '../api/reads'
+import { SteeringPassages } from '../incidents/SteeringPassages'
 import { describeLoss } from '../run/loss'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button, ButtonLink } from '../ui/Button'
@@ -15,9 +16,10 @@ import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
+import { LocalCallArguments } from './LocalCallArguments'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
 const LIST_REFRESH_DELAY_MS = 1_500
@@ -121,7 +123,7 @@ function ApprovalDetails({ id }: { id: string }) {
   const model = heldModelContent(approval) !== undefined
   const details = otherDetails(approval)
   const steps = next(workflow, approval.task)
-  const after = steps.length > 0 ? steps : ['The run continues']
+  const after = approval.local ? ['The client executes it'] : steps.length > 0 ? steps : ['The run continues']
   return (
     <article className={css.question}>
       <header>
@@ -142,12 +144,12 @@ function ApprovalDetails({ id }: { id: string }) {
               <div key={key}>
                 <TextField value={draft[key] ?? formatArgument(value)} onChange={(text) => write({ ...draft, [key]: text })} isInvalid={faulty.includes(key)}>
                   <Label>{heading(key)}</Label>
-                  {formatArgument(value).length > 60 || typeof value === 'object' ? <TextArea rows={4} /> : <Input />}
+                  {formatArgument(value).length > 60 || formatArgument(value).includes('\n') || typeof value === 'object' ? <TextArea rows={4} /> : <Input />}
                 </TextField>
               </div>
             ))}
           </div>
-        ) : (
+        ) : approval.local ? <LocalCallArguments approval={seen} /> : (
           <dl className={css.values}>
             {Object.entries(given).map(([key, value]) => (
               <div key={key} data-doubt={untrustedReason(seen, key) !== '' || undefined}>
@@ -168,6 +170,7 @@ function ApprovalDetails({ id }: { id: string }) {
           <Button onPress={() => { look(approval); write(null); decide.reset() }}>Review new arguments</Button>
         </section>
       )}
+      <SteeringPassages findings={steeredFindings(seen)} />
       {details && <section aria-label="Details"><Fields value={details} /></section>}
 
       {reasons(approval).length > 0 && <section>
@@ -182,7 +185,7 @@ function ApprovalDetails({ id }: { id: string }) {
             {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, `${agentOf(approval) || approval.local ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
               <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />

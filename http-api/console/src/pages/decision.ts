@@ -1,5 +1,6 @@
 import { ExactInteger, parseExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
+import type { SteeredFinding } from '../incidents/SteeringPassages'
 import type { Definition } from '../ui/runs'
 import { heading, formatApprovers } from '../workflow/names'
 import { brief } from '../workflow/sample'
@@ -28,6 +29,7 @@ export function heldModelContent({ details }: Approval): 'request' | 'reply' | u
 /** Describes the immediate effect of approving and of rejecting a call. */
 export function callEffects(approval: Approval): { approve: string; reject: string } {
   const held = heldModelContent(approval)
+  if (approval.local) return { approve: `The client receives the call to ${approval.tool}`, reject: 'The client does not receive the call' }
   if (held === 'reply') return { approve: 'The model’s reply is released', reject: 'The model’s reply is withheld' }
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
@@ -37,7 +39,7 @@ export function otherDetails(approval: Approval): object | null {
   const { details, tool } = approval
   if (typeof details !== 'object' || details === null) return null
   const held = heldModelContent(approval)
-  const omitted = tool ? ['reasons', 'description', 'agent', ...(held ? ['held'] : [])] : []
+  const omitted = tool ? ['reasons', 'description', 'agent', ...(approval.local ? ['local', 'callId', 'workingDirectory'] : []), ...(held ? ['held'] : [])] : []
   const rest: [string, unknown][] = Object.entries(details).filter(([key]) => !omitted.includes(key))
   if (tool && held === 'reply') rest.push(['reply', (details as { held: { result: unknown } }).held.result])
   return rest.length > 0 ? Object.fromEntries(rest) : null
@@ -49,10 +51,13 @@ export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filte
 /** Summarizes the first scalar arguments, which distinguish two calls of the same tool. */
 export const summarizeArguments = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `).join('')
 
+/** Returns the findings about the arguments that untrusted content has steered. */
+export const steeredFindings = ({ details }: Approval): SteeredFinding[] =>
+  ((details as { reasons?: { detail?: { steered?: SteeredFinding[] } }[] } | null)?.reasons ?? []).flatMap(({ detail }) => detail?.steered ?? [])
+
 /** Explains why an argument is untrusted, if content that the agent read has influenced it. */
-export function untrustedReason({ details }: Approval, argument: string): string {
-  const told = (details as { reasons?: { detail?: { steered?: { argument: string; sources: string[]; why: string }[] } }[] } | null)?.reasons ?? []
-  const about = told.flatMap(({ detail }) => detail?.steered ?? []).filter((it) => it.argument.split('/')[1]?.replaceAll('~1', '/').replaceAll('~0', '~') === argument)
+export function untrustedReason(approval: Approval, argument: string): string {
+  const about = steeredFindings(approval).filter((it) => it.argument.split('/')[1]?.replaceAll('~1', '/').replaceAll('~0', '~') === argument)
   return [...new Set(about.map(({ why, sources }) => `${why.charAt(0).toUpperCase()}${why.slice(1)} (${sources.join(', ')}).`))].join(' ')
 }
 
@@ -60,7 +65,7 @@ export function untrustedReason({ details }: Approval, argument: string): string
 export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
   const agent = agentOf(approval)
-  const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${formatRequester(requestedBy)} wants to call ${tool}.` : `${formatRequester(requestedBy)} started the run that requests this approval.`
+  const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${formatRequester(requestedBy)} wants to call ${approval.local ? 'its local tool ' : ''}${tool}.` : `${formatRequester(requestedBy)} started the run that requests this approval.`
   const who = `${formatApprovers(approvers)} can decide`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
@@ -80,7 +85,9 @@ export function describeOutcome(approval: Approval, run: Schemas['RunStatus'] | 
 }
 
 /** Lists the reasons why approval is required, as sentences. */
-export function reasons({ terms, risk, tool, details }: Approval): string[] {
+export function reasons({ terms, risk: declared, tool, details, local }: Approval): string[] {
+  // The gateway does not know what a local tool does.
+  const risk = local ? undefined : declared
   const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => why.replace(/(^|; )\//g, '$1')).map((why) => `${why.charAt(0).toUpperCase()}${why.slice(1)}.`) : []
   const rules = (terms?.rules ?? []).map((rule) => (rule === 'workflow-definition' ? 'The workflow has an approval step here.' : rule))
   if (told.length > 0) return [...told, ...(risk === 'destructive' ? [`A call to ${tool} cannot be undone.`] : [])]

@@ -71,6 +71,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
   const say = (what: string, by = 'Signalbox') => ({ who: by, what })
   const error = data.error as Fault | undefined
   const outcome = data.outcome as { outcome?: string; detail?: string; status?: number } | undefined
+  if (data.local && type.startsWith('tool.')) return describeLocalCall(type, data)
   switch (type) {
     case 'workflow.started': return say('started the run', who(text('startedBy')))
     case 'workflow.suspended': return say(`paused the run${because(text('reason'))}`, who(text('by')))
@@ -123,6 +124,17 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     }
     default: return null
   }
+}
+
+/** Describes an event about a tool call that the client executes itself. */
+function describeLocalCall(type: string, data: Record<string, unknown>): { who: string; what: string } | null {
+  const call = `the local call to ${String(data.tool || 'a tool')}`
+  const rule = /^(policy|freeze|taint)/.test(String(data.rule)) ? ` (${String(data.rule)})` : ''
+  const notes = ((data.notes ?? []) as string[]).map((note) => `. Recorded only: ${note}`).join('')
+  if (type === 'tool.reported') return { who: 'The client', what: `reported ${data.isError ? 'an error' : 'the result'} of ${call}` }
+  if (type === 'tool.refused') return { who: 'Signalbox', what: `denied ${call}${rule}. ${sentence(String(data.why))}` }
+  if (type === 'tool.requested') return { who: 'Signalbox', what: `held ${call}${rule}` }
+  return { who: 'Signalbox', what: data.verdict === 'allowed' ? `allowed ${call}${rule}${notes}` : `checked ${call}${notes}` }
 }
 
 const because = (reason: string) => (reason ? `: “${reason}”` : '')

@@ -16,6 +16,7 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { CallLine } from '../usage/CallLine'
 import { joinWords } from '../workflow/names'
 import { ApprovalRuleForm } from './ApprovalRuleForm'
+import { OutsideAgents } from './OutsideAgents'
 import { addedTools, findProgress, STEPS, type Step } from './progress'
 import css from './Setup.module.css'
 import { skip, useInventory } from './useInventory'
@@ -86,6 +87,7 @@ export default function SetupPage() {
           <SaveWarnings saved={policy} />
         </SetupStep>
       </ol>
+      <OutsideAgents policies={inventory.policies} />
     </Page>
   )
 }

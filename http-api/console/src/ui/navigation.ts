@@ -41,6 +41,7 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/policies', label: 'Policies', icon: icons.Policies, needs: 'admin:policy:read' },
     { to: '/guardrails', label: 'Guardrails', icon: icons.Guardrail, needs: 'guardrail:read' },
     { to: '/audit', label: 'Audit log', icon: icons.Seal, needs: 'admin:audit:read' },
+    { to: '/incidents', label: 'Incidents', icon: icons.Warning, needs: 'incident:search' },
   ],
   Operate: [
     { to: '/setup', label: 'Set-up', icon: icons.Setup, needs: 'admin:key:write' },
