@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { read, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { useApproverChoices } from '../forms/useChoices'
 import { DialogForm } from '../ui/DialogForm'
@@ -14,8 +14,8 @@ const MODES = [{ value: 'enforce', label: 'Enforce it now' }, { value: 'shadow',
 
 /** Saves a copy of the gateway's policy template for coding agents, with the chosen approvers. */
 export function StarterPolicyForm({ done }: { done: (saved: unknown) => void }) {
-  const { data, error } = useQuery(read('/v1/policy-templates'))
-  const template = data?.items.find(({ name }) => name === STARTER_POLICY)
+  const { data, error } = useQuery({ queryKey: ['/v1/policy-templates'], queryFn: ({ signal }) => fetchAll<Schemas['Policy']>('/v1/policy-templates', {}, signal) })
+  const template = data?.find(({ name }) => name === STARTER_POLICY)
   const [approvers, setApprovers] = useState(['role:admin'])
   const [mode, setMode] = useState('enforce')
   const choices = useApproverChoices()

@@ -25,7 +25,7 @@ export function permissionFor(tool: Tool): string {
 }
 
 const isRuleFor = (tool: Tool) => (rule: Policy['rules'][number]) =>
-  rule.effect === 'ask' && !rule.when && rule.tools.length === 1 && rule.tools[0] === tool.name
+  rule.effect === 'ask' && !rule.when && rule.tools?.length === 1 && rule.tools[0] === tool.name
 
 /** Returns the approvers that every call of the tool waits for. */
 export function approversOf(tool: Tool, policies: Policy[]): string[] {
