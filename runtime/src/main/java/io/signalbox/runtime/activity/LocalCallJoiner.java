@@ -96,7 +96,7 @@ final class LocalCallJoiner {
 
   private static boolean answers(ReportedResult result, JsonNode call) {
     String id = call.path("id").asText();
-    return id.isEmpty() || result.id().isEmpty()
+    return (id.isEmpty() || result.id().isEmpty())
         ? result.name().equals(call.path("name").asText())
         : result.id().equals(id);
   }

@@ -92,10 +92,11 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
                 .getFirst()
             : 0;
     String byNamespace =
-        "select namespace, count(*) from (select namespace from active limit %d) v group by 1";
+        "select namespace, count(*) from (select namespace from active limit %d) v group by 1"
+            .formatted(MAX_COUNT);
     return calls
         + query(
-                RUNS + byNamespace.formatted(MAX_COUNT),
+                RUNS + byNamespace,
                 row -> searcher.readsRunsIn(row.getString(1)) ? row.getLong(2) : 0,
                 runParameters(period))
             .stream()
