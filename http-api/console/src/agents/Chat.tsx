@@ -4,15 +4,14 @@ import { useEffect, useRef, useState, type FormEvent } from 'react'
 import { Input, TextField } from 'react-aria-components'
 import { randomId, gateway, unwrap, read, ApiError } from '../api/gateway'
 import { ConversationView } from '../conversation/ConversationView'
-import { fromSession, isTruncated, restoreContent, runOfOpenCalls } from '../conversation/fromSession'
-import { journalCalls } from '../conversation/journal'
+import { fromSession, isTruncated, restoreContent } from '../conversation/fromSession'
 import { toolCalls, toPart, type Entry } from '../conversation/model'
-import { useHistory } from '../run/useHistory'
 import { Button } from '../ui/Button'
 import { Send } from '../ui/icons'
 import { StatusBadge } from '../ui/StatusBadge'
 import { heading } from '../workflow/names'
 import css from './Chat.module.css'
+import { useJournals } from './useJournals'
 import { usePendingApprovals } from './usePendingApprovals'
 
 const MAX_EXPORT_PAGES = 200
@@ -38,8 +37,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   })
   const exported = useMutation({ mutationFn: () => exportSession(agent, name) })
   const turns = restoreContent(data?.transcript ?? [], exported.data ?? [])
-  const history = useHistory(runOfOpenCalls(turns) ?? '', true)
-  const entries = fromSession(heading(agent), turns, journalCalls(history.events))
+  const entries = fromSession(heading(agent), turns, useJournals(turns))
   const lastMessage = turns.findLast(({ role }) => role === 'user')?.at
   const unsent: Entry[] = say.isPending && say.variables.after === lastMessage ? [{ id: 'unsent', role: 'user', speaker: 'You', parts: [toPart(say.variables.content)] }] : []
   const shownApprovals = entries.flatMap(({ parts }) => toolCalls(parts).map(({ approval }) => approval))

@@ -48,7 +48,7 @@ function TimeField({ label, value, onChange }: { label: string; value?: string; 
     if (field && field !== document.activeElement) field.value = toLocalTime(value)
   }
   return (
-    <div>
+    <div className={css.time}>
       <label htmlFor={label}>{label}</label>
       <input id={label} type="datetime-local" max="9999-12-31T23:59" ref={show} onChange={({ target }) => onChange(fromLocalTime(target.value))} />
     </div>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fromSession, restoreContent, runOfOpenCalls, type Turn } from './fromSession'
+import { fromSession, restoreContent, runOfOpenCalls, runsOfUnapprovedCalls, type Turn } from './fromSession'
 import type { JournalCall } from './journal'
 import { toolCalls } from './model'
 
@@ -7,8 +7,8 @@ const AT = '2026-03-01T12:00:00Z'
 const turn = (role: string, key: string, more: object = {}): Turn =>
   ({ at: AT, role, content: '{}', tool: 'refund', metadata: { key, run: 'r', callId: 'm0001t001', ...more } }) as Turn
 const FIRST = [turn('agent', 'r-2'), turn('tool', 'r-2'), turn('agent', 'r-9')]
-const outcomes = (later: Turn[], journal?: JournalCall[]) =>
-  fromSession('Support', [...FIRST, ...later], journal).flatMap(({ parts }) => toolCalls(parts)).map(({ outcome }) => outcome)
+const outcomes = (later: Turn[], journal: JournalCall[] = []) =>
+  fromSession('Support', [...FIRST, ...later], { r: journal }).flatMap(({ parts }) => toolCalls(parts)).map(({ outcome }) => outcome)
 
 it('does not show the result of an earlier message for a call that waits', () => {
   expect(outcomes([])).toEqual(['succeeded', 'running'])
@@ -36,6 +36,14 @@ it('takes the state of an open call from the same message in the journal', () =>
   const recorded = (parent: number, outcome: string) => ({ parent, callId: 'm0001t001', call: { outcome } }) as JournalCall
   expect(outcomes([], [recorded(2, 'succeeded')])).toEqual(['succeeded', 'running'])
   expect(outcomes([], [recorded(2, 'succeeded'), recorded(9, 'approval')])).toEqual(['succeeded', 'approval'])
+})
+
+it('tells an expired approval from a rejected one by the journal', () => {
+  const denied = [turn('tool', 'r-9', { outcome: 'failed', code: 'approval_denied' })]
+  const expired = (parent: number) => [{ parent, callId: 'm0001t001', call: { outcome: 'expired' } }] as JournalCall[]
+  expect([runsOfUnapprovedCalls(FIRST), runsOfUnapprovedCalls([...FIRST, ...denied])]).toEqual([[], ['r']])
+  expect(outcomes(denied, expired(9))).toEqual(['succeeded', 'expired'])
+  expect(outcomes(denied, expired(2))).toEqual(['succeeded', 'rejected'])
 })
 
 it('shows the text and the calls of one response together, and its usage once', () => {

@@ -14,8 +14,11 @@ interface Metadata {
 
 const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 
-/** Converts the transcript of an agent's session. The journal tells what a call without a result is waiting for. */
-export function fromSession(agent: string, transcript: Turn[], journal: JournalCall[] = []): Entry[] {
+/** The tool calls in the history of each run, by the run's ID. */
+export type Journals = Record<string, JournalCall[]>
+
+/** Converts the transcript of an agent's session. The journals tell what an open call waits for, and whether an approval expired. */
+export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}): Entry[] {
   const turns = groupByMessage(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
@@ -49,6 +52,12 @@ function groupByMessage(turns: Turn[]): Turn[] {
 /** Returns the run whose history explains the calls that have no result yet. */
 export function runOfOpenCalls(turns: Turn[]): string | undefined {
   return metadata(turns.findLast((turn, i) => turn.role === 'agent' && turn.tool && !resultOf(turns, i))).run
+}
+
+/** Returns the run of each call that was not approved. A transcript has the same code for a rejection and an expiry. */
+export function runsOfUnapprovedCalls(turns: Turn[]): string[] {
+  const unapproved = turns.filter((turn, i) => turn.role === 'agent' && turn.tool && metadata(resultOf(turns, i)).code === 'approval_denied')
+  return unapproved.flatMap((turn) => metadata(turn).run ?? [])
 }
 
 export const isTruncated = (turn: Turn): boolean => metadata(turn).truncated === true
@@ -97,19 +106,18 @@ function resultOf(turns: Turn[], index: number): Turn | undefined {
   return later.find((turn) => (turn.role === 'tool' ? metadata(turn).callId === callId : metadata(turn).failed))
 }
 
-function toolCall(turns: Turn[], index: number, journal: JournalCall[]): ToolCall {
+function toolCall(turns: Turn[], index: number, journal: Journals): ToolCall {
   const turn = turns[index]!
   const call = { type: 'tool', name: turn.tool!, arguments: parseJson(turn.content) } as const
   const result = resultOf(turns, index)
-  if (!result) {
-    // A message's key ends with the number of its execution in the run.
-    const { key, run, callId } = metadata(turn)
-    const recorded = journal.findLast((each) => each.callId === callId && `${run}-${each.parent}` === key)
-    return { ...call, outcome: 'running', ...recorded?.call }
-  }
+  // A message's key ends with the number of its execution in the run.
+  const { key, run = '', callId } = metadata(turn)
+  const recorded = journal[run]?.findLast((each) => each.callId === callId && `${run}-${each.parent}` === key)?.call
+  if (!result) return { ...call, outcome: 'running', ...recorded }
   const { outcome, code, editedArguments } = metadata(result)
   const edited = { ...call, editedArguments: parseJson(editedArguments) }
   if (result.role !== 'tool') return { ...call, outcome: 'unknown' }
   if (outcome === undefined) return { ...edited, outcome: 'succeeded', result: [toPart(result.content)] }
-  return { ...edited, outcome: outcome === 'failed' ? outcomeOfFailure(code) : 'unknown', result: [{ type: 'error', text: result.content }] }
+  const failure = recorded?.outcome === 'expired' ? 'expired' : outcomeOfFailure(code)
+  return { ...edited, outcome: outcome === 'failed' ? failure : 'unknown', result: [{ type: 'error', text: result.content }] }
 }

@@ -10,6 +10,8 @@ import { secondsOf } from '../ui/quantities'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { modelChoices } from './modelCatalog'
 import css from './Models.module.css'
+import { RouteConditionFields } from './RouteConditionFields'
+import { toConditions } from './routeConditions'
 import { moveUp, positions, removeRow, toRows, type RouteRow } from './routeSteps'
 import { useModelCatalog } from './useModelCatalog'
 
@@ -22,7 +24,7 @@ function parseSeconds(label: string, text: string): string | undefined {
   return seconds === undefined ? undefined : `PT${amountText(seconds)}S`
 }
 
-/** Creates or edits a route. Conditions and other fields that the form does not show are kept. */
+/** Creates or edits a route. Fields that the form does not show are kept. */
 export function RouteForm({ route, done }: { route?: Route; done: (saved: unknown) => void }) {
   const [rows, setRows] = useState(() => toRows(route?.models ?? [{ model: '' }]))
   const [form, setForm] = useState({
@@ -38,7 +40,9 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
     const body: Route = {
       ...definitionOf(route),
       description: form.description,
-      models: rows.map(({ target, weight }, i) => ({ ...target, order: order[i], weight: parseAmount('Weight', weight, 'whole') })),
+      models: rows.map(({ target, weight, conditions }, i) => ({
+        ...target, order: order[i], weight: parseAmount('Weight', weight, 'whole'), when: toConditions(conditions),
+      })),
       retries: parseAmount('Retries', form.retries, 'whole'),
       firstToken: parseSeconds('First token within', form.firstToken),
       cache: parseSeconds('Cache replies for', form.cache),
@@ -71,10 +75,10 @@ function RouteRows({ rows, onChange }: { rows: RouteRow[]; onChange: (rows: Rout
   const choices = modelChoices(useModelCatalog())
   const order = positions(rows)
   const update = (i: number, change: Partial<RouteRow>) => onChange(rows.with(i, { ...rows[i]!, ...change }))
-  const add = () => onChange([...rows, { id: Math.max(...rows.map(({ id }) => id)) + 1, target: { model: '' }, shared: false, weight: '1' }])
+  const add = () => onChange([...rows, { ...toRows([{ model: '' }])[0]!, id: Math.max(...rows.map(({ id }) => id)) + 1 }])
   return (
     <div className={css.rows}>
-      {rows.map(({ id, target, shared, weight }, i) => (
+      {rows.map(({ id, target, shared, weight, conditions }, i) => (
         <div key={id} className={css.routeRow}>
           <Picker label={order[i] === 0 ? 'First choice' : `Fallback ${order[i]}`} options={choices} allowCustom value={target.model}
             onChange={(model) => update(i, { target: { ...target, model } })} />
@@ -86,6 +90,7 @@ function RouteRows({ rows, onChange }: { rows: RouteRow[]; onChange: (rows: Rout
               <TextInput label="Weight" kind="number" value={weight} onChange={(text) => update(i, { weight: text })} />
             )}
           </div>
+          <RouteConditionFields draft={conditions} onChange={(changed) => update(i, { conditions: changed })} />
         </div>
       ))}
       <div><Button onPress={add}>Add a fallback</Button></div>

@@ -9,6 +9,7 @@ import { SaveWarnings } from '../ui/Notice'
 import { countOf, plainDuration } from '../ui/quantities'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
+import { describeConditions } from './routeConditions'
 import { RouteForm } from './RouteForm'
 import { positions, toRows } from './routeSteps'
 
@@ -46,8 +47,7 @@ function Models({ route }: { route: Route }) {
     <ol>
       {rows.map(({ id, target, weight }, i) => {
         const isShared = order.filter((position) => position === order[i]).length > 1
-        const isConditional = Object.values(target.when ?? {}).some((value) => !Array.isArray(value) || value.length > 0)
-        const notes = [isShared && `weight ${weight}`, isConditional && 'with conditions'].filter(Boolean).join(', ')
+        const notes = [isShared && `weight ${weight}`, describeConditions(target.when)].filter(Boolean).join('; ')
         return <li key={id}>{order[i]! + 1}. {target.model} {notes && <span className="quiet">{notes}</span>}</li>
       })}
     </ol>

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { findUnpriced } from './modelCatalog'
 import { toPriceRows, toPrices } from './priceRows'
+import { describeConditions, toConditionDraft, toConditions } from './routeConditions'
 import { moveUp, positions, removeRow, toRows } from './routeSteps'
 
 test('models without a price are found behind routes and patterns', () => {
@@ -21,4 +22,12 @@ test('the rows of a route keep which models share their traffic', () => {
   expect([rows.map(({ target }) => target.model), positions(rows)]).toEqual([['a', 'c', 'd'], [0, 1, 1]])
   expect(moveUp(rows, 1).map(({ target }) => target.model)).toEqual(['c', 'a', 'd'])
   expect(positions(removeRow(rows, 1))).toEqual([0, 1])
+})
+
+test('the conditions of a route survive the form, and impossible ones are refused', () => {
+  const when = { minInputTokens: 0, tools: false, images: true, callers: ['service:*'] }
+  expect(toConditions(toConditionDraft(when))).toEqual(when)
+  expect(describeConditions(when)).toBe('only with at least 0 input tokens, without tools, with images, from service:*')
+  expect(toConditions(toConditionDraft({ callers: [] }))).toBeUndefined()
+  expect(() => toConditions(toConditionDraft({ minInputTokens: 9, maxInputTokens: 8 }))).toThrow('No request has')
 })

@@ -1,7 +1,7 @@
 import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
-import { wholeList } from '../api/lists'
+import { useList, wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { ClientSnippets } from '../keys/ClientSnippets'
 import { DeleteRole } from '../keys/DeleteRole'
@@ -9,6 +9,7 @@ import { KeyForm } from '../keys/KeyForm'
 import { NewKey, type IssuedKey } from '../keys/NewKey'
 import { RoleForm } from '../keys/RoleForm'
 import { TeamKeyForm } from '../keys/TeamKeyForm'
+import { useSpendColumns } from '../keys/useSpendColumns'
 import { name } from '../pages/decision'
 import { Button } from '../ui/Button'
 import { DialogButton, MoreFields } from '../ui/DialogForm'
@@ -17,7 +18,7 @@ import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
-import { describeKeyAccess, describeMemberDefaultLoss, formatPermission } from './keyAccess'
+import { describeKeyAccess, describeMemberDefaultLoss, describeModels, formatPermission } from './keyAccess'
 import { usePages } from './usePages'
 
 type Key = Schemas['Key']
@@ -47,15 +48,25 @@ export default function AccessPage() {
 
 function Keys({ keys, onRotated }: { keys: Key[]; onRotated: (key: IssuedKey) => void }) {
   const [shown, show] = useState(KEYS_PER_PAGE)
+  const roles = useList('/v1/roles', 'admin:role:read')
+  const spendColumns = useSpendColumns(keys)
   const rows = keys.toSorted((a, b) => a.principal.localeCompare(b.principal)).slice(0, shown)
   return (
     <Card title="API keys">
       <Table label="API keys" rows={rows} of={({ id }) => id} more={keys.length > shown ? () => show(shown + KEYS_PER_PAGE) : undefined}
         empty="No API keys yet. Select “New key for a team” to give an application access to models." columns={[
-          { name: 'Principal', show: ({ principal, id }) => <>{principal}<p className="quiet">{id}</p></> },
-          { name: 'Roles', show: (key) => <div>{key.roles.join(', ')}{describeKeyAccess(key).map((line) => <p key={line} className="quiet">{line}</p>)}</div> },
-          { name: 'Created', show: ({ createdAt }) => <span className="nowrap">{moment(createdAt)}</span> },
-          { name: 'Expires', show: ({ expires }) => <span className="nowrap">{expires ? moment(expires) : 'Never'}</span> },
+          { name: 'Principal', show: ({ principal, id, createdAt, expires }) => <>
+            {principal}
+            <p className="quiet">{id}</p>
+            <p className="quiet">Created {moment(createdAt)}, {expires ? `expires ${moment(expires)}` : 'never expires'}</p>
+          </> },
+          { name: 'Roles', show: (key) => (
+            <div>
+              {key.roles.join(', ')}
+              {[...describeModels(key, roles), ...describeKeyAccess(key)].map((line) => <p key={line} className="quiet">{line}</p>)}
+            </div>
+          ) },
+          ...spendColumns,
           { name: 'Actions', acts: true, show: ({ id, principal }) => <>
             <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)} fields={[]}
               send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { describeKeyAccess, describeMemberDefaultLoss } from './keyAccess'
+import { describeKeyAccess, describeMemberDefaultLoss, describeModels } from './keyAccess'
 
 const notice = 'The default role member applies, which allows everything except administration.'
 
@@ -15,4 +15,10 @@ test('an undefined role is shown together with the default role', () => {
 test('names the keys that lose permissions with the member default', () => {
   expect(describeMemberDefaultLoss([{ principal: 'service:reader', memberDefault: true }, { principal: 'service:billing', memberDefault: false }])).toMatch(/This affects keys of service:reader\.$/)
   expect(describeMemberDefaultLoss([])).not.toContain('This affects')
+})
+
+test('a key is shown with the models of its own roles', () => {
+  const roles = [{ name: 'a', permissions: ['model:local/llama:8b:call', 'run:read'] }, { name: 'b', permissions: ['model:route/fast:call'] }]
+  expect(describeModels({ roles: ['a'] }, roles)).toEqual(['Grants the models local/llama:8b'])
+  expect(describeModels({ roles: ['c'] }, roles)).toEqual([])
 })

@@ -16,6 +16,15 @@ export function describeKeyAccess({ scopes, memberDefault, notice = '' }: Pick<S
   ].filter(Boolean)
 }
 
+/** Names the models that a key's roles grant, in one line. The list is empty if the roles name no model. */
+export function describeModels(key: Pick<Schemas['Key'], 'roles'>, roles: Schemas['Role'][]): string[] {
+  const models = roles
+    .filter(({ name }) => key.roles.includes(name!))
+    .flatMap(({ grants, permissions }) => (grants ?? permissions ?? []).map(formatPermission))
+    .flatMap((permission) => /^model:(.+):call$/.exec(permission)?.[1] ?? [])
+  return models.length > 0 ? [`Grants the models ${[...new Set(models)].join(', ')}`] : []
+}
+
 const MAX_NAMED_PRINCIPALS = 10
 
 /** Describes who loses permissions when the member default is switched off. */

@@ -5,10 +5,11 @@ import { requireNew } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { DialogForm, FieldRow } from '../ui/DialogForm'
 import { editable, FormDialog, json } from '../ui/Form'
-import { parseName } from '../ui/formValues'
+import { definitionOf, parseName } from '../ui/formValues'
 import { TextInput } from '../ui/TextInput'
 import { SecretInput, SelectInput } from './fields'
 import type { Risk, Tool } from './toolSources'
+import { withUrlArguments } from './urlArguments'
 
 const METHOD_RISKS: Record<string, Risk> = { GET: 'read', POST: 'write', PUT: 'write', PATCH: 'write', DELETE: 'destructive' }
 const METHODS = Object.fromEntries(Object.keys(METHOD_RISKS).map((method) => [method, method]))
@@ -29,8 +30,7 @@ export function HttpToolForm() {
   async function save() {
     const name = parseName('Name', form.name)
     await requireNew('/v1/tools', 'tool', name)
-    const required = [...new Set(Array.from(url.matchAll(/\{([\w.-]+)\}/g), ([, argument]) => argument!))]
-    const parameters = { type: 'object', required, properties: Object.fromEntries(required.map((argument) => [argument, { type: 'string' }])) }
+    const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
     return saveTool(name, { kind: 'http', description, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential } })
   }
@@ -47,6 +47,27 @@ export function HttpToolForm() {
       {maySendSecrets && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}
       {secret !== '' && <SelectInput label="Send it as" value={scheme} options={SCHEMES} onChange={set('scheme')} />}
       {secret !== '' && needsKeyName(scheme) && <TextInput label="Header or parameter" value={keyName} onChange={set('keyName')} />}
+    </DialogForm>
+  )
+}
+
+const urlOf = ({ config }: Tool): string => (config as { url?: string }).url ?? ''
+
+/** Edits the description and the URL of an HTTP tool. It reads the definition again, so that it keeps all other fields. */
+export function HttpRequestForm({ tool, done }: { tool: Tool; done: (saved: unknown) => void }) {
+  const [description, setDescription] = useState(tool.description)
+  const [url, setUrl] = useState(urlOf(tool))
+
+  async function save() {
+    const stored = await unwrap(gateway.GET('/v1/tools/{name}', { params: { path: { name: tool.name } } }))
+    const parameters = withUrlArguments(stored.parameters, url, urlOf(stored))
+    return saveTool(tool.name, { ...definitionOf(stored), description, parameters, config: { ...stored.config, url: url.trim() } })
+  }
+
+  return (
+    <DialogForm title={`Edit the request of ${tool.name}`} send={save} done={done}>
+      <TextInput label="Description" value={description} onChange={setDescription} hint="A model reads this to decide when to call the tool." />
+      <TextInput label="URL" value={url} onChange={setUrl} hint="Each new {name} becomes a required argument. Existing arguments stay." />
     </DialogForm>
   )
 }

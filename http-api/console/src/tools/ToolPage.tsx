@@ -15,7 +15,7 @@ import { Fields, Raw } from '../ui/Value'
 import { formatApprovers } from '../workflow/names'
 import { countOf } from '../ui/quantities'
 import { ApproversInput, SelectInput } from './fields'
-import { ToolJsonDialog } from './OwnToolForms'
+import { HttpRequestForm, ToolJsonDialog } from './OwnToolForms'
 import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
 import css from './Tools.module.css'
 import { RISKS, sourceOf, type Tool } from './toolSources'
@@ -46,6 +46,7 @@ export default function ToolPage() {
         <>
           <DeleteDialog kind="tool" name={name} remove={() => unwrap(gateway.DELETE('/v1/tools/{name}', { params }))} done={() => go({ to: '/tools' })} />
           <ToolJsonDialog tool={tool} />
+          {tool.kind === 'http' && <DialogButton button="Edit request …" look="plain"><HttpRequestForm tool={tool} done={setSaved} /></DialogButton>}
         </>
       )}
       {hasOwnRules(tool) && <DialogButton button="Edit …" look="plain"><SettingsForm tool={tool} /></DialogButton>}
@@ -62,7 +63,7 @@ export default function ToolPage() {
       <Card title="Overview">
         <Fields value={{
           source: `${SOURCES[source.kind]} ${source.name}`,
-          ...(method && { request: `${method.toUpperCase()} ${path ?? url}` }),
+          ...((path ?? url) && { request: `${method?.toUpperCase() ?? ''} ${path ?? url}`.trim() }),
           risk: RISKS[tool.risk],
           approval: approvers.length > 0 ? `Every call waits for ${formatApprovers(approvers)}` : 'Only if a policy requires it',
           ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome],

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { definitionFrom, draftOf } from './mcpDraft'
 import { findTools, type Tool } from './toolSources'
+import { withUrlArguments } from './urlArguments'
 
 const tool = (name: string, risk: string, description = '') => ({ name, risk, description, kind: 'http', config: {} }) as Tool
 
@@ -18,4 +19,11 @@ test('editing an MCP server keeps its approvers and its credential', () => {
 test('a credential that is half filled in is an error', () => {
   expect(() => definitionFrom({ ...draftOf(), scheme: 'bearer' })).toThrow('Choose a secret')
   expect(() => definitionFrom({ ...draftOf(), secrets: [['X-Key', '']] })).toThrow('X-Key')
+})
+
+test('only a placeholder that is new in the URL becomes a required argument', () => {
+  const schema = { type: 'object', properties: { id: { type: 'integer' }, page: { type: 'integer' } } }
+  expect(withUrlArguments(schema, '/v2/{id}', '/v1/{id}')).toBe(schema)
+  expect(withUrlArguments(schema, '/{shop}/{id}/{page}', '/{id}'))
+    .toEqual({ type: 'object', required: ['shop', 'page'], properties: { ...schema.properties, shop: { type: 'string' } } })
 })

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link, Outlet } from '@tanstack/react-router'
-import { useEffect, useState, type ReactNode } from 'react'
+import { useState, type ReactNode } from 'react'
 import { PREFIX } from '../api/prefix'
 import { useLive } from '../api/live'
 import { me, myApprovals } from '../api/reads'
@@ -65,11 +65,14 @@ async function signOut() {
 
 export function Theme() {
   const [dark, setDark] = useState(() => document.documentElement.dataset.theme === 'dark')
-  useEffect(() => {
-    document.documentElement.dataset.theme = dark ? 'dark' : 'light'
-    localStorage.setItem('theme', dark ? 'dark' : 'light')
-  }, [dark])
-  return <Button look="quiet" icon aria-label={dark ? 'Switch to light theme' : 'Switch to dark theme'} onPress={() => setDark(!dark)}>{dark ? <Sun size={18} /> : <Moon size={18} />}</Button>
+  // Only a choice is stored. Until then, the console follows the system's setting.
+  const toggle = () => {
+    const theme = dark ? 'light' : 'dark'
+    document.documentElement.dataset.theme = theme
+    localStorage.setItem('theme', theme)
+    setDark(!dark)
+  }
+  return <Button look="quiet" icon aria-label={dark ? 'Switch to light theme' : 'Switch to dark theme'} onPress={toggle}>{dark ? <Sun size={18} /> : <Moon size={18} />}</Button>
 }
 
 /** The layout of a page. A page that passes no title must render its own `h1`. */

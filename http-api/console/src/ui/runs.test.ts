@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { about, captions, sections } from './runs'
+import { about, captions, dollars, sections } from './runs'
 
 it('shows a short run ID in full and only the end of a long one', () => {
   expect(about({ id: 'refund-1003', labels: {} })).toBe('Run refund-1003')
@@ -15,4 +15,8 @@ it('titles a job with its name and any other run with its workflow', () => {
 
 it('labels a paused run that waits for nothing else as paused', () => {
   expect(sections({ status: 'suspended', waitingFor: [] } as never, undefined)).toEqual([{ name: 'Paused', state: 'waits' }])
+})
+
+it('keeps the fractions of a cent in an amount below one dollar', () => {
+  expect([0, 0.000012, 0.0032, 0.025, 0.4, 1234.567].map(dollars)).toEqual(['$0.00', '$0.000012', '$0.0032', '$0.025', '$0.40', '$1,234.57'])
 })

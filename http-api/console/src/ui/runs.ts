@@ -47,4 +47,8 @@ const MAX_SHOWN_ID_LENGTH = 24
 /** Identifies a run by its readable labels, or else by its ID. A long ID is shortened to its end. */
 export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
 
-export const dollars = (amount: number) => `$${amount > 0 && amount < 0.01 ? amount.toFixed(4) : amount.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`
+/** Formats US dollars. An amount below one dollar keeps its fractions of a cent, as in "$0.025". */
+export function dollars(amount: number): string {
+  const maximumFractionDigits = amount >= 1 ? 2 : amount >= 0.0001 ? 4 : 6
+  return `$${amount.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits })}`
+}

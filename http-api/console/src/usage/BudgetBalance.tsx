@@ -10,18 +10,18 @@ import css from './Usage.module.css'
 const FIRST_ROWS = 5
 const NEARLY_USED = 0.8
 
-/** Shows what is left of a budget in its current period, for each value that it counts separately. */
-export function BudgetBalance({ name }: { name: string }) {
+/** Shows what is left of a budget in its current period, for each value that it counts separately, or only for `counter`. */
+export function BudgetBalance({ name, counter }: { name: string; counter?: string }) {
   const [all, showAll] = useState(false)
   const { data, error, dataUpdatedAt } = useQuery(read('/v1/budgets/{name}', { path: { name } }))
   if (!data) return <span className="quiet">{error?.message ?? 'Loading …'}</span>
   const { limits, unpricedModels = [] } = data
   if (!limits) return <span className="quiet">No total is limited.</span>
-  const usage = sortUsage(currentUsage(data.usage ?? [], dataUpdatedAt), limits)
+  const usage = sortUsage(currentUsage(data.usage ?? [], dataUpdatedAt), limits).filter(({ value }) => !counter || value === counter)
   const rows = usage.length === 0 ? [undefined] : usage.slice(0, all ? undefined : FIRST_ROWS)
   return (
     <div className={css.balance}>
-      {rows.flatMap((row) => remainders(limits, row).map((remainder) => <Meter key={`${row?.value} ${remainder.total}`} owner={row?.value} {...remainder} />))}
+      {rows.flatMap((row) => remainders(limits, row).map((remainder) => <Meter key={`${row?.value} ${remainder.total}`} owner={counter ? undefined : row?.value} {...remainder} />))}
       {usage.length > FIRST_ROWS && <Button look="quiet" onPress={() => showAll(!all)}>{all ? 'Show fewer' : `Show ${usage.length - FIRST_ROWS} more`}</Button>}
       {usage[0]?.until && <p className="quiet">Next reset: {moment(usage[0].until)}</p>}
       {unpricedModels.length > 0 && <p className={css.unpriced}>Not counted: {countOf(unpricedModels.length, 'model')} without a price ({unpricedModels.join(', ')})</p>}

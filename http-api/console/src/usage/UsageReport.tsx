@@ -4,7 +4,7 @@ import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
-import { dailySeries, formatDay, groupRows, METRICS, sumRows, type Dimension, type Group, type Metric, type UsageRow } from './report'
+import { dailySeries, formatDay, groupRows, METRICS, sumRows, type Dimension, type Group, type Metric, type Totals, type UsageRow } from './report'
 import css from './Usage.module.css'
 
 const DailyChart = lazy(() => import('./DailyChart'))
@@ -12,10 +12,10 @@ const DailyChart = lazy(() => import('./DailyChart'))
 const ROWS_PER_PAGE = 20
 
 const TOTAL_COLUMNS: Column<Group>[] = [
-  { name: 'Cost', figures: true, show: (group) => <Cost group={group} /> },
+  { name: 'Cost', figures: true, show: (group) => <Cost totals={group} /> },
   { name: 'Tokens', figures: true, show: ({ tokens }) => tokens.toLocaleString('en') },
-  { name: 'Calls', figures: true, show: ({ calls }) => calls.toLocaleString('en') },
-  { name: 'Failed', figures: true, show: ({ failed }) => failed.toLocaleString('en') },
+  { name: 'Answered calls', figures: true, show: ({ calls }) => calls.toLocaleString('en') },
+  { name: 'Failed calls', figures: true, show: ({ failed }) => failed.toLocaleString('en') },
 ]
 
 /** The totals of a period, their chart by day, and their table by team, key or model. */
@@ -30,7 +30,7 @@ export function UsageReport({ rows, days, dimension, metric }: { rows: UsageRow[
     <>
       <dl className={css.totals}>
         {Object.entries(METRICS).map(([key, each]) => <div key={key}><dt>{each.label}</dt><dd>{each.format(totals[key as Metric])}</dd></div>)}
-        <div><dt>Failed calls, not counted in Calls</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
+        <div><dt>Failed calls</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
       </dl>
       {totals.unpriced > 0 && (
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} without a price. Group by model to see which models need a price on the page Providers.</Notice>
@@ -61,7 +61,7 @@ export function UsageReport({ rows, days, dimension, metric }: { rows: UsageRow[
 }
 
 /** Calls without a price never appear as free. */
-function Cost({ group: { cost, calls, unpriced } }: { group: Group }) {
+export function Cost({ totals: { cost, calls, unpriced } }: { totals: Totals }) {
   if (unpriced === 0) return dollars(cost)
   if (unpriced === calls) return <span className={css.unpriced}>No price</span>
   return <div>{dollars(cost)}<p className={css.unpriced}>and {countOf(unpriced, 'call')} without a price</p></div>
