@@ -14,8 +14,8 @@ const POLL_INTERVAL_MS = 3_000
 
 const COLUMNS: Column<ModelCall>[] = [
   { name: 'Time', show: ({ id, startedAt }) => <Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link> },
-  { name: 'Caller', show: ({ caller, agent }) => <div>{caller}{agent && <p className="quiet">through the agent {agent}</p>}</div> },
-  { name: 'Model', show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
+  { name: 'Caller', wraps: true, show: ({ caller, agent }) => <div>{caller}{agent && <p className="quiet">through the agent {agent}</p>}</div> },
+  { name: 'Model', wraps: true, show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
   { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className="quiet">{call.errorCode}</p>}</div> },
   { name: 'Tokens in', figures: true, show: ({ inputTokens, cachedInputTokens }) => <div>{count(inputTokens)}{cachedInputTokens > 0 && <p className="quiet">{count(cachedInputTokens)} cached</p>}</div> },
   { name: 'Tokens out', figures: true, show: ({ outputTokens }) => count(outputTokens) },

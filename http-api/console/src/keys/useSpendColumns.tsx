@@ -10,6 +10,7 @@ import { BudgetBalance } from '../usage/BudgetBalance'
 import { presetPeriods, sumRows, type UsageRow } from '../usage/report'
 import { Cost } from '../usage/UsageReport'
 import { findKeyBudgets } from './keyBudgets'
+import css from './Keys.module.css'
 
 type Key = Schemas['Key']
 
@@ -52,9 +53,9 @@ function Budgets({ all, principal }: { all: Schemas['Budget'][]; principal: stri
   const found = findKeyBudgets(all, principal)
   if (found.length === 0) return <span className="quiet">None for this key or its team</span>
   return (
-    <div>
+    <div className={css.budgets}>
       {found.map(({ budget: { name, scope }, counter }) => (
-        <div key={name}><p className="quiet">{name}, for {describeScope(scope)}</p><BudgetBalance name={name!} counter={counter} /></div>
+        <div key={name}><p className="quiet">For {describeScope(scope)}</p><BudgetBalance name={name!} counter={counter} /></div>
       ))}
     </div>
   )

@@ -69,9 +69,9 @@ function Keys({ keys, onRotated }: { keys: Key[]; onRotated: (key: IssuedKey) =>
           ...spendColumns,
           { name: 'Actions', acts: true, show: ({ id, principal }) => <>
             <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)} fields={[]}
-              send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret expires after one hour.</p></FormDialog>
+              send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret of {id} expires after one hour.</p></FormDialog>
             <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]}
-              send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))} />
+              send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))}><p>The key {id} then stops working.</p></FormDialog>
           </> },
         ]} />
     </Card>

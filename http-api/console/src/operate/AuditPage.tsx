@@ -37,9 +37,9 @@ export default function AuditPage() {
           </Toolbar>
         </form>
         <Table label="Entries" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'No matching entries.' : '…'} columns={[
-          { name: 'Actor', show: ({ actor }) => name(actor) || actor },
+          { name: 'Actor', wraps: true, show: ({ actor }) => name(actor) || actor },
           { name: 'Action', show: ({ action }) => action },
-          { name: 'Target', show: ({ target, run }) => <>{target}{run && run !== target && <p className="quiet"><Link to="/runs/$id" params={{ id: run }}>in run {run}</Link></p>}</> },
+          { name: 'Target', wraps: true, show: ({ target, run }) => <>{target}{run && run !== target && <p className="quiet"><Link to="/runs/$id" params={{ id: run }}>in run {run}</Link></p>}</> },
           { name: 'Result', show: ({ result, rule }) => <><StatusBadge small {...RESULTS[result]} />{rule && <p className="quiet">{rule}</p>}</> },
           { name: 'Time', figures: true, show: ({ at }) => <time dateTime={at} title={moment(at)}>{new Date(at).toLocaleString('en-GB')}</time> },
         ]} />

@@ -66,7 +66,8 @@ export default function RunsPage() {
         {pages.isSuccess && lines.length === 0 && <NoRuns search={search} showStandalone={() => wanted({ hidden: 'true' })} />}
         <ul ref={list} style={{ height: rows.getTotalSize() }}>
           {rows.getVirtualItems().map(({ index, start, key }) => (
-            <li key={key} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1} style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
+            <li key={key} ref={rows.measureElement} data-index={index} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1}
+              style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
           ))}
         </ul>
       </section>

@@ -49,7 +49,7 @@ export function otherDetails(approval: Approval): object | null {
 export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
 
 /** Summarizes the first scalar arguments, which distinguish two calls of the same tool. */
-export const summarizeArguments = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `).join('')
+export const summarizeArguments = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `.replace(/…\. $/, '… ')).join('')
 
 /** Returns the findings about the arguments that untrusted content has steered. */
 export const steeredFindings = ({ details }: Approval): SteeredFinding[] =>

@@ -61,7 +61,7 @@ function Comparison({ run, id, actions }: { run: Run; id: string; actions: React
       <Card title="Input differences"><Differences one={run.input} other={other.input} /></Card>
       <Card title="Steps">
         <Table label="Steps" rows={pairs} of={(pair) => pairs.indexOf(pair)} empty="Neither run has executed a step." columns={[
-          { name: 'Step', show: ({ task }) => stepHeading(task) },
+          { name: 'Step', wraps: true, show: ({ task }) => stepHeading(task) },
           { name: 'This run', show: ({ one }) => <StepStatus step={one} /> },
           { name: 'Other run', show: (pair) => <StepStatus step={pair.other} /> },
           { name: 'Output differences', show: (pair) => pair.one?.state === 'done' && pair.other?.state === 'done' && <Differences one={pair.one.output} other={pair.other.output} /> },

@@ -2,7 +2,16 @@ import type { Key, ReactNode } from 'react'
 import { Button } from './Button'
 import css from './Table.module.css'
 
-export interface Column<T> { name: string; show: (row: T) => ReactNode; /** Aligns the column as numbers. */ figures?: boolean; /** Marks the column that holds the row's actions. */ acts?: boolean }
+export interface Column<T> {
+  name: string
+  show: (row: T) => ReactNode
+  /** Aligns the column as numbers. */
+  figures?: boolean
+  /** Marks the column that holds the row's actions. */
+  acts?: boolean
+  /** Lets long names and paths break anywhere, so that they do not push other columns out of view. */
+  wraps?: boolean
+}
 
 /** A table that shows each row as a card on narrow screens. */
 export function Table<T>({ label, columns, rows, of, empty, more }: { label: string; columns: Column<T>[]; rows: T[]; of: (row: T) => Key; empty: ReactNode; more?: (() => void) | undefined }) {
@@ -16,7 +25,10 @@ export function Table<T>({ label, columns, rows, of, empty, more }: { label: str
           <tbody>
             {rows.map((row) => (
               <tr key={of(row)}>
-                {columns.map(({ name, show, figures, acts }) => <td key={name} data-name={acts ? undefined : name} data-figures={figures || undefined} data-acts={acts || undefined}>{show(row)}</td>)}
+                {columns.map(({ name, show, figures, acts, wraps }) => (
+                  <td key={name} data-name={acts ? undefined : name} data-figures={figures || undefined} data-acts={acts || undefined}
+                    data-wraps={wraps || undefined}>{show(row)}</td>
+                ))}
               </tr>
             ))}
           </tbody>
