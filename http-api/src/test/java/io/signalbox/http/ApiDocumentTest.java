@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
+import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.PermissionKinds;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ class ApiDocumentTest {
 
   @Test
   void aRoleCanGrantThePermissionOfEveryRoute() {
+    PermissionKinds grantable = ResourceKindRegistry.builtIn(Map::of, Set.of()).permissionKinds();
     assertThat(
             SERVED.stream()
                 .filter(
@@ -56,7 +58,7 @@ class ApiDocumentTest {
                         it.access() == HttpEndpoint.Access.KEY
                             || it.access() == HttpEndpoint.Access.ADMIN)
                 .map(it -> it.permission(Map.of()))
-                .filter(it -> !PermissionKinds.BUILT_IN.contains(it)))
+                .filter(it -> !grantable.contains(it)))
         .as("permissions whose kind is missing from PermissionKinds")
         .isEmpty();
     assertThat(

@@ -9,6 +9,7 @@ import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
@@ -34,7 +35,10 @@ public final class UnavailableAgentServices {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (_, _, _) -> {
+            (_, method, _) -> {
+              if (method.getReturnType() == HeldReplyStore.class) {
+                return away(HeldReplyStore.class);
+              }
               throw RefusalException.notFound("there is no database here");
             }));
   }

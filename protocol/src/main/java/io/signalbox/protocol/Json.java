@@ -49,4 +49,9 @@ public final class Json {
   public static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }
+
+  /** Converts a JSON tree to a record. This is the inverse of {@link #tree}. */
+  public static <T> T fromTree(JsonNode tree, Class<T> type) {
+    return MAPPER.convertValue(tree, type);
+  }
 }

@@ -31,7 +31,7 @@ class DetectorRegistryTest {
   private record TicketDescriptor() implements DetectorDescriptor {
     @Override
     public String name() {
-      return "ticket";
+      return "ticket-number";
     }
 
     @Override
@@ -45,7 +45,7 @@ class DetectorRegistryTest {
       return Pattern.compile(prefix + "-\\d+")
           .matcher(input.text())
           .results()
-          .map(it -> new DetectorMatch("ticket", "ticket-id", it.start(), it.end(), 1))
+          .map(it -> new DetectorMatch("ticket-number", "ticket-id", it.start(), it.end(), 1))
           .toList();
     }
   }
@@ -97,10 +97,11 @@ class DetectorRegistryTest {
   @Test
   void aDetectorWorksOnceItIsRegistered() {
     DetectorRegistry extended = BUILT_IN.with(new TicketDescriptor());
-    assertThat(matchedRules(BUILT_IN, "ticket", "See OPS-12.")).containsExactly("unknown-detector");
-    assertThat(matchedRules(extended, "ticket", "See OPS-12.")).containsExactly("ticket-id");
-    assertThat(matchedRules(extended, "ticket", "See DEV-12.")).isEmpty();
-    assertThat(extended.specs()).containsKey("ticket");
+    assertThat(matchedRules(BUILT_IN, "ticket-number", "See OPS-12."))
+        .containsExactly("unknown-detector");
+    assertThat(matchedRules(extended, "ticket-number", "See OPS-12.")).containsExactly("ticket-id");
+    assertThat(matchedRules(extended, "ticket-number", "See DEV-12.")).isEmpty();
+    assertThat(extended.specs()).containsKey("ticket-number");
   }
 
   @Test

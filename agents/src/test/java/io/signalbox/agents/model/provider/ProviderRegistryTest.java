@@ -26,28 +26,29 @@ class ProviderRegistryTest {
   private static final EgressSettings DENY_ALL =
       new EgressSettings(List.of(), List.of(), false, Set.of());
   private static final ProviderRegistry REGISTRY =
-      ProviderRegistry.BUILT_IN.with(new AcmeDescriptor());
+      ProviderRegistry.BUILT_IN.with(new ExampleDescriptor());
 
   /** A provider with an API per model, and its own paths, header and body. */
-  private record AcmeDescriptor() implements ProviderDescriptor {
+  private record ExampleDescriptor() implements ProviderDescriptor {
     @Override
     public String kind() {
-      return "acme";
+      return "example";
     }
 
     @Override
     public Optional<String> defaultBaseUrl() {
-      return Optional.of("https://api.acme.example");
+      return Optional.of("https://api.models.example");
     }
 
     @Override
     public Optional<ProviderConfig> configure(Config settings) {
-      ProviderSettings endpoint = ProviderSettings.from(settings, "ACME_API_KEY");
-      return Optional.of(new ProviderConfig(endpoint, new AcmeAdapter(), true, Optional.empty()));
+      ProviderSettings endpoint = ProviderSettings.from(settings, "EXAMPLE_API_KEY");
+      return Optional.of(
+          new ProviderConfig(endpoint, new ExampleAdapter(), true, Optional.empty()));
     }
   }
 
-  private record AcmeAdapter() implements ProviderAdapter {
+  private record ExampleAdapter() implements ProviderAdapter {
     @Override
     public List<ModelApi> apis(String model) {
       return List.of(model.equals("small") ? ModelApi.OLLAMA : ModelApi.CHAT);
@@ -60,7 +61,7 @@ class ProviderRegistryTest {
 
     @Override
     public Map<String, String> headers(ProviderOperation operation, Optional<String> key) {
-      return Map.of("x-acme-key", key.orElseThrow());
+      return Map.of("x-example-key", key.orElseThrow());
     }
 
     @Override
@@ -93,14 +94,14 @@ class ProviderRegistryTest {
           """);
       ModelDispatcher models =
           ModelDispatcher.of(
-              settings("acme { base-url = \"%s\", api-key = k }".formatted(server.at("/v2"))),
+              settings("example { base-url = \"%s\", api-key = k }".formatted(server.at("/v2"))),
               DENY_ALL,
               TestSecrets.none());
       var client = new ProviderCalls.RecordingClient();
       ProviderResult result =
           models.forward(
               ProviderCalls.call(
-                  "acme/small",
+                  "example/small",
                   ProviderCalls.request(
                       ModelApi.CHAT, "{'stream':true,'messages':[{'role':'user','content':'Hi'}]}"),
                   ModelTimeouts.NONE,
@@ -111,7 +112,7 @@ class ProviderRegistryTest {
       assertThat(client.all()).contains("Hel");
       StubProviderServer.Got received = server.got.take();
       assertThat(received.path()).isEqualTo("/v2/generate/small");
-      assertThat(received.headers()).containsEntry("x-acme-key", "k");
+      assertThat(received.headers()).containsEntry("x-example-key", "k");
       assertThat(received.body().has("model")).isFalse();
       assertThat(received.body().at("/messages/0/content").asText()).isEqualTo("Hi");
     }
@@ -121,12 +122,13 @@ class ProviderRegistryTest {
   void aProviderWithoutABlockGetsGenericSettingsAndItsKeyFromTheEnvironment() {
     ModelsSettings configured =
         settings(
-            "providers.second.kind = acme", Map.of("ACME_API_KEY", "k", "MISTRAL_API_KEY", "m"));
+            "providers.second.kind = example",
+            Map.of("EXAMPLE_API_KEY", "k", "MISTRAL_API_KEY", "m"));
 
-    ProviderSettings acme = endpoint(configured, "acme");
-    assertThat(acme.baseUrl()).hasHost("api.acme.example");
-    assertThat(acme.timeout()).hasMinutes(10);
-    assertThat(acme.apiKey()).contains("k");
+    ProviderSettings example = endpoint(configured, "example");
+    assertThat(example.baseUrl()).hasHost("api.models.example");
+    assertThat(example.timeout()).hasMinutes(10);
+    assertThat(example.apiKey()).contains("k");
     assertThat(endpoint(configured, "second").apiKey()).isEmpty();
     assertThat(endpoint(configured, "mistral").apiKey()).isEmpty();
   }
@@ -137,7 +139,7 @@ class ProviderRegistryTest {
 
   @Test
   void aProviderWithNeitherABlockNorAnAddressIsRejected() {
-    assertThatThrownBy(() -> ProviderDefaults.of("acme", Optional.empty()))
+    assertThatThrownBy(() -> ProviderDefaults.of("example", Optional.empty()))
         .hasMessageContaining("Override defaultBaseUrl()");
   }
 
@@ -149,7 +151,7 @@ class ProviderRegistryTest {
             "127.0.0.1:11434", "bedrock-runtime.us-east-1.amazonaws.com:443");
     assertThat(settings("").publicHosts())
         .contains(
-            "api.acme.example",
+            "api.models.example",
             "api.openai.com",
             "api.anthropic.com",
             "api.mistral.ai",
@@ -161,17 +163,17 @@ class ProviderRegistryTest {
     assertThat(
             trusted(
                 """
-                acme.base-url = "http://proxy.example:8000"
-                providers.second.base-url = "https://api.acme.example/openai"
+                example.base-url = "http://proxy.example:8000"
+                providers.second.base-url = "https://api.models.example/openai"
                 """))
         .contains("proxy.example:8000")
-        .doesNotContain("api.acme.example:443");
+        .doesNotContain("api.models.example:443");
   }
 
   @Test
   void anAdditionalProviderInheritsSettingsButNotCredentials() {
     ModelsSettings configured =
-        settings("acme { api-key = k, timeout = 7s }, providers.second.kind = acme");
+        settings("example { api-key = k, timeout = 7s }, providers.second.kind = example");
     ProviderSettings second =
         Optional.ofNullable(configured.providers().get("second")).orElseThrow().settings();
     assertThat(second.timeout()).hasSeconds(7);
@@ -182,7 +184,7 @@ class ProviderRegistryTest {
   void unknownAndDuplicateKindsAreRejected() {
     assertThatThrownBy(() -> settings("providers.second.kind = other"))
         .hasMessageContaining(REGISTRY.kinds().toString());
-    assertThatThrownBy(() -> REGISTRY.with(new AcmeDescriptor()))
+    assertThatThrownBy(() -> REGISTRY.with(new ExampleDescriptor()))
         .hasMessageContaining("already registered");
   }
 }

@@ -100,7 +100,8 @@ public interface ResourceKind<T> {
 
   /**
    * Converts a response to the form that {@code signalbox export} writes and {@link #parse} reads.
-   * The name, version, digest, creation time, warnings and notice are already removed.
+   * The reserved fields {@code name}, {@code version}, {@code digest}, {@code createdAt}, {@code
+   * warnings}, {@code notice}, {@code source} and {@code shadowed} are already removed.
    */
   default ObjectNode toSpec(ObjectNode response) {
     return response;

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -61,7 +60,7 @@ record LocalReply(long version, List<Entry> entries) {
       Optional<LocalToolCall> call,
       Optional<Integer> slot,
       Optional<List<String>> granted,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean edited) {}
+      Optional<Boolean> edited) {}
 
   /** Returns a copy with another entry at this position. */
   LocalReply with(int index, Entry entry) {
@@ -103,7 +102,7 @@ record LocalReply(long version, List<Entry> entries) {
         entry.call().map(it -> slot.isPresent() ? it.withArguments(Json.object()) : it),
         slot,
         Optional.of(entry.granted().stream().sorted().toList()).filter(it -> !it.isEmpty()),
-        entry.edited());
+        entry.edited() ? Optional.of(true) : Optional.empty());
   }
 
   /** Returns the calls of a result, if they can be decided again. */
@@ -116,14 +115,14 @@ record LocalReply(long version, List<Entry> entries) {
     List<ModelToolCall> written = writtenCalls(result);
     List<Entry> entries = new ArrayList<>();
     for (JsonNode json : checks.path("calls")) {
-      StoredCheck check = Json.MAPPER.convertValue(json, StoredCheck.class);
+      StoredCheck check = Json.fromTree(json, StoredCheck.class);
       Optional<JsonNode> arguments = check.slot().map(it -> written.get(it).arguments());
       entries.add(
           new Entry(
               decisions.get(entries.size()),
               check.call().map(it -> arguments.map(it::withArguments).orElse(it)),
               Set.copyOf(check.granted().orElse(List.of())),
-              check.edited()));
+              check.edited().orElse(false)));
     }
     return Optional.of(new LocalReply(checks.path("version").asLong(), entries));
   }
