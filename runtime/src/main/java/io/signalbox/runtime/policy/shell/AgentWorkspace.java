@@ -3,9 +3,11 @@ package io.signalbox.runtime.policy.shell;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The directory in which an agent works, and its user's home. A directory that the client does not
@@ -31,7 +33,12 @@ record AgentWorkspace(String root, String home) {
 
   /** Returns the absolute path, or one that begins with a gap if its start is not known. */
   String resolve(String directory, String name) {
-    String path = withSlashes(name);
+    // Outside Windows, a backslash is part of a name.
+    boolean windows =
+        DRIVE.matcher(name).lookingAt()
+            || DRIVE.matcher(root.substring(1) + "/").lookingAt()
+            || (root.equals("/$WORKSPACE") && !name.contains("/"));
+    String path = windows ? withSlashes(name) : name;
     if (path.startsWith("~")) {
       int end = (path + "/").indexOf('/');
       String user = path.substring(1, end);
@@ -63,6 +70,19 @@ record AgentWorkspace(String root, String home) {
 
   static boolean isTemporary(String path) {
     return TEMPORARY.stream().anyMatch(it -> isBelow(path, it));
+  }
+
+  /** Returns whether a directory in the path is a pattern that some shells match with "..". */
+  static boolean mayNameParent(String path) {
+    return Stream.of(path.substring(0, path.lastIndexOf('/') + 1).split("/", -1))
+        .anyMatch(
+            it ->
+                it.startsWith(".") && ShellValue.hasWildcard(it) && CredentialPaths.glob(it, ".."));
+  }
+
+  /** Folds case as macOS does, for which a long s (U+017F) is the letter s. */
+  static String foldCase(String name) {
+    return name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
   }
 
   static String fileName(String path) {

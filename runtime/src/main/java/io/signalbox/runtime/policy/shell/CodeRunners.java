@@ -48,10 +48,22 @@ final class CodeRunners {
         command.addAction(CommandActions.RUN_DOWNLOAD);
       }
     } else if (EMBEDDING.contains(program)
+        && !program.equals("tar")
+        && scriptIsDownloaded(command, scope)) {
+      command.addAction(CommandActions.RUN_DOWNLOAD);
+    } else if (EMBEDDING.contains(program)
         && command.texts().stream().anyMatch(it -> EMBEDDED.matcher(it).find())) {
       analysis.opaque("The script for " + program + " starts other commands.");
     }
     return Optional.empty();
+  }
+
+  private boolean scriptIsDownloaded(ShellCommand command, ShellScope scope) {
+    int option = command.texts().indexOf("-f");
+    return option >= 0
+        && source(command, option + 1, scope)
+            .filter(it -> it.has(ShellValue.DOWNLOADED))
+            .isPresent();
   }
 
   /** Follows shell code. Code with gaps is opaque, but its known parts still count. */
@@ -121,6 +133,9 @@ final class CodeRunners {
     }
     List<ShellValue> rest = command.argumentsFrom(first);
     ShellCommand options = command.head(first);
+    if (options.texts().stream().anyMatch(it -> it.matches("-[a-np-zA-NP-Z]*+[oO][a-zA-Z]+"))) {
+      analysis.opaque("The options of " + command.program() + " are grouped in an unusual way.");
+    }
     if ((options.hasFlag('c') || options.texts().contains("--command")) && !rest.isEmpty()) {
       command.argumentsFrom(first + 1).stream().findFirst().ifPresent(it -> scope.set("0", it));
       scope.setParameters(command.argumentsFrom(first + 2));
@@ -146,7 +161,7 @@ final class CodeRunners {
    */
   private Optional<ShellValue> source(ShellCommand command, int index, ShellScope scope) {
     String name = command.text(index);
-    if (STANDARD_INPUT.contains(name)) {
+    if (STANDARD_INPUT.contains(name) || STANDARD_INPUT.contains(scope.resolve(name))) {
       return Optional.of(command.input());
     }
     ShellValue argument = command.arguments().get(index);

@@ -19,6 +19,7 @@ final class CommandActions {
   private static final int MAX_ARGUMENT = 500;
   private static final Map<String, List<ActionPattern>> PATTERNS = load();
   private static final Pattern SECRET = ProgramTable.pattern("secretVariables");
+  private static final Set<String> PUBLISH_FLAGS = ProgramTable.names("publishFlags");
   private static final Set<String> DISCLOSING = ProgramTable.names("disclosing");
 
   private record ActionPattern(String action, List<Term> terms) {}
@@ -46,20 +47,29 @@ final class CommandActions {
         }
       } else if (pattern.terms().stream().anyMatch(Term::subcommand)
           && !arguments.isEmpty()
-          && arguments.getFirst().contains(ShellValue.GAP)
+          && isUnclear(arguments.getFirst())
           && !arguments.getFirst().startsWith("-")
           && !arguments.getFirst().startsWith("+")) {
         analysis.opaqueAtRunTime("The subcommand of " + command.program());
       }
     }
+    boolean printsVariables = ShellBuiltins.declares(command.program()) && command.hasFlag('p');
     List<String> variables = new ArrayList<>(command.allInput().variables());
-    if (command.program().equals("printenv")) {
+    if (command.program().equals("printenv") || printsVariables) {
       variables.addAll(arguments);
     }
-    if (DISCLOSING.contains(command.program())
+    if ((printsVariables || DISCLOSING.contains(command.program()))
         && variables.stream().anyMatch(CommandActions::namesSecret)) {
       command.addAction(READ_CREDENTIALS);
     }
+  }
+
+  /** Returns whether a variable, or a file that matches a wildcard, chooses the subcommand. */
+  static boolean isUnclear(String subcommand) {
+    return subcommand.contains(ShellValue.GAP)
+        || (ShellValue.hasWildcard(subcommand)
+            && !subcommand.contains("/")
+            && !subcommand.contains("."));
   }
 
   static boolean namesSecret(String variable) {
@@ -67,9 +77,15 @@ final class CommandActions {
   }
 
   private static boolean isRehearsal(List<String> arguments) {
-    return (arguments.contains("--dry-run") || arguments.contains("--help"))
+    int at = Math.max(arguments.indexOf("--dry-run"), arguments.indexOf("--help"));
+    String previous = at > 0 ? arguments.get(at - 1) : "";
+    // After an option that takes a value, the word is only that value.
+    boolean isValue =
+        previous.startsWith("-") && !previous.contains("=") && !PUBLISH_FLAGS.contains(previous);
+    return at >= 0
+        && !isValue
         && arguments.stream()
-            .noneMatch(it -> it.equals("--no-dry-run") || it.endsWith("false") || it.equals("--"));
+            .noneMatch(it -> it.startsWith("--no-dr") || it.endsWith("false") || it.equals("--"));
   }
 
   /** Returns the arguments up to the first one that cannot be the value of an option. */

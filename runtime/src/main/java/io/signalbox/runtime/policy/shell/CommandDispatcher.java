@@ -15,7 +15,6 @@ final class CommandDispatcher {
   private static final Pattern UNCLEAR_PROGRAM = Pattern.compile("[*?" + GAP + "]|\\[.*]");
   private static final Set<String> COMMAND_VARIABLES = ProgramTable.names("commandVariables");
   private static final Set<String> SCRIPT_VARIABLES = ProgramTable.names("scriptVariables");
-  private static final Pattern GIT_SETTINGS = Pattern.compile("GIT_CONFIG_(KEY_\\d+|PARAMETERS)");
 
   private final ShellInterpreter interpreter;
   private final ShellAnalysis analysis;
@@ -123,9 +122,14 @@ final class CommandDispatcher {
       return Optional.empty();
     }
     List<ShellValue> outer = scope.get("@").split(ShellValue.SEPARATOR);
+    ShellScope before = scope.copy();
+    int jumps = analysis.jumps();
     scope.setParameters(command.arguments());
     ShellValue output = interpreter.run(body, scope, command.input());
     scope.setParameters(outer);
+    if (analysis.jumps() > jumps) {
+      scope.mergeWith(before);
+    }
     return Optional.of(output);
   }
 
@@ -138,8 +142,8 @@ final class CommandDispatcher {
       analysis
           .content(scope.resolve(value.text()))
           .ifPresent(it -> code.runProgram(record("", List.of(), ShellValue.EMPTY), it, scope));
-    } else if (GIT_SETTINGS.matcher(name).matches()) {
-      analysis.opaque("The command configures Git through " + name + ".");
+    } else {
+      DeferredCode.inspectVariable(name, value.text(), analysis);
     }
   }
 }

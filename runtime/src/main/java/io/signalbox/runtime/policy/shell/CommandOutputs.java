@@ -34,6 +34,10 @@ final class CommandOutputs {
           case "printf" -> printf(command, scope, analysis);
           case "cat" -> cat(command, scope, analysis);
           case "tee" -> input;
+          case "mkfifo" -> {
+            operands.forEach(it -> analysis.store(scope.resolve(it.text()), ShellValue.UNKNOWN));
+            yield ShellValue.EMPTY;
+          }
           case "base64" -> base64(command, analysis);
           case "pwd" -> ShellValue.of(scope.directory());
           case "whoami", "uname", "date", "nproc" -> safeName(command, analysis);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Follows the programs that start another command, such as sudo, xargs, find and ssh. */
 final class CommandWrappers {
@@ -107,8 +108,7 @@ final class CommandWrappers {
     if (valued.contains("OPERAND")) {
       first = command.skipOptions(first + 1, valued);
     }
-    while (first < command.texts().size()
-        && interpreter.assign(command.arguments().get(first), scope)) {
+    while (first < command.texts().size() && assign(command.arguments().get(first), scope)) {
       first++;
     }
     List<ShellValue> inner = command.argumentsFrom(first);
@@ -116,12 +116,31 @@ final class CommandWrappers {
       command.addAction(CommandActions.READ_CREDENTIALS);
       return ShellValue.UNKNOWN;
     }
+    if (inner.isEmpty()
+        && program.equals("exec")
+        && (command.input().has(ShellValue.DOWNLOADED)
+            || !command.input().text().replace(ShellValue.GAP, "").isBlank())) {
+      analysis.opaque("The command replaces the input of all later commands.");
+    }
     if (inner.isEmpty() && valued.contains("SHELL")) {
       return code.runScript(command, command.input(), scope, ShellValue.EMPTY);
     }
     return valued.contains("SCRIPT")
         ? code.runScript(command, ShellValue.join(inner, " "), scope, command.input())
         : dispatcher.start(inner, scope, command.input());
+  }
+
+  /** Unlike a shell, env accepts any name, such as that of an exported function. */
+  private boolean assign(ShellValue argument, ShellScope scope) {
+    String[] parts = argument.text().split("=", 2);
+    if (interpreter.assign(argument, scope)) {
+      return true;
+    }
+    if (parts.length < 2 || !parts[0].matches("[\\w.%()-]+")) {
+      return false;
+    }
+    DeferredCode.inspectVariable(parts[0], parts[1], analysis);
+    return true;
   }
 
   /** Follows a subcommand such as {@code uv run} or {@code python -m}, or an unlisted wrapper. */
@@ -179,6 +198,15 @@ final class CommandWrappers {
     }
     int dashes = command.program().matches("kubectl|oc") ? command.texts().indexOf("--") : -1;
     List<ShellValue> inner = command.argumentsFrom(Math.max(at, dashes) + 1);
+    inner =
+        Stream.concat(
+                command
+                    .head(at)
+                    .option(' ', "--entrypoint")
+                    .filter(it -> !it.text().isEmpty())
+                    .stream(),
+                inner.stream())
+            .toList();
     if (!inner.isEmpty() && !inner.getFirst().text().startsWith("-")) {
       dispatcher.start(inner, new ShellScope(analysis, REMOTE), command.input());
     }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.policy.shell;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Recognizes the paths of credentials, also where a wildcard hides part of their name. */
 final class CredentialPaths {
@@ -10,12 +10,14 @@ final class CredentialPaths {
   private static final List<List<String>> OUTSIDE = patterns("credentialFilesOutside");
   private static final List<List<String>> PUBLIC = patterns("publicFiles");
   private static final Set<String> PARENTS = ProgramTable.names("credentialParents");
+  private static final Pattern CHARACTER_CLASS = Pattern.compile("\\[:[a-z]++:]");
   private static final int MAX_NAME = 255;
 
   private CredentialPaths() {}
 
   static boolean matches(String path, boolean outside) {
-    List<String> names = List.of(path.toLowerCase(Locale.ROOT).split("/", -1));
+    String folded = withoutClasses(AgentWorkspace.foldCase(path));
+    List<String> names = List.of(folded.split("/", -1));
     for (int i = 0; i < names.size(); i++) {
       if (matchesAt(ANYWHERE, names, i, outside)
           || (outside && matchesAt(OUTSIDE, names, i, true))) {
@@ -23,6 +25,11 @@ final class CredentialPaths {
       }
     }
     return false;
+  }
+
+  /** Replaces each class in a bracket expression, such as {@code [:lower:]}, by a letter. */
+  static String withoutClasses(String path) {
+    return CHARACTER_CLASS.matcher(path).replaceAll("a");
   }
 
   /** Returns whether reading everything below the directory would include credentials. */
@@ -40,7 +47,10 @@ final class CredentialPaths {
     String first = names.get(start);
     int wildcard = firstWildcard(first);
     // A pattern such as "*.json" or "s*" could match a credential, but rarely means one.
-    boolean specific = wildcard >= 3 || (outside && wildcard > 0) || first.startsWith(".e");
+    boolean specific =
+        wildcard >= 3
+            || (wildcard > 0 && (outside || !first.contains("*")))
+            || first.startsWith(".e");
     for (List<String> pattern : patterns) {
       boolean all = start + pattern.size() <= names.size();
       for (int i = 0; all && i < pattern.size(); i++) {
@@ -66,7 +76,7 @@ final class CredentialPaths {
   }
 
   /** Matches a shell pattern, in which a bracket expression stands for any character. */
-  private static boolean glob(String pattern, String text) {
+  static boolean glob(String pattern, String text) {
     if (pattern.length() > MAX_NAME || text.length() > MAX_NAME) {
       return false;
     }

@@ -25,7 +25,12 @@ final class FileListCommands {
     int list = command.texts().indexOf(":::");
     ShellCommand options = command.head(first);
     List<ShellValue> inner = command.argumentsFrom(first);
-    List<ShellValue> items = command.input().split("\\s");
+    // Unless its items end in null characters, xargs removes their quotes.
+    ShellValue input =
+        options.hasFlag('0')
+            ? command.input()
+            : command.input().withText(command.input().text().replaceAll("['\"\\\\]", ""));
+    List<ShellValue> items = input.split("\\s");
     if (list >= first) {
       inner = command.arguments().subList(first, list);
       items = command.argumentsFrom(list + 1);
@@ -49,7 +54,7 @@ final class FileListCommands {
     List<ShellValue> outputs = new ArrayList<>();
     boolean replaces = inner.stream().anyMatch(it -> it.text().contains(placeholder));
     if (list < 0 && (replaces || options.hasFlag('0')) && items.size() > 1) {
-      items = command.input().split("\n");
+      items = input.split("\n");
     }
     for (ShellValue item : replaces ? items : List.of(ShellValue.EMPTY)) {
       List<ShellValue> fields =
@@ -83,10 +88,13 @@ final class FileListCommands {
   ShellValue find(ShellCommand command, ShellScope scope) {
     List<String> texts = command.texts();
     int at = 0;
-    while (command.text(at).matches("-[HLPExdsf-]|-O\\d")) {
-      at++;
+    while (command.text(at).matches("-[HLPDExdsf-]|-O\\d")) {
+      at += command.text(at).equals("-D") ? 2 : 1;
     }
     List<ShellValue> roots = new ArrayList<>();
+    if (texts.contains("-files0-from")) {
+      roots.add(ShellValue.UNKNOWN);
+    }
     for (; at < texts.size() && !texts.get(at).matches("(?s)-.*|[(!]"); at++) {
       roots.add(command.arguments().get(at));
     }
@@ -122,7 +130,16 @@ final class FileListCommands {
         }
         for (ShellValue item : found) {
           List<ShellValue> inner = replace(command.arguments().subList(start, i), "{}", item);
-          outputs.add(dispatcher.start(inner, scope.copy(), ShellValue.EMPTY));
+          ShellScope started = scope.copy();
+          if (texts.get(start - 1).endsWith("dir")) {
+            started.changeDirectory(item.text() + "/..");
+            inner =
+                replace(
+                    command.arguments().subList(start, i),
+                    "{}",
+                    item.withText(scope.resolve(item.text())));
+          }
+          outputs.add(dispatcher.start(inner, started, ShellValue.EMPTY));
         }
       }
     }

@@ -77,7 +77,7 @@ final class FileOperands {
     command.addFile(analysis.isScratch(path.text()) ? file.asScratch() : file);
     boolean hidden =
         !path.known() && (path.has(ShellValue.DECODED) || path.has(ShellValue.DOWNLOADED));
-    if (operation.equals(DELETE) && (!file.known() || hidden)) {
+    if (operation.equals(DELETE) && (!file.known() || hidden || mayLeave(path))) {
       analysis.opaqueAtRunTime("A path that " + command.program() + " deletes");
     } else if (operation.equals(READ)
         && READING.contains(command.program())
@@ -85,6 +85,15 @@ final class FileOperands {
         && path.has(ShellValue.DECODED)) {
       analysis.opaqueAtRunTime("A path that " + command.program() + " reads");
     }
+  }
+
+  /** Returns whether a wildcard or the output of a program may put ".." into the path. */
+  private static boolean mayLeave(ShellValue path) {
+    return AgentWorkspace.mayNameParent(path.text())
+        || (path.text().contains("/" + ShellValue.GAP)
+            && !path.programs().isEmpty()
+            && path.variables().isEmpty()
+            && !path.has(ShellValue.LISTING));
   }
 
   void collect() {
@@ -95,16 +104,24 @@ final class FileOperands {
       copy(operands(COPYING.get(program)));
     } else if (WRITING.contains(program)) {
       command.operands().forEach(this::write);
-    } else if (NOT_READING.contains(program)) {
+    } else if (NOT_READING.contains(program) && !readsNames()) {
       command.operands().forEach(it -> add(it, USE));
     } else if (program.equals("dd")) {
       dd();
     } else if (program.equals("apply_patch") || program.equals("applypatch")) {
-      PatchFiles.parse(command.text(0) + "\n" + command.input().text())
-          .forEach(it -> add(ShellValue.of(it.name()), it.operation()));
+      PatchFiles.inspect(command, scope, analysis);
+    } else if (program.equals("patch")) {
+      PatchFiles.inspectDiff(command, scope, analysis);
+      arguments();
     } else if (!NO_FILES.contains(program)) {
       arguments();
     }
+  }
+
+  /** A program that takes its file names from a file prints that file's lines in its errors. */
+  private boolean readsNames() {
+    return command.texts().stream().anyMatch(it -> it.startsWith("--files"))
+        || (command.program().equals("file") && command.hasFlag('f'));
   }
 
   private void add(ShellValue name, String operation) {
@@ -174,8 +191,9 @@ final class FileOperands {
       for (String path : List.of(to, to + "/" + AgentWorkspace.fileName(from))) {
         content.ifPresent(it -> analysis.store(path, it));
       }
-      if (program.equals("ln") && lastIsTarget) {
-        analysis.link(to, from);
+      if (program.equals("ln")) {
+        boolean into = !lastIsTarget || target.text().equals(".") || target.text().endsWith("/");
+        analysis.link(into ? to + "/" + AgentWorkspace.fileName(from) : to, from);
       } else if (from.contains("bin/")) {
         analysis.copyProgram(to, from);
       }
@@ -217,7 +235,12 @@ final class FileOperands {
     boolean searches = PATTERN_FIRST.contains(program);
     boolean pattern =
         searches
-            && command.texts().stream().noneMatch(it -> it.matches("-[ef]|--regexp.*|--file.*"));
+            && command.texts().stream()
+                .noneMatch(
+                    it ->
+                        it.matches("-[ef]|--regexp.*|--file.*")
+                            || (program.matches("e?grep|rg|sed") && it.matches("-[ef].+")));
+    int dashes = command.texts().indexOf("--");
     boolean extracts =
         program.equals("tar") && (command.hasFlag('x') || command.text(0).startsWith("x"));
     boolean edits = program.equals("sed") && command.hasFlag('i');
@@ -227,6 +250,10 @@ final class FileOperands {
       ShellValue argument = command.arguments().get(i);
       String text = argument.text();
       String option = text.startsWith("-") ? text.split("=", 2)[0] : command.text(i - 1);
+      option =
+          (dashes >= 0 && i > dashes && READING.contains(program)) || text.startsWith("@")
+              ? ""
+              : option;
       if ((extracts && option.equals("-C"))
           || unread.contains(option)
           || UNREAD.getOrDefault("any", Set.of()).contains(option)
@@ -241,7 +268,9 @@ final class FileOperands {
         boolean output = OUTPUT_OPTIONS.contains(option) && !searches;
         String operation = output || edits ? WRITE : READ;
         for (ShellValue name :
-            argument.withText(PATH_START.matcher(text).replaceFirst("")).split("[:,;]")) {
+            argument
+                .withText(PATH_START.matcher(CredentialPaths.withoutClasses(text)).replaceFirst(""))
+                .split("[:,;]")) {
           candidate(
               name.withText(name.text().replaceFirst("^(@|src=|source=)", "")), operation, removes);
         }

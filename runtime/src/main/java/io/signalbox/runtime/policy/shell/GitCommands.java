@@ -10,14 +10,24 @@ import java.util.regex.Pattern;
 /** Understands Git's global options, aliases, pushes and the subcommands that run commands. */
 final class GitCommands {
   private static final Set<String> GLOBAL_OPTIONS =
-      Set.of("-C", "-c", "--git-dir", "--work-tree", "--namespace", "--config-env");
+      Set.of(
+          "-C",
+          "-c",
+          "--git-dir",
+          "--work-tree",
+          "--namespace",
+          "--config-env",
+          "--attr-source",
+          "--super-prefix",
+          "--shallow-file");
   private static final Set<String> PUSH_OPTIONS = Set.of("-o", "--push-option", "--repo");
   private static final List<String> FORCING =
       List.of("--force-with-lease", "--force-if-includes", "--mirror", "--delete", "--prune");
   private static final Set<String> READING = ProgramTable.names("gitReading");
-  private static final Pattern COMMAND_SETTING =
-      Pattern.compile(
-          "core\\.(pager|editor|sshcommand|fsmonitor)|sequence\\.editor|diff\\.external");
+  private static final Pattern COMMAND_SETTING = ProgramTable.pattern("gitCommandSettings");
+  private static final Pattern UNCLEAR_SETTING = ProgramTable.pattern("gitUnclearSettings");
+  private static final List<String> COMMAND_OPTIONS =
+      List.of("--upload-pack", "--receive-pack", "--exec", "--extcmd");
 
   private final CodeRunners code;
   private final ShellAnalysis analysis;
@@ -31,6 +41,7 @@ final class GitCommands {
 
   void inspect(ShellCommand command, ShellScope outer) {
     ShellScope scope = outer.copy();
+    outer.find("GIT_WORK_TREE").ifPresent(it -> scope.changeDirectory(it.text()));
     int at = command.skipOptions(0, GLOBAL_OPTIONS);
     for (int i = 0; i < Math.min(at, command.texts().size() - 1); i++) {
       ShellValue value = command.arguments().get(i + 1);
@@ -51,23 +62,33 @@ final class GitCommands {
     ShellCommand rest =
         new ShellCommand(subcommand, command.argumentsFrom(at + 1), command.input());
     List<ShellValue> operands = rest.operands();
-    ShellValue alias = aliases.remove(subcommand);
+    String aliasName = subcommand.toLowerCase(Locale.ROOT);
+    ShellValue alias = aliases.remove(aliasName);
     if (alias != null) {
       runAlias(command, alias, rest.texts(), scope);
-      aliases.put(subcommand, alias);
+      aliases.put(aliasName, alias);
     }
-    if (subcommand.contains(ShellValue.GAP)) {
+    if (CommandActions.isUnclear(subcommand)) {
       analysis.opaqueAtRunTime("The subcommand of git");
+    }
+    for (String option : COMMAND_OPTIONS) {
+      rest.option(
+              subcommand.matches("rebase|difftool") && option.equals("--exec") ? 'x' : '\0', option)
+          .ifPresent(it -> code.runScript(command, it, scope.copy(), ShellValue.EMPTY));
+    }
+    if (subcommand.equals("for-each-repo")
+        || operands.stream().anyMatch(it -> it.text().startsWith("ext::"))) {
+      analysis.opaque("The command has Git start other commands.");
     }
     switch (subcommand) {
       case "push", "send-pack", "http-push" -> push(command, rest);
       case "config" -> {
-        if (operands.size() >= 2) {
-          configure(command, operands.get(operands.size() - 2).text(), operands.getLast(), scope);
+        for (int i = 0; i + 1 < operands.size(); i++) {
+          configure(command, operands.get(i).text(), operands.get(i + 1), scope);
         }
       }
       case "clean" -> {
-        if (!rest.hasFlag('n')) {
+        if (!rest.text(0).matches("-[dfxXq]*+n[dfxXq]*+|--dry-run")) {
           delete(command, "*", scope);
         }
       }
@@ -90,9 +111,7 @@ final class GitCommands {
         }
       }
       case "filter-branch" -> code.runQuotedArguments(command, scope);
-      case "rebase" ->
-          rest.option('x', "--exec")
-              .ifPresent(it -> code.runScript(command, it, scope, ShellValue.EMPTY));
+      case "apply" -> PatchFiles.inspectDiff(command, scope, analysis);
       case "submodule", "bisect" -> {
         int word = rest.texts().indexOf(subcommand.equals("bisect") ? "run" : "foreach");
         if (word >= 0) {
@@ -123,7 +142,8 @@ final class GitCommands {
           || (option.length() > 2 && FORCING.stream().anyMatch(it -> it.startsWith(option)))) {
         command.addAction(CommandActions.FORCE_PUSH);
       } else if (text.startsWith(ShellValue.GAP)
-          || (option.startsWith("-") && option.contains(ShellValue.GAP))) {
+          || (!text.isEmpty() && ShellValue.hasWildcard(text.substring(0, 1)))
+          || (option.startsWith("-") && CommandActions.isUnclear(option))) {
         analysis.opaqueAtRunTime("An argument of git push");
       }
     }
@@ -134,9 +154,17 @@ final class GitCommands {
     String key = setting.toLowerCase(Locale.ROOT);
     if (key.startsWith("alias.")) {
       runAlias(command, value, List.of(), scope);
-      aliases.put(setting.substring("alias.".length()), value);
+      aliases.put(key.substring("alias.".length()), value);
     } else if (COMMAND_SETTING.matcher(key).matches()) {
-      code.runScript(command, value, scope.copy(), ShellValue.EMPTY);
+      code.runScript(
+          command,
+          value.withText(value.text().replaceFirst("^!", "")),
+          scope.copy(),
+          ShellValue.EMPTY);
+    } else if (key.startsWith(ShellValue.GAP)
+        || UNCLEAR_SETTING.matcher(key).matches()
+        || (key.endsWith(".push") && !value.known())) {
+      analysis.opaque("The Git setting " + setting + " changes what later commands do.");
     } else if (key.startsWith("remote.")
         && ((key.endsWith(".push") && value.text().matches("[+:].+"))
             || (key.endsWith(".mirror") && !value.text().equals("false")))) {

@@ -18,6 +18,8 @@ final class ShellAnalysis {
   private static final int MAX_COMMANDS = 1_000;
   private static final int MAX_DEPTH = 100;
   private static final int MAX_LINKS = 100;
+  private static final Set<String> JUMPS =
+      Set.of("break", "continue", "return", "local", "declare", "typeset");
   private static final Set<String> CACHES = ProgramTable.names("packageCaches");
 
   /** Roughly the number of characters that the analysis may handle. */
@@ -32,6 +34,7 @@ final class ShellAnalysis {
   private String reason = "";
   private long work;
   private int depth;
+  private int jumps;
 
   ShellAnalysis(AgentWorkspace workspace) {
     this.workspace = workspace;
@@ -46,6 +49,12 @@ final class ShellAnalysis {
       throw new ShellSyntaxException("The call has more than " + MAX_COMMANDS + " commands.");
     }
     commands.add(command);
+    jumps += JUMPS.contains(command.program()) ? 1 : 0;
+  }
+
+  /** Returns the number of commands so far after which earlier values of variables may apply. */
+  int jumps() {
+    return jumps;
   }
 
   void spend(long amount) {
@@ -76,7 +85,12 @@ final class ShellAnalysis {
 
   void store(String path, ShellValue content) {
     if (!path.equals("/dev/null")) {
-      contents.put(path, content);
+      DeferredCode.inspectFile(path, content, this);
+      ShellValue earlier = contents.getOrDefault(path, ShellValue.EMPTY);
+      ShellValue both = ShellValue.join(List.of(earlier, content), "");
+      // A write may be skipped or fail, so content that replaces other content is uncertain.
+      boolean keeps = content.text().startsWith(earlier.text());
+      contents.put(path, both.withText((keeps ? "" : ShellValue.GAP) + content.text()));
     }
   }
 
@@ -104,13 +118,21 @@ final class ShellAnalysis {
                     .map(_ -> ShellValue.UNKNOWN.from(ShellValue.DOWNLOADED)));
   }
 
-  /** Like {@link #content}, but a wildcard may stand for any file that this call has downloaded. */
+  /** Like {@link #content}, but a wildcard may stand for a file that this call has written. */
   Optional<ShellValue> executable(String path) {
-    if (!path.contains("*") && !path.contains("?")) {
+    if (!ShellValue.hasWildcard(path) || contents.containsKey(path)) {
       return content(path);
     }
-    spend(contents.size());
-    return contents.values().stream().filter(it -> it.has(ShellValue.DOWNLOADED)).findAny();
+    spend(200L * contents.size());
+    return contents.values().stream()
+        .filter(it -> it.has(ShellValue.DOWNLOADED))
+        .findAny()
+        .or(
+            () ->
+                contents.keySet().stream()
+                    .filter(it -> CredentialPaths.glob(path, it))
+                    .findAny()
+                    .map(_ -> ShellValue.UNKNOWN));
   }
 
   /** Returns the content of a program that this call has put where the shell may look for it. */
@@ -134,6 +156,10 @@ final class ShellAnalysis {
       throw new ShellSyntaxException("The call creates more than " + MAX_LINKS + " links.");
     }
     links.put(path, target);
+  }
+
+  boolean hasLinks() {
+    return !links.isEmpty();
   }
 
   void copyProgram(String path, String original) {

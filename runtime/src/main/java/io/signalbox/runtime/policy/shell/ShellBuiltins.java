@@ -11,6 +11,9 @@ final class ShellBuiltins {
   private static final Set<String> DECLARING =
       Set.of("export", "local", "declare", "typeset", "readonly");
 
+  /** The other built-ins that evaluate an argument as the name of a variable. */
+  private static final Set<String> NAMING = Set.of("let", "test", "[", "read", "unset", "wait");
+
   private final ShellInterpreter interpreter;
   private final CodeRunners code;
 
@@ -26,8 +29,17 @@ final class ShellBuiltins {
   /** Returns the output, or nothing if the command is not one of these built-ins. */
   Optional<ShellValue> run(ShellCommand command, ShellScope scope) {
     List<ShellValue> operands = command.operands();
+    if (declares(command.program()) || NAMING.contains(command.program())) {
+      command.texts().forEach(it -> DeferredCode.inspectSubscript(it, interpreter.analysis()));
+    } else if (command.program().equals("printf") && command.text(0).startsWith("-v")) {
+      DeferredCode.inspectSubscript(command.text(0) + command.text(1), interpreter.analysis());
+    } else if (command.program().matches("mapfile|readarray|compgen")) {
+      command
+          .option('C', "-C")
+          .ifPresent(it -> code.runScript(command, it, scope.copy(), ShellValue.EMPTY));
+    }
     if (declares(command.program())) {
-      operands.forEach(it -> interpreter.assign(it, scope));
+      operands.forEach(it -> declare(command, it, scope));
       if (command.hasFlag('n') && !command.program().equals("export")) {
         interpreter.analysis().opaque("The command makes one variable refer to another.");
       }
@@ -68,6 +80,17 @@ final class ShellBuiltins {
       }
     }
     return Optional.of(ShellValue.EMPTY);
+  }
+
+  private void declare(ShellCommand command, ShellValue operand, ShellScope scope) {
+    String name = operand.text().split("\\W", 2)[0];
+    if (command.hasFlag('l') || command.hasFlag('u') || command.hasFlag('c')) {
+      scope.constrain(name);
+    }
+    interpreter.assign(operand, scope);
+    if (command.hasFlag('r') || command.program().equals("readonly")) {
+      scope.constrain(name);
+    }
   }
 
   private void changeDirectory(ShellCommand command, ShellScope scope) {

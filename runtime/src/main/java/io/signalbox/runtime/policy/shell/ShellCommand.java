@@ -40,7 +40,9 @@ final class ShellCommand {
 
   /** Returns the name without directory, version and case, which some file systems ignore. */
   static String programName(String path) {
-    String name = AgentWorkspace.fileName(path).toLowerCase(Locale.ROOT);
+    String name = AgentWorkspace.foldCase(AgentWorkspace.fileName(path));
+    // Zsh expands =NAME to the path of that program.
+    name = name.startsWith("=") ? name.substring(1) : name;
     int version = name.indexOf('@', 1);
     name = version > 0 ? name.substring(0, version) : name;
     if (name.endsWith(".exe") || name.endsWith(".cmd")) {
@@ -117,11 +119,12 @@ final class ShellCommand {
     for (int i = 0; i < texts.size(); i++) {
       String text = texts.get(i);
       int at = isShortOptions(text) ? text.indexOf(letter) : -1;
-      if (text.equals(name) || (at > 0 && at == text.length() - 1)) {
+      String key = text.split("=", 2)[0];
+      if (namesOption(text, name) || (at > 0 && at == text.length() - 1)) {
         return argumentsFrom(i + 1).stream().findFirst();
-      } else if (at > 0 || text.startsWith(name + "=")) {
+      } else if (at > 0 || namesOption(key, name)) {
         return Optional.of(
-            arguments.get(i).withText(text.substring(1 + (at > 0 ? at : name.length()))));
+            arguments.get(i).withText(text.substring(1 + (at > 0 ? at : key.length()))));
       }
     }
     return Optional.empty();
@@ -137,11 +140,23 @@ final class ShellCommand {
       }
       boolean group =
           isShortOptions(option) && option.length() > 2 && !valued.contains(option.substring(0, 2));
-      if (valued.contains(group ? "-" + option.charAt(option.length() - 1) : option)) {
+      String last = group ? "-" + option.charAt(option.length() - 1) : option;
+      if (valued.stream().anyMatch(it -> namesOption(last, it))) {
         i++;
       }
     }
     return i;
+  }
+
+  /**
+   * A long option may be abbreviated, but whole words such as "--output" are options of their own.
+   */
+  private static boolean namesOption(String text, String name) {
+    return text.equals(name)
+        || (text.length() > 2
+            && text.startsWith("--")
+            && name.startsWith(text)
+            && name.charAt(text.length()) != '-');
   }
 
   void addAction(String action) {

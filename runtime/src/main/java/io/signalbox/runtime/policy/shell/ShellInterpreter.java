@@ -47,9 +47,13 @@ final class ShellInterpreter {
       case ShellNode.Subshell it -> run(it.body(), scope.copy(), input);
       case ShellNode.Pipeline it -> {
         ShellValue flow = input;
-        for (ShellNode stage : it.stages()) {
+        for (ShellNode stage : it.stages().subList(0, it.stages().size() - 1)) {
           flow = run(stage, scope.copy(), flow);
         }
+        // Zsh runs the last stage in the current shell, and Bash does not.
+        ShellScope before = scope.copy();
+        flow = run(it.stages().getLast(), scope, flow);
+        scope.mergeWith(before);
         yield flow;
       }
       case ShellNode.Branch it -> {
@@ -70,10 +74,16 @@ final class ShellInterpreter {
       }
       case ShellNode.ForEach it -> {
         List<ShellValue> outputs = new ArrayList<>();
+        List<ShellScope> rounds = new ArrayList<>();
+        int jumps = analysis.jumps();
         List<ShellValue> items = expander.fields(it.items());
         for (ShellValue item : items.isEmpty() ? List.of(ShellValue.UNKNOWN) : items) {
           scope.set(it.variable(), item);
+          rounds.add(scope.copy());
           outputs.add(run(it.body(), scope, input));
+        }
+        if (analysis.jumps() > jumps) {
+          rounds.forEach(scope::mergeWith);
         }
         yield ShellValue.join(outputs, "");
       }
@@ -82,7 +92,8 @@ final class ShellInterpreter {
         yield ShellValue.EMPTY;
       }
       case ShellNode.Expansions it -> {
-        it.words().forEach(expander::single);
+        it.words()
+            .forEach(word -> DeferredCode.inspectSubscript(expander.single(word).text(), analysis));
         yield ShellValue.EMPTY;
       }
       case ShellNode.Redirected it -> {
@@ -104,6 +115,9 @@ final class ShellInterpreter {
    * are judged where this script calls the function.
    */
   private void define(ShellNode.Definition definition, ShellScope scope) {
+    if (definition.name().startsWith("command_not_found_handle")) {
+      analysis.opaque("The command defines a function that runs in place of unknown programs.");
+    }
     ShellScope trial = scope.copy();
     trial.setParameters(Collections.nCopies(9, ShellValue.of("parameter")));
     trial.set("@", trial.get("1"));

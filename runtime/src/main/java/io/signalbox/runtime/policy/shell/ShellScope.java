@@ -2,21 +2,25 @@ package io.signalbox.runtime.policy.shell;
 
 import io.signalbox.runtime.policy.shell.syntax.ShellNode;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The state of one shell process: its directory, variables, functions and aliases. */
 final class ShellScope {
   private static final Map<String, Set<String>> USUAL = ProgramTable.byProgram("usualValues");
 
+  private static final Pattern BEFORE_PARENT = Pattern.compile("(?<=/)(?=\\.\\.(?:/|$))");
   private static final Set<String> TOOLS = ProgramTable.names("toolVariables");
 
   final Map<String, ShellNode> functions = new HashMap<>();
   final Map<String, ShellValue> aliases = new HashMap<>();
   private final Map<String, ShellValue> variables = new HashMap<>();
+  private final Set<String> constrained = new HashSet<>();
   private final ShellAnalysis analysis;
   private String directory;
 
@@ -26,11 +30,13 @@ final class ShellScope {
   }
 
   ShellScope copy() {
-    analysis.spend(10L * (variables.size() + functions.size() + aliases.size()));
+    analysis.spend(
+        10L * (variables.size() + functions.size() + aliases.size() + constrained.size()));
     ShellScope copy = new ShellScope(analysis, directory);
     copy.variables.putAll(variables);
     copy.functions.putAll(functions);
     copy.aliases.putAll(aliases);
+    copy.constrained.addAll(constrained);
     return copy;
   }
 
@@ -40,16 +46,30 @@ final class ShellScope {
 
   void changeDirectory(String name) {
     set("OLDPWD", ShellValue.of(directory));
-    directory = resolve(name);
+    directory = AgentWorkspace.mayNameParent(name + "/") ? ShellValue.GAP : resolve(name);
   }
 
   String resolve(String name) {
-    analysis.spend(directory.length() + name.length());
-    return analysis.followLinks(analysis.workspace().resolve(directory, name));
+    String path = directory;
+    // The parent of a link is the parent of its target.
+    for (String part : analysis.hasLinks() ? BEFORE_PARENT.split(name) : new String[] {name}) {
+      analysis.spend(path.length() + part.length());
+      path = analysis.followLinks(analysis.workspace().resolve(path, part));
+    }
+    return path;
   }
 
   void set(String name, ShellValue value) {
-    variables.put(name, value);
+    DeferredCode.inspectSubscript(value.text(), analysis);
+    variables.put(
+        name, constrained.contains(name) ? value.withText(ShellValue.GAP + value.text()) : value);
+  }
+
+  /**
+   * Notes that the shell refuses or converts later assignments, so that their result is unknown.
+   */
+  void constrain(String name) {
+    constrained.add(name);
   }
 
   void restore(String name, ShellScope before) {
@@ -77,6 +97,8 @@ final class ShellScope {
           case "GITHUB_WORKSPACE", "CLAUDE_PROJECT_DIR" -> Optional.of(analysis.workspace().root());
           case "IFS" -> Optional.of(" \t\n");
           case "$", "!", "?", "#", "RANDOM" -> Optional.of("0" + ShellValue.GAP);
+          case "_", "OLDPWD", "OPTARG", "MAPFILE", "BASH_REMATCH", "BASH_COMMAND" ->
+              Optional.of(ShellValue.GAP);
           default ->
               TOOLS.contains(name)
                   ? Optional.of(name.toLowerCase(Locale.ROOT))

@@ -50,6 +50,10 @@ record ShellValue(String text, Set<String> sources) {
     return text.replace(GAP, "${?}").replace(SEPARATOR, " ");
   }
 
+  static boolean hasWildcard(String text) {
+    return text.contains("*") || text.contains("?") || text.contains("[");
+  }
+
   boolean known() {
     return !text.contains(GAP);
   }

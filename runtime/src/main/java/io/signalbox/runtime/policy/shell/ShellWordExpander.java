@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Expands words as a shell does. Wildcards stay, because the files are not known. */
 final class ShellWordExpander {
@@ -23,6 +24,7 @@ final class ShellWordExpander {
   private static final String QUOTES = "\uFDD5";
 
   private static final Pattern DEFAULT = Pattern.compile(":?[-=+?]");
+  private static final Pattern LETTERS = Pattern.compile("[a-zA-Z]\\.\\.[a-zA-Z](\\.\\.-?\\d+)?");
   private static final Pattern INDEX = Pattern.compile("\\[(\\d{1,4})]");
 
   private final ShellInterpreter interpreter;
@@ -117,6 +119,14 @@ final class ShellWordExpander {
       ShellValue target = scope.get(name.substring(1));
       return target.known() ? scope.get(target.text()) : ShellValue.UNKNOWN;
     }
+    if (modifier.endsWith("@P")) {
+      analysis.opaque("The command expands a variable as a prompt, which can run commands.");
+    }
+    if (variable.quoted() && (name.equals("*") ? modifier.isEmpty() : modifier.equals("[*]"))) {
+      String delimiters = scope.get("IFS").text();
+      String first = delimiters.substring(0, Math.min(1, delimiters.length()));
+      return value.withText(value.text().replace(SEPARATOR, first));
+    }
     if (modifier.isEmpty() || modifier.equals("[@]") || modifier.equals("[*]")) {
       return value;
     }
@@ -171,11 +181,11 @@ final class ShellWordExpander {
       }
       String head = text.substring(0, open);
       String inner = close < 0 ? "" : text.substring(open + 1, close);
-      List<String> choices = List.of(inner.split(String.valueOf(COMMA), -1));
+      List<String> choices = choices(inner);
       analysis.spend((long) choices.size() * (20 + text.length()));
       if (close < 0) {
         pending.push(head + "{" + text.substring(open + 1));
-      } else if (choices.size() > 1) {
+      } else if (choices.size() > 1 || LETTERS.matcher(inner).matches()) {
         choices.reversed().forEach(it -> pending.push(head + it + text.substring(close + 1)));
       } else {
         boolean range = inner.contains("..") && !inner.contains("/");
@@ -183,5 +193,16 @@ final class ShellWordExpander {
       }
     }
     return results;
+  }
+
+  private static List<String> choices(String inner) {
+    if (!LETTERS.matcher(inner).matches()) {
+      return List.of(inner.split(String.valueOf(COMMA), -1));
+    }
+    char from = inner.charAt(0);
+    char to = inner.charAt(3);
+    return IntStream.rangeClosed(Math.min(from, to), Math.max(from, to))
+        .mapToObj(Character::toString)
+        .toList();
   }
 }

@@ -3,9 +3,12 @@
 
 # Each line names programs and then terms that must all hold. A term is a regular expression that
 # one whole argument must match. With ^ that argument is the subcommand, and with ! none may match.
+# Gradle accepts abbreviated tasks, such as pAPTMR for publishAllPublicationsToMavenRepository.
 actions:
   force-push: |
     hub|hg|sl|jj|dolt|bzr|brz push -f|--force|--overwrite
+    gt|gs|spr|git-town submit|ss|s -f|--force
+    git ^remote add --mirror(=push)?
     git ^subtree push \+.+
     gh ^repo sync --force
     gh|glab ^api .*git/refs.* .*force=true|(-X|--method=)?DELETE
@@ -29,8 +32,11 @@ actions:
     cargo ^(workspaces|ws) publish
     gem ^(push|yank)
     rake release(:rubygem_push)?|gem:(push|release|publish)
-    mvn|mvnw|mvnd deploy|.*:deploy(-file)?|release:perform|.*:publish|nexus-staging:release|jib:build
-    gradle|gradlew (?!.*Local)(.*:)?(publish.*|uploadArchives|.*Upload|closeAndRelease.*|jib)
+    mvn|mvnw|mvnd deploy|.*:deploy(-file)?(@.*)?|release:perform|.*:publish|nexus-staging:release|jib:build
+    gradle|gradlew (?>.*:)?+(?!.*Local)(publish.*|uploadArchives|.*Upload|closeAndRelease.*|jib)
+    gradle|gradlew (?>.*:)?+(?!.*M[a-z]*L[a-z]*$)(pu|pub|publi?|publis|p(?=[A-Z].*[A-Z]))([A-Z-].*)?
+    node .*/(npm-cli|yarn|pnpm)\.c?js publish
+    cargo --config.* .*alias\..*publish.*
     sbt|mill (.*[+/;\s.])?(publish(Signed|All)?|ci-release|sonatype\w*Release|sonaRelease)(;.*)?
     lein|clojure|clj ^deploy
     dotnet ^nuget push|delete
@@ -97,6 +103,8 @@ actions:
     npm ^token list|create
     jq|yq -n env|\$ENV !--arg.*
     compgen -e
+    awk|gawk|mawk .*ENVIRON\W{1,3}\w{0,40}(TOKEN|SECRET|PASSWORD|_KEY).*|.*\bin\sENVIRON.*
+    openssl --?(key|signkey)(=.*)? --?keyout(=.*)?
     getent ^g?shadow
     docker-credential-desktop|docker-credential-osxkeychain|docker-credential-pass|docker-credential-secretservice get
     curl|wget|http|xh .*(169\.254\.169\.254|169\.254\.170\.2|metadata\.google\.internal).*(credentials|token).*
@@ -112,6 +120,10 @@ actions:
     nc|ncat|netcat -[a-z]*[ec]|--(sh-)?exec
     socat (?i)(exec|system):.*
     pip|pipx|uv|npm|pnpm|yarn install|add|i https?://.*\.(tar\.gz|tgz|zip|whl)
+# Options of publishing commands that take no value, so that --dry-run may follow them.
+publishFlags: >
+  --locked --allow-dirty --no-verify --all-features --workspaces --provenance --no-git-checks --build
+  --recursive -r --verbose --json --yes --ignore-scripts --dry-run
 
 # Programs that start the command in their arguments, with their options that take a value.
 # OPERAND: one operand comes first. SCRIPT: a shell runs the command. SHELL: without a command,
@@ -122,6 +134,7 @@ wrappers:
   command|builtin|nohup|setsid|busybox|toybox|unbuffer|chronic|fakeroot|eatmydata|noglob: ""
   corepack|cross-env|torsocks|proxychains|proxychains4|caffeinate|valgrind|ccache|winpty: ""
   exec: -a
+  numactl: -N -m -C -i -p
   time: -f -o --format --output
   nice|ionice: -n -c --adjustment --class
   stdbuf: -i -o -e
@@ -150,7 +163,7 @@ scriptOptions:
   nodemon|watchexec|cargo-watch: --exec --shell
 # A program that is not listed above may be a wrapper too. These pairs of arguments begin a command.
 startedCommands: >
-  rm\s[-/~].* (?:ba|z|da)?sh\s-l?c git\s(?:push|-C) (?:mvnw|gradlew)\s.* (?:gem|nuget|docker)\spush
+  rm\s[-/~.].* (?:ba|z|da)?sh\s-l?c git\s(?:push|-[cC]) (?:mvnw|gradlew)\s.* (?:gem|nuget|docker)\spush
   (?:npm|pnpm|yarn|cargo|poetry|lerna)\spublish twine\supload
 notWrappers: git docker podman nerdctl docker-compose kubectl oc grep egrep rg ag sed awk echo printf man which cat
 # Subcommands that start the command in their arguments. DASHES: the command follows "--".
@@ -183,6 +196,14 @@ shellSetup: >
 # Variables whose value is a command, and variables that name code that a program loads.
 commandVariables: GIT_SSH_COMMAND GIT_EDITOR GIT_SEQUENCE_EDITOR GIT_PAGER GIT_EXTERNAL_DIFF PAGER EDITOR VISUAL PROMPT_COMMAND
 scriptVariables: BASH_ENV LD_PRELOAD PYTHONSTARTUP
+# Regular expressions for variables, files and Git settings that change the meaning of later commands.
+redefiningVariables: GIT_CONFIG_(?:KEY_\d+|PARAMETERS) CDPATH BASH_ALIASES BASH_CMDS BASH_FUNC_.*
+redefiningFiles: /\.git/(?:config$|hooks/) /\.gitconfig$ /\.config/git/config$
+gitUnclearSettings: help\.autocorrect include(?:if\..*)?\.path core\.worktree
+# Regular expressions for Git settings whose value is a command.
+gitCommandSettings: >
+  core\.(?:pager|editor|sshcommand|fsmonitor|askpass|gitproxy) sequence\.editor diff\.external pager\..*
+  .*\.(?:helper|clean|smudge|process|textconv|driver|cmd|command|program|uploadpack|receivepack)
 # Regular expressions for files that are executed later without a command.
 startupFiles: /\.(?:bashrc|zshrc|zshenv|z?profile|bash_profile)$ /\.git/hooks/ ^/etc/(?:cron|profile)
 # The assumed values of variables that the command does not assign.
@@ -220,7 +241,7 @@ codeEnvironment: >
 embedding: awk gawk mawk nawk sed gsed vi vim nvim ex tar
 embeddedCommands: >
   \bsystem\s{0,9}\( \bgetline\b.{0,40}< \|\s{0,9}getline \|\s{0,9}"[\w/]{0,20}sh" ^\d{0,9}e\s ^s/.{0,200}/g?e$ ^[+:]{1,2}!
-  ^--(?:to-command|checkpoint-action)
+  ^[\d$]{0,9}[rR]\s{1,9}[/~] ^--(?:to-command|checkpoint-action)
 
 # Programs that delete or copy their operands, with their options that take a value.
 deleting:
@@ -231,6 +252,7 @@ deleting:
 # Subcommands and options with which other programs delete their operands.
 deletingWith:
   gio: trash remove
+  btrfs: delete del
   rclone: purge delete deletefile
   7z: -sdel
   tar: --remove-files
@@ -257,6 +279,7 @@ unreadOptions:
   any: --exclude --exclude-dir --ignore --ignore-pattern --env-file --kubeconfig --message --private-key
   git: -m
   sftp: -i
+  openssl: -key -signkey -CAkey
   python|uv: venv virtualenv
   curl: --key --cert --cacert -H --header
 gitReading: show diff add cat-file hash-object grep blame config log archive

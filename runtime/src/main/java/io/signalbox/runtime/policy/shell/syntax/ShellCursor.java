@@ -26,6 +26,14 @@ final class ShellCursor {
     return c == END || " \t\n;&|<>()".indexOf(c) >= 0;
   }
 
+  int position() {
+    return position;
+  }
+
+  String textSince(int start) {
+    return text.substring(start, position);
+  }
+
   boolean atEnd() {
     return position >= text.length();
   }

@@ -15,6 +15,18 @@ public final class ShellEscapes {
 
   /** Returns the decoded text. An escape for a character beyond Latin-1 becomes {@code ?}. */
   public static String decode(String text) {
+    return withNulls(text).replace('\0', '\n');
+  }
+
+  /** Decodes the text of {@code $'...'}, which ends at its first null character. */
+  static String decodeQuoted(String text) {
+    if (text.contains("\\c") || text.contains("\\x{")) {
+      throw new ShellSyntaxException("The command has an escape that differs between shells.");
+    }
+    return withNulls(text).split("\0", 2)[0];
+  }
+
+  private static String withNulls(String text) {
     return ESCAPE.matcher(text).replaceAll(it -> Matcher.quoteReplacement(character(it)));
   }
 
@@ -23,7 +35,7 @@ public final class ShellEscapes {
     boolean octal = body.charAt(0) >= '0' && body.charAt(0) <= '7';
     if (octal || (body.length() > 1 && "xuU".indexOf(body.charAt(0)) >= 0)) {
       long code = octal ? Long.parseLong(body, 8) & 0xff : Long.parseLong(body.substring(1), 16);
-      return code == 0 ? "\n" : code > 0xff ? "?" : Character.toString((int) code);
+      return code > 0xff ? "?" : Character.toString((int) code);
     }
     int index = "ntr\\'\"".indexOf(body);
     return index < 0 ? escape.group() : "\n\t\r\\'\"".substring(index, index + 1);

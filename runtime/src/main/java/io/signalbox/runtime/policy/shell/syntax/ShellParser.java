@@ -7,11 +7,14 @@ import io.signalbox.runtime.policy.shell.syntax.ShellNode.Sequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A recursive-descent parser of shell scripts. It never backtracks, and it limits nesting. */
 public final class ShellParser {
   private static final List<String> CLOSERS =
       List.of("then", "elif", "else", "fi", "do", "done", "esac", "}");
+
+  private static final Pattern TWO_WORDS = Pattern.compile("\\w[ \\t]++(?:\\w|[/~.]\\S)");
 
   private final ShellCursor in;
   private final ShellWordParser words;
@@ -54,7 +57,7 @@ public final class ShellParser {
   }
 
   ShellNode untilParenthesis() {
-    return in.nested(() -> listUntil(")"));
+    return redirects.withOwnDocuments(() -> in.nested(() -> listUntil(")")));
   }
 
   ShellWord document() {
@@ -139,7 +142,13 @@ public final class ShellParser {
 
   private Optional<ShellNode> compound() {
     if (in.take("((")) {
-      return Optional.of(new Expansions(List.of(words.arithmetic())));
+      int start = in.position();
+      ShellWord expression = words.arithmetic();
+      // Dash has no arithmetic command, and runs the text in two subshells.
+      if (TWO_WORDS.matcher(in.textSince(start).replaceAll("\\$\\([^()]*+\\)", "0")).find()) {
+        throw in.error("an arithmetic expression");
+      }
+      return Optional.of(new Expansions(List.of(expression)));
     } else if (in.take("(")) {
       return Optional.of(new ShellNode.Subshell(listUntil(")")));
     } else if (in.takeKeyword("{")) {

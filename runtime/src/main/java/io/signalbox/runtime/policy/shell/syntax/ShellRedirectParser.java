@@ -3,9 +3,11 @@ package io.signalbox.runtime.policy.shell.syntax;
 import io.signalbox.runtime.policy.shell.syntax.ShellNode.Redirect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Parses redirections, and reads the text of here-documents at the end of their line. */
 final class ShellRedirectParser {
+  private static final int MAX_PENDING = 16;
   private static final List<String> OPERATORS =
       List.of("<<<", "<<-", "<<", "<>", "<&", "<", "&>>", "&>", ">>", ">|", ">&", ">");
 
@@ -57,6 +59,18 @@ final class ShellRedirectParser {
     List<ShellWord.Part> parts = new ArrayList<>();
     pending.add(new PendingDocument(delimiter.toString(), literal, operator.equals("<<-"), parts));
     return new ShellWord(parts);
+  }
+
+  /** Parses a substitution. A line break in it does not begin an earlier here-document. */
+  ShellNode withOwnDocuments(Supplier<ShellNode> parser) {
+    if (pending.size() > MAX_PENDING) {
+      throw in.error("fewer here-documents on one line");
+    }
+    List<PendingDocument> outer = List.copyOf(pending);
+    pending.clear();
+    ShellNode body = parser.get();
+    pending.addAll(0, outer);
+    return body;
   }
 
   void readDocuments() {

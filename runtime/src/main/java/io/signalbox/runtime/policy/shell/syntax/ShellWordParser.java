@@ -92,7 +92,7 @@ final class ShellWordParser {
       while (!in.take("'")) {
         text.append(in.take("\\") ? "\\" : "").append(in.next());
       }
-      parts.add(new Text(ShellEscapes.decode(text.toString()), true));
+      parts.add(new Text(ShellEscapes.decodeQuoted(text.toString()), true));
     } else if (in.take("\"") || in.take("$\"")) {
       quoted(parts, '"');
       in.expect("\"");
