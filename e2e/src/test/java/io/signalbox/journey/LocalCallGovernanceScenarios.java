@@ -28,6 +28,12 @@ record LocalCallGovernanceScenarios(Client client) {
     assertThat(audited)
         .map(it -> it.path("target").asText() + " " + it.path("result").asText())
         .contains("look done", "wipe refused");
+    assertThat(
+            client
+                .get("/v1/audit?action=tool.allow&target=push")
+                .json()
+                .findValuesAsText("verdict"))
+        .containsOnly("held");
     assertThat(local(Json.tree(client.history(run)), "/data"))
         .map(it -> it.path("type").asText())
         .startsWith("tool.reported", "tool.refused");

@@ -148,6 +148,12 @@ class NativeModelApisJourney {
     LocalCallGovernanceScenarios governance = new LocalCallGovernanceScenarios(client);
     governance.recordAndReplay();
     governance.simulateAndValidate();
+    LocalCallRepeatScenarios repeats = new LocalCallRepeatScenarios(client, PROVIDERS);
+    repeats.neverReplayAnApprovedCallForAnIdempotencyKey();
+    repeats.sendOnlyTheJudgedValueOfARepeatedKey();
+    repeats.judgeLargeArgumentsAndNameThemInAReplay();
+    repeats.askNobodyAboutArgumentsThatCannotBeShown();
+    repeats.recallAReplyWhoseGatewayToolIsFrozen();
   }
 
   @ParameterizedTest

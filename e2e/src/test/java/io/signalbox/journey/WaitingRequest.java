@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -13,13 +14,16 @@ record WaitingRequest(HttpClient http, HttpResponse<InputStream> response)
     implements AutoCloseable {
 
   /** Posts YAML as JSON, and returns once the response's headers have arrived. */
-  static WaitingRequest post(Client client, String path, String yaml) throws Exception {
+  static WaitingRequest post(Client client, String path, String yaml, String... headers)
+      throws Exception {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(client.gateway() + path))
             .timeout(Eventually.TIMEOUT)
             .header("Authorization", "Bearer " + client.key())
-            .header("Content-Type", "application/json")
+            .headers(
+                ObjectArrays.concat(
+                    headers, new String[] {"Content-Type", "application/json"}, String.class))
             .POST(HttpRequest.BodyPublishers.ofString(Client.yaml(yaml).toString()))
             .build();
     return new WaitingRequest(http, http.send(request, HttpResponse.BodyHandlers.ofInputStream()));

@@ -2184,10 +2184,22 @@ paths:
                 required: [runs, calls, different, complete, changed]
                 properties:
                   skipped: {type: integer, description: "The number of local calls that cannot be replayed, because their arguments were not kept whole. Absent if there are none."}
+                  skippedCalls:
+                    type: array
+                    maxItems: 1000
+                    description: The first of the skipped calls.
+                    items:
+                      type: object
+                      required: [run, at, tool, omitted]
+                      properties:
+                        run: {type: string}
+                        at: {type: string, format: date-time}
+                        tool: {type: string}
+                        omitted: {type: string, enum: [shortened, not-kept, unreadable]}
                   runs: {type: integer}
                   calls: {type: integer}
                   different: {type: integer}
-                  complete: {type: boolean, description: "False if there were more runs, rows or differences than the replay examines or reports."}
+                  complete: {type: boolean, description: "False if calls were skipped, or if there were more runs, rows or differences than the replay examines or reports."}
                   changed:
                     type: array
                     maxItems: 1000

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.quota.TenantLimits;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,10 +34,10 @@ public final class FreezeGuard {
         limits, RunStarter.StartRequest.builtin("ask-agent", Json.object().put("agent", agent)));
   }
 
-  /** Fails with 503 if a freeze covers calls of the tool. */
-  public static void requireUnfrozenTool(TenantLimits limits, String tool) {
-    requireUnfrozen(
-        limits, RunStarter.StartRequest.builtin("call-tool", Json.object().put("tool", tool)));
+  /** Fails with 503 if a freeze covers a call that the client executes itself. */
+  public static void requireUnfrozen(TenantLimits limits, LocalToolCall call) {
+    refuse(limits.findFreeze(Freeze.NAMESPACE, MessageOrigin.SYSTEM_NAMESPACE));
+    refuse(limits.findToolFreeze(call::hasName));
   }
 
   private static void refuse(Optional<Freeze> freeze) {

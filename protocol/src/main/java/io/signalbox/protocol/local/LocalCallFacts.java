@@ -16,6 +16,7 @@ import java.util.Optional;
  *     or {@value #UNREADABLE}
  * @param isError for a result, whether the client marked it as an error
  * @param reviewed whether the event changes an earlier decision on the same call
+ * @param toolNamespace the group of tools that the call names beside its tool
  */
 public record LocalCallFacts(
     String callId,
@@ -24,7 +25,8 @@ public record LocalCallFacts(
     @ErasableContent.Elements Optional<String> workingDirectory,
     Optional<String> omitted,
     Optional<Boolean> isError,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean reviewed) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean reviewed,
+    Optional<String> toolNamespace) {
 
   /** The verdict of the event that records a result. */
   public static final String REPORTED = "reported";

@@ -118,11 +118,19 @@ public record LocalToolCall(
 
   /** Returns the names by which a rule can refer to the tool: alone, and after its namespace. */
   public Stream<String> names() {
-    return Stream.concat(
-        Stream.of(name),
-        namespace.stream()
-            .flatMap(
-                it -> Stream.of(it + (it.endsWith("__") ? "" : "__") + name, it + "." + name)));
+    return namespace
+        .map(it -> Stream.of(name, qualifiedName(), it + "." + name))
+        .orElseGet(() -> Stream.of(name));
+  }
+
+  /** Returns the name that the tool would have in an API without namespaces. */
+  public String qualifiedName() {
+    return namespace.map(it -> it + (it.endsWith("__") ? "" : "__") + name).orElse(name);
+  }
+
+  /** Returns whether one of its names is this one. Some clients correct case and spaces. */
+  public boolean hasName(String other) {
+    return names().map(String::strip).anyMatch(other::equalsIgnoreCase);
   }
 
   /** Returns a copy that cannot be judged. */

@@ -3,6 +3,7 @@ package io.signalbox.protocol.quota;
 import io.signalbox.protocol.freeze.Freeze;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A snapshot of a tenant's budgets and freezes. */
 public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
@@ -36,5 +37,12 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
   /** Returns the freeze that covers the resource of this kind and name, if any. */
   public Optional<Freeze> findFreeze(String kind, String name) {
     return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();
+  }
+
+  /** Returns a freeze of a tool whose name passes the test. */
+  public Optional<Freeze> findToolFreeze(Predicate<String> isName) {
+    return freezes.stream()
+        .filter(it -> it.what().equals(Freeze.TOOL) && isName.test(it.target()))
+        .findFirst();
   }
 }

@@ -35,6 +35,9 @@ public final class ApprovalText {
     StringJoiner text = new StringJoiner("\n");
     if (details.path("local").asBoolean() && !arguments.get().isEmpty()) {
       arguments.get().forEachEntry((name, value) -> text.add(field(name, value)));
+      if (details.has("toolNamespace")) {
+        text.add("\n" + field("The tool is in the namespace", details.get("toolNamespace")));
+      }
       if (details.has("workingDirectory")) {
         text.add("\n" + field("The client runs this in", details.get("workingDirectory")));
       }

@@ -220,6 +220,10 @@ final class AuditEntryExtractor {
                 detail.set(field.getKey(), value);
               }
             });
+    // The action stays tool.allow, because the entries that earlier versions derive must verify.
+    if (event.has("local") && event.path("fact").asText().equals("toolRequested")) {
+      detail.put("verdict", "held");
+    }
     for (String inner : List.of("detail", "vote", "workflow")) {
       if (event.path(inner).isObject()) {
         detail.set(inner, event.path(inner));

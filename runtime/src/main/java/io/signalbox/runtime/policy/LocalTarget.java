@@ -33,7 +33,7 @@ public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
 
   /** Describes a call in a job, or outside one, where every call is local. */
   public static LocalTarget of(LocalToolCall call, TenantRules rules, boolean inJob) {
-    return new LocalTarget(call, inJob && namesGatewayTool(call.name(), rules));
+    return new LocalTarget(call, inJob && namesGatewayTool(call.qualifiedName(), rules));
   }
 
   /** Returns whether a client may offer one of the gateway's tools or agents under this name. */

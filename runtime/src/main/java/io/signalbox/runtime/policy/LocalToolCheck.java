@@ -25,7 +25,7 @@ public final class LocalToolCheck implements PolicyCheck {
     if (defect.isEmpty()) {
       return allow;
     }
-    String reason = "the call cannot be checked, because " + defect.get();
+    String reason = reason(defect.get());
     PolicySet policies = request.rules().accessRules().policies();
     if (policies.rules(true).anyMatch(request::isNamedBy)) {
       return new PolicyCheckResult.Refuse(UNREADABLE_RULE, reason);
@@ -34,5 +34,10 @@ public final class LocalToolCheck implements PolicyCheck {
         ? new PolicyCheckResult.Multiple(
             List.of(allow, new PolicyCheckResult.Note(UNREADABLE_RULE, "would refuse: " + reason)))
         : allow;
+  }
+
+  /** Returns the reason for denying a call that has this defect. */
+  public static String reason(String defect) {
+    return "the call cannot be checked, because " + defect;
   }
 }

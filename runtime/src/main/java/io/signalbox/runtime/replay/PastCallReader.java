@@ -76,9 +76,9 @@ final class PastCallReader {
           Optional.empty());
     }
 
-    /** Returns whether the journal has the whole arguments. */
-    boolean isReplayable() {
-      return local.flatMap(LocalCallFacts::omitted).isEmpty();
+    /** Returns why the journal lacks the whole arguments, if it does. */
+    Optional<String> omitted() {
+      return local.flatMap(LocalCallFacts::omitted);
     }
 
     Call withDecision(String newDecision, List<String> newRules) {

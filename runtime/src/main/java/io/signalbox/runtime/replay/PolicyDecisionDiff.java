@@ -84,7 +84,8 @@ final class PolicyDecisionDiff {
       PastCallReader.Call call, LocalCallFacts facts, TenantRules rules) {
     return LocalTarget.of(
         LocalToolCall.of(facts.callId(), call.tool(), call.arguments())
-            .withWorkingDirectory(facts.workingDirectory()),
+            .withWorkingDirectory(facts.workingDirectory())
+            .withNamespace(facts.toolNamespace()),
         rules,
         call.run().workflow().name().equals(JobRequest.JOB));
   }

@@ -46,14 +46,23 @@ public final class PolicyReplayer {
     int truncatedRuns = 0;
     int different = 0;
     int skipped = 0;
+    ArrayNode skippedCalls = Json.MAPPER.createArrayNode();
     ArrayNode changed = Json.MAPPER.createArrayNode();
     for (String run : more ? runs.subList(0, request.runs()) : runs) {
       List<RunEventBatch> batches = new ArrayList<>();
       truncatedRuns += readJournal(rows, connection, new RunId(tenant, run), batches) ? 0 : 1;
       for (PastCallReader.Call call :
           PastCallReader.of(run, batches, !request.taintRules().isEmpty())) {
-        if (!call.isReplayable()) {
+        if (call.omitted().isPresent()) {
           skipped++;
+          if (skippedCalls.size() < MAX_DIFFERENCES) {
+            skippedCalls
+                .addObject()
+                .put("run", run)
+                .put("at", call.at().toString())
+                .put("tool", call.tool())
+                .put("omitted", call.omitted().get());
+          }
           continue;
         }
         calls++;
@@ -67,7 +76,7 @@ public final class PolicyReplayer {
     ObjectNode result = Json.object().put("runs", Math.min(runs.size(), request.runs()));
     result.put("calls", calls).put("different", different);
     if (skipped > 0) {
-      result.put("skipped", skipped);
+      result.put("skipped", skipped).set("skippedCalls", skippedCalls);
     }
     result.put(
         "complete", !more && skipped == 0 && truncatedRuns == 0 && different <= MAX_DIFFERENCES);

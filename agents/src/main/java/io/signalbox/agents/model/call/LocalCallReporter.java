@@ -2,8 +2,10 @@ package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.llm.codec.LocalCallFormats;
 import io.signalbox.protocol.llm.codec.LocalCallHistory;
+import io.signalbox.protocol.llm.codec.ReplyAligner;
 import io.signalbox.protocol.llm.codec.WorkingDirectoryFinder;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -25,14 +27,38 @@ record LocalCallReporter(ModelCallContext context, boolean rewritable) {
    * @param body the response that the client is to get
    */
   Outcome addTo(Outcome outcome, JsonNode body) {
-    if (context.reference().isPresent()
-        && !context.countsTokens()
+    if (hasClient()
         && outcome instanceof Outcome.Succeeded ok
         && ok.result() instanceof ObjectNode result) {
       new LocalCallReport(calls(body), LocalCallHistory.newResults(context.request()), rewritable)
           .addTo(result);
     }
     return outcome;
+  }
+
+  /** Returns the result with bytes from which the client can read only the reported calls. */
+  ModelCallResult align(ModelCallResult result) {
+    if (!hasClient()
+        || !(result instanceof ModelCallResult.Answered answered)
+        || answered.remainder().isEmpty()) {
+      return result;
+    }
+    return ReplyAligner.align(context.request(), answered.body(), answered.remainder().get())
+        .<ModelCallResult>map(answered::withRemainder)
+        .orElseGet(
+            () ->
+                new ModelCallResult.Failed(
+                    CallException.error(
+                        "communication",
+                        502,
+                        "The provider's stream contradicts itself about its tool calls, so they cannot be"
+                            + " checked. Send the request again, or send it without streaming."),
+                    answered.headers(),
+                    Optional.empty()));
+  }
+
+  private boolean hasClient() {
+    return context.reference().isPresent() && !context.countsTokens();
   }
 
   private List<LocalToolCall> calls(JsonNode body) {

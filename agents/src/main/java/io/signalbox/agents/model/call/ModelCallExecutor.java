@@ -208,6 +208,9 @@ public final class ModelCallExecutor {
         new ReplyTaintReporter(
             context.withRequest(input.content()), transcripts, threads, plans.plannerFor(context));
     ModelCallResult result = attempts.run(cache);
+    if (rules.governsLocalCalls()) {
+      result = localCalls(context).align(result);
+    }
     if (!(result instanceof ModelCallResult.Answered answered)) {
       return performed(
           call, report.failed((ModelCallResult.Failed) result, attempts.log()), input.report());

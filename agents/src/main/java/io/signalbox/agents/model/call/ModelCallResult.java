@@ -28,6 +28,11 @@ sealed interface ModelCallResult {
       JsonNode metadata,
       Usage usage)
       implements ModelCallResult {
+    /** Returns the result with other bytes for the same body. */
+    Answered withRemainder(byte[] bytes) {
+      return new Answered(body, reply, Optional.of(bytes), headers, metadata, usage);
+    }
+
     /** Returns the result with a changed body, of which nothing has been sent. */
     Answered withBody(ObjectNode changed) {
       return new Answered(changed, reply, Optional.empty(), headers, metadata, usage);

@@ -240,8 +240,13 @@ final class ModelExchange implements ExchangeChannel {
         : events;
   }
 
-  /** Ends the exchange with the rest of a successful response. */
-  synchronized void complete(Map<String, String> providerHeaders, ByteString remainder) {
+  /**
+   * Ends the exchange with the rest of a successful response.
+   *
+   * @param isExclusive whether it has calls that only one client may get
+   */
+  synchronized void complete(
+      Map<String, String> providerHeaders, ByteString remainder, boolean isExclusive) {
     if (ended.isDone()) {
       return;
     }
@@ -249,17 +254,18 @@ final class ModelExchange implements ExchangeChannel {
     if (begun) {
       buffer.complete(continuing(rest));
     } else {
-      response.complete(wholeResponse(withOwnHeaders(providerHeaders), rest));
+      response.complete(wholeResponse(withOwnHeaders(providerHeaders), rest, isExclusive));
     }
     ended.complete(Done.getInstance());
   }
 
-  private ApiResponse wholeResponse(Map<String, String> all, ByteString body) {
+  private ApiResponse wholeResponse(Map<String, String> all, ByteString body, boolean isExclusive) {
     if (admitted.request().stream()) {
       return StreamingResponses.sse(body).withHeaders(all);
     }
     // Only a JSON response is kept for the replay of an idempotent request.
     return delivery == Delivery.IDEMPOTENT
+            && !isExclusive
             && admitted.keepContent()
             && admitted.request().api() != ModelApi.EMBEDDINGS
             && admitted.form() == AdmittedRequest.Form.RESPONSE

@@ -87,7 +87,7 @@ record ReplyDelivery(
         bytes = reply.bytes().apply(withoutAllowedCalls(rewriter));
       }
     }
-    exchange.complete(reply.headers(), bytes);
+    exchange.complete(reply.headers(), bytes, isExclusive);
   }
 
   /** A node of an earlier version may have made the call, and has then applied no rule to it. */
@@ -172,7 +172,9 @@ record ReplyDelivery(
             : admitted.isForAgent()
                 ? AgentExchanges.completion(identity, result, agentUsage(origin))
                 : result;
-    requireUnfrozen(rewriter, body);
+    if (origin.number() == 0) {
+      requireUnfrozen(rewriter, body);
+    }
     return new Reply(
         Map.of(),
         changes ->
@@ -184,7 +186,7 @@ record ReplyDelivery(
                     changes.changesReply() ? changes.rewriteBody((ObjectNode) body) : body)));
   }
 
-  /** The calls of a recorded reply may have been decided before a freeze began. */
+  /** The calls may have been decided before a freeze began. Only a job decides them again. */
   private void requireUnfrozen(ReplyRewriter rewriter, JsonNode body) {
     List<LocalCallDecision> decisions = rewriter.decisions();
     if (decisions.stream().noneMatch(LocalCallDecision::allowed)) {
@@ -196,7 +198,7 @@ record ReplyDelivery(
         decisions.stream(),
         (it, decision) -> {
           if (decision.allowed()) {
-            FreezeGuard.requireUnfrozenTool(limits, it.name());
+            FreezeGuard.requireUnfrozen(limits, it);
           }
         });
   }

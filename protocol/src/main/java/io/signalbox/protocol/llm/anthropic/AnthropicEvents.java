@@ -85,7 +85,7 @@ final class AnthropicEvents {
         + deltas.stream().map(it -> delta(index, it)).collect(Collectors.joining());
   }
 
-  private static String incompleteBlock(int index, JsonNode incomplete) {
+  static String incompleteBlock(int index, JsonNode incomplete) {
     ObjectNode block = copy(incomplete);
     block.put("type", incomplete.path("type").asText().replaceFirst("^incomplete_", ""));
     if (block.has("tool_use_id")) {

@@ -8,7 +8,10 @@ import io.signalbox.protocol.llm.wire.LocalCallFormat;
 import io.signalbox.protocol.llm.wire.ServerSentEvents;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
 import io.signalbox.protocol.local.LocalToolCall;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -82,11 +85,46 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     return (int) body.path("content").valueStream().takeWhile(it -> !isCall(it)).count();
   }
 
+  /** Clients differ on a call that has its input both in its first event and in deltas. */
+  @Override
+  public boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body) {
+    List<StreamedCall> streamed = new ArrayList<>();
+    Map<Integer, StreamedCall> byIndex = new HashMap<>();
+    for (ServerSentEvents.Event event : events) {
+      JsonNode data = event.data();
+      int index = data.path("index").asInt();
+      data.at("/message/content")
+          .valueStream()
+          .filter(AnthropicLocalCalls::isCall)
+          .forEach(it -> streamed.add(new StreamedCall(it, new StringBuilder())));
+      if (isCall(data.path("content_block"))) {
+        streamed.add(new StreamedCall(data.path("content_block"), new StringBuilder()));
+        if (byIndex.put(index, streamed.getLast()) != null) {
+          return false;
+        }
+      } else if (byIndex.containsKey(index)) {
+        byIndex.get(index).deltas().append(data.at("/delta/partial_json").asText(""));
+      }
+    }
+    List<LocalToolCall> judged =
+        find(body).stream().flatMap(it -> it.sites().stream()).map(CallSite::call).toList();
+    return streamed.stream()
+            .allMatch(it -> it.deltas().isEmpty() || it.start().path("input").isEmpty())
+        && streamed.stream().map(StreamedCall::toCall).toList().equals(judged);
+  }
+
+  private record StreamedCall(JsonNode start, StringBuilder deltas) {
+    LocalToolCall toCall() {
+      ObjectNode block = start.deepCopy();
+      return read(deltas.isEmpty() ? block : block.put("input", deltas.toString()));
+    }
+  }
+
   @Override
   public String rewriteEvents(
       List<ServerSentEvents.Event> events, UnaryOperator<ObjectNode> rewrite) {
     AnthropicStreamDecoder decoder = new AnthropicStreamDecoder();
-    events.forEach(it -> decoder.accept("", it.data(), StreamDecoder.Listener.NONE));
+    events.forEach(it -> decoder.accept(it.type(), it.data(), StreamDecoder.Listener.NONE));
     ObjectNode body = decoder.body();
     ObjectNode changed = rewrite.apply(body);
     if (events.stream().anyMatch(it -> it.type().equals("message_start"))) {
@@ -107,10 +145,13 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     for (JsonNode block : changed.path("content").valueStream().skip(firstCall(body)).toList()) {
       result.append(AnthropicEvents.block(index++, block));
     }
+    for (JsonNode block : changed.path(INCOMPLETE)) {
+      result.append(AnthropicEvents.incompleteBlock(index++, block));
+    }
     for (ServerSentEvents.Event event : events) {
       if (event.type().equals("message_delta") && event.data() instanceof ObjectNode data) {
         data.withObjectProperty("delta").set("stop_reason", changed.get("stop_reason"));
-        result.append(ServerSentEvents.typed(data));
+        result.append(ServerSentEvents.typed(data.put("type", event.type())));
       }
     }
     return result + ServerSentEvents.typed(AnthropicBlockWriter.typed("message_stop"));

@@ -113,6 +113,17 @@ public final class ChatLocalCalls implements LocalCallFormat {
     choice.put("finish_reason", ChatFinishReasons.repair(choice));
   }
 
+  /** Irregular deltas have been repaired, but some clients also read a message beside them. */
+  @Override
+  public boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body) {
+    return events.stream()
+        .flatMap(it -> it.data().path("choices").valueStream())
+        .noneMatch(
+            it ->
+                ChatStreamDecoder.hasCall(it.path("message"))
+                    || it.at("/delta/tool_calls").isObject());
+  }
+
   @Override
   public String rewriteEvents(
       List<ServerSentEvents.Event> events, UnaryOperator<ObjectNode> rewrite) {

@@ -111,7 +111,7 @@ public final class ChatStreamDecoder implements StreamDecoder {
         || hasCall(choice.path("message"));
   }
 
-  private static boolean hasCall(JsonNode delta) {
+  static boolean hasCall(JsonNode delta) {
     return !delta.path("tool_calls").isEmpty() || !delta.path("function_call").isEmpty();
   }
 

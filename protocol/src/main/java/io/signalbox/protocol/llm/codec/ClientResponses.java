@@ -65,7 +65,7 @@ public final class ClientResponses {
       return RawJson.scan(bytes).tree();
     }
     StreamDecoder decoder = codec(request.api()).newStreamDecoder();
-    ServerSentEvents.parse(new String(bytes, StandardCharsets.UTF_8))
+    ServerSentEvents.parse(bytes)
         .forEach(it -> decoder.accept(it.type(), it.data(), StreamDecoder.Listener.NONE));
     return decoder.body();
   }

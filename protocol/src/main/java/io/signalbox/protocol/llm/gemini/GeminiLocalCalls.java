@@ -85,6 +85,12 @@ public final class GeminiLocalCalls implements LocalCallFormat {
     group.owner().remove(List.of("logprobsResult", "finishMessage"));
   }
 
+  /** A stream states each call, or each piece of one, only once. */
+  @Override
+  public boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body) {
+    return true;
+  }
+
   @Override
   public String rewriteEvents(
       List<ServerSentEvents.Event> events, UnaryOperator<ObjectNode> rewrite) {

@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Speaks OpenAI's Responses API towards clients. References to earlier responses must have been
@@ -155,12 +154,7 @@ public final class ResponsesClientCodec implements ClientCodec {
     if (!event.contains("\"response\"")) {
       return Optional.empty();
     }
-    return parseObject(
-            event
-                .lines()
-                .filter(it -> it.startsWith("data:"))
-                .map(it -> it.substring("data:".length()))
-                .collect(Collectors.joining("\n")))
+    return parseObject(ServerSentEvents.field(event, "data:"))
         .filter(it -> it.path("response").isObject());
   }
 

@@ -33,12 +33,16 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
     List<CallSite> sites =
         objects(body, "output").stream()
             .filter(ResponsesHostedTools::isClientCall)
-            .map(it -> new CallSite(read(it).withNamespace(optionalString(it, "namespace")), it))
+            .map(it -> new CallSite(read(it), it))
             .toList();
     return sites.isEmpty() ? List.of() : List.of(new CallGroup(body, sites));
   }
 
-  private static LocalToolCall read(JsonNode item) {
+  static LocalToolCall read(JsonNode item) {
+    return readKind(item).withNamespace(optionalString(item, "namespace"));
+  }
+
+  private static LocalToolCall readKind(JsonNode item) {
     String id = optionalString(item, "call_id").orElse(string(item, "id"));
     String type = string(item, "type");
     if (type.equals(COMPUTER_CALL)) {
@@ -92,6 +96,11 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
             "msg_notice_" + denial.id(),
             "completed",
             List.of(ResponsesStreamEncoder.textPart(denial.notice()))));
+  }
+
+  @Override
+  public boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body) {
+    return ResponsesCallStatements.agree(events, body);
   }
 
   @Override

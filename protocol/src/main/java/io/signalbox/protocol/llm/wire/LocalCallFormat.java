@@ -72,6 +72,12 @@ public interface LocalCallFormat {
   void deny(CallGroup group, Denial denial);
 
   /**
+   * Returns whether every client reads the calls of the body, and no others, from the end of its
+   * stream.
+   */
+  boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body);
+
+  /**
    * Rewrites the end of a stream, which has all the calls of its reply.
    *
    * @param rewrite returns a changed copy of a body that has those calls

@@ -3,6 +3,7 @@ package io.signalbox.protocol.llm.wire;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +26,14 @@ public final class ServerSentEvents {
    */
   public record Event(String text, JsonNode data) {
 
-    /** Returns the field {@code type} of the data. */
+    /** Returns the field {@code type} of the data, or else the event's name. */
     public String type() {
-      return data.path("type").asText();
+      return data.has("type") ? data.get("type").asText() : field(text, "event:").strip();
+    }
+
+    /** Returns the data as it was written. */
+    public String json() {
+      return field(text, "data:");
     }
   }
 
@@ -35,16 +41,23 @@ public final class ServerSentEvents {
   public static List<Event> parse(String events) {
     List<Event> parsed = new ArrayList<>();
     for (String text : AFTER_EVENT.split(events, -1)) {
-      String data =
-          text.lines()
-              .filter(it -> it.startsWith("data:"))
-              .map(it -> it.substring("data:".length()))
-              .collect(Collectors.joining("\n"));
-      Optional.of(data)
-          .flatMap(ServerSentEvents::parseJson)
-          .ifPresent(it -> parsed.add(new Event(text, it)));
+      parseJson(field(text, "data:")).ifPresent(it -> parsed.add(new Event(text, it)));
     }
     return parsed;
+  }
+
+  /** Reads whole events from their bytes. */
+  public static List<Event> parse(byte[] events) {
+    return parse(new String(events, StandardCharsets.UTF_8));
+  }
+
+  /** Returns the value of the lines of an event that have this prefix, such as {@code data:}. */
+  public static String field(String event, String prefix) {
+    return event
+        .lines()
+        .filter(it -> it.startsWith(prefix))
+        .map(it -> it.substring(prefix.length()))
+        .collect(Collectors.joining("\n"));
   }
 
   private static Optional<JsonNode> parseJson(String data) {

@@ -76,7 +76,7 @@ class ReplyRewriterTest {
     return RawJson.scan(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8)).tree();
   }
 
-  private static ObjectNode reply(ModelApi api) {
+  static ObjectNode reply(ModelApi api) {
     return json(Objects.requireNonNull(REPLIES.get(api)));
   }
 

@@ -11,14 +11,18 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.policy.LocalTarget;
+import io.signalbox.runtime.policy.LocalToolCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Decides single local calls of one model call by the policies, the freezes and the standing
@@ -31,6 +35,9 @@ final class LocalCallAuthorizer {
 
   private static final String GATEWAY_RULE = "gateway-tool";
   private static final String POLICY_PREFIX = "policy:";
+  private static final String REPEATED =
+      "the same call was approved earlier in this job and may have been executed;"
+          + " an agent that has restarted asks for it again";
 
   /** A client does not wait for ever, so its approvals must not stay open for ever. */
   private static final Duration EXPIRY = Duration.ofHours(24);
@@ -81,6 +88,14 @@ final class LocalCallAuthorizer {
         yield allow(candidate, allowed.rule());
       }
       case PolicyDecision.Held held -> {
+        if (call.defect().isPresent()) {
+          // An approver would see only the beginning of what the client executes.
+          String reason = LocalToolCheck.reason(call.defect().get());
+          yield refuse(
+              candidate,
+              id,
+              new PolicyDecision.Refused(LocalToolCheck.UNREADABLE_RULE, reason, held.notes()));
+        }
         Optional<Candidate> covered = useGrant(candidate, held);
         if (covered.isPresent()) {
           yield decide(covered.get(), hold, mayHold);
@@ -173,14 +188,7 @@ final class LocalCallAuthorizer {
       return Optional.empty();
     }
     return FreezeRules.findFreeze(context.rules, context.state().startInfo())
-        .or(
-            () ->
-                context.rules.limits().freezes().stream()
-                    .filter(it -> it.what().equals(Freeze.TOOL))
-                    .filter(
-                        it ->
-                            call.names().map(String::strip).anyMatch(it.target()::equalsIgnoreCase))
-                    .findFirst());
+        .or(() -> context.rules.limits().findToolFreeze(call::hasName));
   }
 
   private static PolicyDecision.Refused refusal(Freeze freeze, PolicyDecision decision) {
@@ -226,15 +234,25 @@ final class LocalCallAuthorizer {
             .put(ApprovalView.LOCAL_FIELD, true)
             .put("callId", LocalCallRecorder.printable(call.id()));
     call.workingDirectory().ifPresent(it -> details.put("workingDirectory", it));
+    call.namespace().ifPresent(it -> details.put("toolNamespace", LocalCallRecorder.printable(it)));
+    List<PolicyCheckResult.RequireApproval> approvals =
+        held.approvals().stream()
+            .filter(it -> it.approvers().equals(first.approvers()) && terms(it).equals(terms))
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (wasApprovedEarlierInJob(call)) {
+      String reason = first.reason().isBlank() ? REPEATED : first.reason() + " (" + REPEATED + ")";
+      approvals.set(
+          0,
+          new PolicyCheckResult.RequireApproval(
+              first.rule(), first.approvers(), reason, first.detail()));
+    }
     context.toolApprovals.requestApproval(
         hold,
         LocalTarget.definition(LocalCallRecorder.printable(call.name()))
             .withApproval(Optional.of(terms)),
         call.arguments(),
         "",
-        held.approvals().stream()
-            .filter(it -> it.approvers().equals(first.approvers()) && terms(it).equals(terms))
-            .toList(),
+        approvals,
         candidate.granted(),
         details);
     return new LocalReply.Entry(
@@ -242,6 +260,14 @@ final class LocalCallAuthorizer {
         Optional.of(call),
         candidate.granted(),
         candidate.edited());
+  }
+
+  private boolean wasApprovedEarlierInJob(LocalToolCall call) {
+    return modelCall.asked().isPresent()
+        && context.state().get(modelCall.parent()).children().stream()
+            .filter(it -> it != modelCall.id())
+            .flatMap(it -> LocalReply.result(context.state().get(it)).stream())
+            .anyMatch(it -> LocalReply.hasApproved(it, call));
   }
 
   private ApprovalPolicy terms(PolicyCheckResult.RequireApproval ask) {

@@ -22,7 +22,6 @@ import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -185,7 +184,8 @@ final class LocalCallHandler {
    * Applies today's rules to a reply that a job sends again, because its client acts on it again.
    */
   void onRecalled(TaskExecution modelCall) {
-    Optional<LocalReply> undecided = result(modelCall).flatMap(LocalReply::readUndecided);
+    Optional<LocalReply> undecided =
+        LocalReply.result(modelCall).flatMap(LocalReply::readUndecided);
     if (undecided.isPresent()) {
       store(modelCall, review(modelCall, undecided.get()));
       return;
@@ -222,7 +222,7 @@ final class LocalCallHandler {
   /** The first event has counted the call's usage, so this one has none. */
   private void store(TaskExecution modelCall, LocalReply reply) {
     boolean mayChange = modelCall.asked().isPresent() || isWithheld(modelCall);
-    JsonNode result = reply.storeIn(result(modelCall).orElseThrow(), mayChange);
+    JsonNode result = reply.storeIn(LocalReply.result(modelCall).orElseThrow(), mayChange);
     context.record(
         new RunEvent.CallSettled(
             modelCall.id(),
@@ -243,14 +243,6 @@ final class LocalCallHandler {
   }
 
   private static Optional<LocalReply> findReply(TaskExecution modelCall) {
-    return result(modelCall)
-        .filter(it -> it.has(ModelCallReference.RESPONSE_FIELD))
-        .flatMap(LocalReply::read);
-  }
-
-  private static Optional<JsonNode> result(TaskExecution modelCall) {
-    return modelCall.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
-        ? Optional.of(ok.result())
-        : Optional.empty();
+    return LocalReply.result(modelCall).flatMap(LocalReply::read);
   }
 }

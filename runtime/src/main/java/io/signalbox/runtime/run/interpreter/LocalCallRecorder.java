@@ -88,7 +88,8 @@ record LocalCallRecorder(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(result.isError()),
-                false)));
+                false,
+                Optional.empty())));
   }
 
   /** Records that calls or results beyond the limit have no events of their own. */
@@ -143,7 +144,8 @@ record LocalCallRecorder(
         call.workingDirectory().filter(_ -> keepsContent),
         omission(call),
         Optional.empty(),
-        reviewed);
+        reviewed,
+        call.namespace().map(LocalCallRecorder::printable));
   }
 
   private Optional<String> omission(LocalToolCall call) {

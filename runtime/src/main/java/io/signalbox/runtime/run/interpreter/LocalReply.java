@@ -10,8 +10,11 @@ import io.signalbox.protocol.local.LocalCallDecisions;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.policy.LocalToolCheck;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +106,24 @@ record LocalReply(long version, List<Entry> entries) {
         slot,
         Optional.of(entry.granted().stream().sorted().toList()).filter(it -> !it.isEmpty()),
         entry.edited() ? Optional.of(true) : Optional.empty());
+  }
+
+  /** Returns the result of a model call that has returned with a stored response. */
+  static Optional<JsonNode> result(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
+        ? Optional.of(ok.result()).filter(it -> it.has(ModelCallReference.RESPONSE_FIELD))
+        : Optional.empty();
+  }
+
+  /** Returns whether a person has approved a call like this one in the result. */
+  static boolean hasApproved(JsonNode result, LocalToolCall call) {
+    return result.path(LocalCallDecisions.FIELD).valueStream().anyMatch(it -> it.has("approved"))
+        && read(result).stream()
+            .flatMap(it -> it.entries().stream())
+            .filter(it -> it.decision().allowed() && it.decision().approved())
+            .flatMap(it -> it.call().stream())
+            .anyMatch(
+                it -> it.name().equals(call.name()) && it.arguments().equals(call.arguments()));
   }
 
   /** Returns the calls of a result, if they can be decided again. */

@@ -45,7 +45,9 @@ final class StandingGrantMatcher {
     boolean isUndeclared = context.rules.tool(call.name()).isEmpty();
     Predicate<StandingGrant> namesTool =
         it ->
-            it.tool().equalsIgnoreCase(StandingGrant.LOCAL_PREFIX + call.name())
+            call.names()
+                    .map(StandingGrant.LOCAL_PREFIX::concat)
+                    .anyMatch(it.tool()::equalsIgnoreCase)
                 || (isUndeclared && it.toolDigest().isEmpty() && it.tool().equals(call.name()));
     return matching(context, context.approvals.requester(), "", namesTool, call.arguments())
         .findFirst();

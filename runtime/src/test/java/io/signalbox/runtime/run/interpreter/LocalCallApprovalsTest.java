@@ -157,6 +157,32 @@ class LocalCallApprovalsTest {
     assertThat(it.reply(bash("a")).approvals()).hasSize(1);
   }
 
+  @Test
+  void anApproverIsToldThatTheSameCallWasApprovedEarlierInTheJob() {
+    LocalCallScenario it = new LocalCallScenario(true).enforce(ASK_BASH).reply(bash("a"));
+    it.decide(0, "approve").ask("again").reply(bash("a"), bash("b"));
+
+    assertThat(it.run.facts(RunEvent.ApprovalRequested.class))
+        .map(approval -> approval.details().toString().contains("approved earlier in this job"))
+        .containsExactly(false, true, false);
+  }
+
+  @Test
+  void aToolsNamespaceIsShownToItsApproverAndCanBeNamedInAGrant() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH);
+    it.run.grant(grant("local:sandbox.Bash"));
+    it.reply(
+        bash("a").withNamespace(Optional.of("sandbox")),
+        bash("a").withNamespace(Optional.of("host")));
+
+    assertThat(it.run.facts(RunEvent.ApprovalRequested.class))
+        .map(approval -> approval.details().path("toolNamespace").asText())
+        .containsExactly("host");
+    assertThat(it.localHistory())
+        .map(event -> event.data().path("toolNamespace").asText())
+        .contains("sandbox", "host");
+  }
+
   private static StandingGrant grant(String tool) {
     return new StandingGrant(
         "g",

@@ -159,6 +159,16 @@ class LocalCallDecisionsTest {
     assertThat(it.localHistory()).hasSize(2);
   }
 
+  @Test
+  void aToolInAnotherServersNamespaceIsNotTheGatewayToolOfItsName() {
+    LocalCallScenario it = new LocalCallScenario(true).enforce(rule("all", DENY, "*", ""));
+    it.run.tool("pay", OnUnknownOutcome.ASK);
+    it.reply(
+        named("pay").withNamespace(Optional.of("mcp__signalbox")),
+        named("pay").withNamespace(Optional.of("mcp__other")));
+    assertThat(it.verdicts()).containsExactly("allowed", "policy:p/all");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"tool:bash", "namespace:signalbox", "everything:"})
   void aFreezeThatBeginsWhileTheModelAnswersStopsTheCallUntilItIsLifted(String scope) {

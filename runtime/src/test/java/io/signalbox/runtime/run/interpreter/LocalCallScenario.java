@@ -99,6 +99,11 @@ final class LocalCallScenario {
 
   /** Sends the client's request. In a job it can be sent again. */
   LocalCallScenario ask() {
+    return ask("print");
+  }
+
+  /** Sends the request that has this fingerprint. */
+  LocalCallScenario ask(String fingerprint) {
     if (run.turns.isEmpty()) {
       run.start(with.toString());
     }
@@ -107,7 +112,7 @@ final class LocalCallScenario {
           new RunInput.JobRequested(
               new JobRequest.Model(
                   "scripted/x",
-                  "print",
+                  fingerprint,
                   with,
                   List.of(),
                   Optional.empty(),
@@ -116,7 +121,7 @@ final class LocalCallScenario {
               "user:ada",
               Optional.empty(),
               UUID.randomUUID().toString()));
-      call = run.facts(RunEvent.JobAsked.class).getFirst().id();
+      call = run.facts(RunEvent.JobAsked.class).getLast().id();
     }
     return this;
   }
