@@ -45,9 +45,9 @@ record LocalCallRepeatScenarios(Client client, RecordingService provider) {
 
   void recallAReplyWhoseGatewayToolIsFrozen() throws Exception {
     String tool =
-        "{kind: http, description: Pays., parameters: {type: object},"
-            + " risk: write, config: {method: post, url: '%s/pay'}}";
-    client.put("/v1/tools/remit", tool.formatted(provider.url())).expect(201);
+        "{kind: http, description: Pays., parameters: {type: object}, risk: write,"
+            + " config: {method: post, url: '%s/pay'}}".formatted(provider.url());
+    client.put("/v1/tools/remit", tool).expect(201);
     addProvider("remitter", StubOpenAiModel.calls("remit", "{to: ada}"));
     String path = "/jobs/frozen-tool" + CHAT;
     client.post(path, request("remitter", "go")).expect(200);
@@ -101,6 +101,31 @@ record LocalCallRepeatScenarios(Client client, RecordingService provider) {
     assertThat(client.post("/v1/messages", body).expect(200).response().body())
         .containsSubsequence("Hi", "safe", "message_stop")
         .doesNotContain("secret");
+  }
+
+  void translateAnAllowedCallOfAStream() throws Exception {
+    String call = "{id: a, index: 0, function: {name: look, arguments: '{\"to\": \"safe\"}'}}";
+    String events =
+        "data: %s\n\ndata: %s\n\ndata: [DONE]\n\n"
+            .formatted(
+                Client.yaml("{choices: [{delta: {role: assistant, content: Hi}}]}"),
+                Client.yaml(
+                    "{choices: [{finish_reason: tool_calls, delta: {tool_calls: [%s]}}]}"
+                        .formatted(call)));
+    addProvider("streamer", new RecordingService.Said(200, "text/event-stream", events));
+    String head = "{model: streamer/m, stream: true, ";
+    String messages = head + "max_tokens: 9, messages: [{role: user, content: go}]}";
+    String gemini = "/v1beta/models/streamer/m:streamGenerateContent?alt=sse";
+    for (Client.Reply reply :
+        List.of(
+            client.post(CHAT, messages),
+            client.post("/v1/messages", messages),
+            client.post("/v1/responses", head + "input: go}"),
+            client.post(gemini, "{contents: [{parts: [{text: go}]}]}"))) {
+      assertThat(reply.expect(200).response().body())
+          .containsSubsequence("Hi", "look", "safe")
+          .doesNotContain("contradicts");
+    }
   }
 
   void askNobodyAboutArgumentsThatCannotBeShown() throws Exception {

@@ -151,6 +151,7 @@ class NativeModelApisJourney {
     LocalCallRepeatScenarios repeats = new LocalCallRepeatScenarios(client, PROVIDERS);
     repeats.neverReplayAnApprovedCallForAnIdempotencyKey();
     repeats.sendOnlyTheJudgedValueOfARepeatedKey();
+    repeats.translateAnAllowedCallOfAStream();
     repeats.judgeLargeArgumentsAndNameThemInAReplay();
     repeats.askNobodyAboutArgumentsThatCannotBeShown();
     repeats.recallAReplyWhoseGatewayToolIsFrozen();

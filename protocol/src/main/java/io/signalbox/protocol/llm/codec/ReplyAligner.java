@@ -51,8 +51,11 @@ public final class ReplyAligner {
         .filter(it -> calls(request, ClientResponses.parse(request, it)).equals(judged));
   }
 
+  /** Leaves out the ids, which some servers change between events and which are not judged. */
   private static List<LocalToolCall> calls(ClientRequest request, JsonNode body) {
-    return LocalCallFormats.calls(request.api(), body);
+    return LocalCallFormats.calls(request.api(), body).stream()
+        .map(it -> LocalToolCall.of("", it.qualifiedName(), it.arguments()))
+        .toList();
   }
 
   private static byte[] bytes(String text) {
