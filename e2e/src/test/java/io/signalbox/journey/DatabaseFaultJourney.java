@@ -21,12 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that no acknowledged write is lost when the database is down at startup or dies under
  * load.
  */
+@Tag("long")
 class DatabaseFaultJourney {
   private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("journey.outage", 8));
   private static final int CALLERS = 6;

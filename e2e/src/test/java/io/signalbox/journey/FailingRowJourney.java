@@ -11,10 +11,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that other runs continue when one run's row fails their shared write batch. */
+@Tag("long")
 class FailingRowJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   private static final int HEALTHY = 200;

@@ -19,6 +19,7 @@ public final class PermissionActions {
           Map.entry("audit", "erasures keys"),
           Map.entry("cluster", "drain"),
           Map.entry("dead-letter", "resend"),
+          Map.entry("incident", "search"),
           Map.entry("key", "rotate"),
           Map.entry("mcp-server", "accept"),
           Map.entry("policy", "replay simulate"),

@@ -51,7 +51,8 @@ public final class PolicyRoutes {
         HttpEndpoint.get(
                 "/v1/policy-templates",
                 _ -> CompletableFuture.completedFuture(ApiResponse.ok(PolicyTemplates.LIST)))
-            .admin(),
+            .admin()
+            .requiresPermission("policy:read"),
         HttpEndpoint.get("/v1/policies/{name}/versions", policies::versions).admin());
   }
 

@@ -18,26 +18,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the walkthrough in docs/architecture.md matches the code. */
-final class ArchitectureWalkthroughTest {
-  private static final int MAX_STEPS = 10;
-  private static final String RUN_LOOP = "The run loop";
-  private static final Pattern STEP =
-      Pattern.compile("(?m)^\\d+\\. \\[\\w+]\\([^)]*src/main/java/([^)]+)\\.java\\)");
+/** Checks that the walkthrough in docs/contributing/architecture.md matches the code. */
+interface WalkthroughChecks {
+  int MAX_STEPS = 10;
+  String RUN_LOOP = "The run loop";
+  Pattern STEP = Pattern.compile("(?m)^\\d+\\. \\[\\w+]\\([^)]*src/main/java/([^)]+)\\.java\\)");
 
   @Test
-  void eachStepOfTheRunLoopIsReachedFromAnEarlierOne() throws IOException {
+  default void eachStepOfTheRunLoopIsReachedFromAnEarlierOne() throws IOException {
     assertThat(unreached(List.of(), steps(RUN_LOOP))).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"A model call", "A tool call", "A crew message"})
-  void eachStepOfAPathIsReachedFromAnEarlierOneOrFromTheRunLoop(String heading) throws IOException {
+  default void eachStepOfAPathIsReachedFromAnEarlierOneOrFromTheRunLoop(String heading)
+      throws IOException {
     assertThat(unreached(steps(RUN_LOOP), steps(heading))).isEmpty();
   }
 
   @Test
-  void aStepThatNothingLeadsToIsFound() {
+  default void aStepThatNothingLeadsToIsFound() {
     List<JavaClass> steps =
         classes(
             """

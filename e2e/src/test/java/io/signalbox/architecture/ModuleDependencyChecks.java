@@ -13,49 +13,48 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that modules have only the dependencies that docs/architecture.md shows. */
-final class ModuleDependenciesTest {
-  private static final List<String> MODULES =
-      List.of("protocol", "runtime", "agents", "http", "boot", "cli", "sandbox");
+/** Checks that modules have only the dependencies that docs/contributing/architecture.md shows. */
+interface ModuleDependencyChecks {
+  List<String> MODULES = List.of("protocol", "runtime", "agents", "http", "boot", "cli", "sandbox");
 
   @Test
-  void protocolDependsOnNoOtherModule() {
+  default void protocolDependsOnNoOtherModule() {
     assertDependsOnlyOn("protocol", List.of(), "protocol.ForbiddenDependency");
   }
 
   @Test
-  void runtimeDependsOnlyOnProtocol() {
+  default void runtimeDependsOnlyOnProtocol() {
     assertDependsOnlyOn("runtime", List.of("protocol"), "runtime.ForbiddenDependency");
   }
 
   @Test
-  void agentsDependOnlyOnProtocol() {
+  default void agentsDependOnlyOnProtocol() {
     assertDependsOnlyOn("agents", List.of("protocol"), "agents.ForbiddenDependency");
   }
 
   @Test
-  void httpDependsOnlyOnProtocol() {
+  default void httpDependsOnlyOnProtocol() {
     assertDependsOnlyOn("http", List.of("protocol"), "http.ForbiddenDependency");
   }
 
   @Test
-  void bootDependsOnNeitherCliNorSandbox() {
+  default void bootDependsOnNeitherCliNorSandbox() {
     assertDependsOnlyOn(
         "boot", List.of("protocol", "runtime", "agents", "http"), "boot.ForbiddenDependency");
   }
 
   @Test
-  void theCliDependsOnNoOtherModule() {
+  default void theCliDependsOnNoOtherModule() {
     assertDependsOnlyOn("cli", List.of(), "cli.ForbiddenDependency");
   }
 
   @Test
-  void theSandboxDependsOnNoOtherModule() {
+  default void theSandboxDependsOnNoOtherModule() {
     assertDependsOnlyOn("sandbox", List.of(), "sandbox.ForbiddenDependency");
   }
 
   @Test
-  void everyClassBelongsToAModule() {
+  default void everyClassBelongsToAModule() {
     new VerifiedRule(
             root ->
                 classes()
@@ -68,7 +67,7 @@ final class ModuleDependenciesTest {
   }
 
   @Test
-  void onlyTheHttpModuleUsesPekkoHttp() {
+  default void onlyTheHttpModuleUsesPekkoHttp() {
     new VerifiedRule(
             root ->
                 noClasses()
@@ -83,7 +82,7 @@ final class ModuleDependenciesTest {
   }
 
   @Test
-  void packagesFormNoCycles() {
+  default void packagesFormNoCycles() {
     new VerifiedRule(
             root ->
                 slices()

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
  * pure. It may not use actors, the network, files, the clock, randomness or logs, and may use only
  * Jackson's tree model. A run's side effects belong in {@code run.entity}.
  */
-final class PurityTest {
-  private static final DescribedPredicate<JavaClass> OUTSIDE =
+interface PurityChecks {
+  DescribedPredicate<JavaClass> OUTSIDE =
       resideInAnyPackage(
               "org.apache.pekko..",
               "scala..",
@@ -28,7 +28,7 @@ final class PurityTest {
               "kamon..")
           .or(
               resideInAnyPackage("com.fasterxml.jackson..")
-                  .and(not(describe("the JSON tree", PurityTest::isTree))))
+                  .and(not(describe("the JSON tree", PurityChecks::isTree))))
           .or(
               named(
                   "java.time.Clock",
@@ -37,11 +37,11 @@ final class PurityTest {
                   "java.util.concurrent.ThreadLocalRandom"))
           .as("the world outside");
 
-  private static final DescribedPredicate<JavaCall<?>> UNREPEATABLE =
-      describe("gives something else each time", PurityTest::isUnrepeatable);
+  DescribedPredicate<JavaCall<?>> UNREPEATABLE =
+      describe("gives something else each time", PurityChecks::isUnrepeatable);
 
   @Test
-  void whatDecidesDoesNotSeeTheWorldOutside() {
+  default void whatDecidesDoesNotSeeTheWorldOutside() {
     new VerifiedRule(root -> noClasses().that(decide(root)).should().dependOnClassesThat(OUTSIDE))
         .catches(
             "purity",
@@ -55,7 +55,7 @@ final class PurityTest {
   }
 
   @Test
-  void whatDecidesReadsNeitherClockNorChance() {
+  default void whatDecidesReadsNeitherClockNorChance() {
     new VerifiedRule(
             root -> noClasses().that(decide(root)).should().callCodeUnitWhere(UNREPEATABLE))
         .catches(

@@ -17,20 +17,20 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.junit.jupiter.api.Test;
 
 /** Checks that code does not print, sleep or block an actor. */
-final class ForbiddenCallsTest {
-  private static final Set<String> WAITS = Set.of("get", "join", "await", "acquire");
+interface ForbiddenCallChecks {
+  Set<String> WAITS = Set.of("get", "join", "await", "acquire");
 
-  private static final VerifiedRule AWAKE =
+  VerifiedRule AWAKE =
       VerifiedRule.of(
           noClasses()
               .that()
               // a benchmark keeps a pace
               .resideOutsideOfPackage("io.signalbox.bench..")
               .should()
-              .callMethodWhere(describe("sleeps", ForbiddenCallsTest::sleeps)));
+              .callMethodWhere(describe("sleeps", ForbiddenCallChecks::sleeps)));
 
   @Test
-  void onlyTheProgramsForATerminalPrint() {
+  default void onlyTheProgramsForATerminalPrint() {
     new VerifiedRule(
             root ->
                 noClasses()
@@ -44,14 +44,14 @@ final class ForbiddenCallsTest {
   }
 
   @Test
-  void nothingSleeps() {
+  default void nothingSleeps() {
     AWAKE
         .catches("sleeping", "Dozing", "Napping", "Parking")
         .holdsFor(CompiledClasses.everything());
   }
 
   @Test
-  void nothingAwaitsAScalaFuture() {
+  default void nothingAwaitsAScalaFuture() {
     VerifiedRule.of(
             noClasses()
                 .should()
@@ -62,12 +62,12 @@ final class ForbiddenCallsTest {
   }
 
   @Test
-  void actorsDoNotWaitForFutures() {
+  default void actorsDoNotWaitForFutures() {
     VerifiedRule.of(
             noClasses()
-                .that(describe("are actors", ForbiddenCallsTest::isActor))
+                .that(describe("are actors", ForbiddenCallChecks::isActor))
                 .should()
-                .callMethodWhere(describe("waits", ForbiddenCallsTest::waits)))
+                .callMethodWhere(describe("waits", ForbiddenCallChecks::waits)))
         .catches("awaiting", "JoiningActor")
         .spares("awaiting", "PatientActor")
         .holds();
@@ -75,7 +75,7 @@ final class ForbiddenCallsTest {
 
   /** What fails while it begins would fail again inside the restart, until the stack is used up. */
   @Test
-  void actorsPauseBeforeTheyBeginAgain() {
+  default void actorsPauseBeforeTheyBeginAgain() {
     VerifiedRule.of(noClasses().should().callMethod(SupervisorStrategy.class, "restart"))
         .catches("restarting", "Hasty")
         .holds();
@@ -94,7 +94,7 @@ final class ForbiddenCallsTest {
 
   /** What is a behaviour, or is handed an actor's context. */
   private static boolean isActor(JavaClass type) {
-    JavaClass outermost = PurityTest.outermost(type);
+    JavaClass outermost = PurityChecks.outermost(type);
     return outermost.isAssignableTo(Behavior.class)
         || outermost.getDirectDependenciesFromSelf().stream()
             .anyMatch(seen -> seen.getTargetClass().isEquivalentTo(ActorContext.class));

@@ -19,13 +19,13 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** Checks the conventions for the structure and names of classes. */
-final class ClassConventionsTest {
-  private static final Set<String> INJECTIONS = Set.of("Inject", "Autowired", "Resource", "Value");
-  private static final Pattern EMPTY_NAME =
+interface ClassConventionChecks {
+  Set<String> INJECTIONS = Set.of("Inject", "Autowired", "Resource", "Value");
+  Pattern EMPTY_NAME =
       Pattern.compile("(.*(Impl|Utils?|Manager|Helper|Factory))|((Abstract|Default)\\p{Lu}.*)");
 
   @Test
-  void whatIsStoredIsARecordOrAnEnum() {
+  default void whatIsStoredIsARecordOrAnEnum() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -42,7 +42,7 @@ final class ClassConventionsTest {
   }
 
   @Test
-  void whatIsStoredHasALogicalName() {
+  default void whatIsStoredHasALogicalName() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -50,13 +50,13 @@ final class ClassConventionsTest {
                 .and()
                 .areNotInterfaces()
                 .should(
-                    be(describe("known to the serializer", ClassConventionsTest::hasLogicalName))))
+                    be(describe("known to the serializer", ClassConventionChecks::hasLogicalName))))
         .catches("stored", "Fine")
         .holds();
   }
 
   @Test
-  void onlyEntitiesAreEventSourced() {
+  default void onlyEntitiesAreEventSourced() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -69,7 +69,7 @@ final class ClassConventionsTest {
   }
 
   @Test
-  void noBaseClassOfOursStandsAboveAnEntity() {
+  default void noBaseClassOfOursStandsAboveAnEntity() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -77,33 +77,33 @@ final class ClassConventionsTest {
                 .should(
                     be(
                         describe(
-                            "directly below Pekko's", ClassConventionsTest::directlyBelowPekko))))
+                            "directly below Pekko's", ClassConventionChecks::directlyBelowPekko))))
         .catches("entity", "SecondEntity")
         .spares("entity", "ModelEntity")
         .holds();
   }
 
   @Test
-  void nothingIsInjectedIntoFields() {
+  default void nothingIsInjectedIntoFields() {
     VerifiedRule.of(fields().should().notBeAnnotatedWith(injection()))
         .catches("injection", "Injected")
         .holds();
   }
 
   @Test
-  void everyPackageIsNullMarked() {
+  default void everyPackageIsNullMarked() {
     VerifiedRule.of(
             classes()
                 .should(
                     be(
                         describe(
-                            "in a @NullMarked package", ClassConventionsTest::inMarkedPackage))))
+                            "in a @NullMarked package", ClassConventionChecks::inMarkedPackage))))
         .catches("unmarked", "Unmarked")
         .holdsFor(CompiledClasses.everything());
   }
 
   @Test
-  void namesSayWhatAClassIs() {
+  default void namesSayWhatAClassIs() {
     VerifiedRule.of(
             noClasses()
                 .should(
@@ -118,7 +118,7 @@ final class ClassConventionsTest {
   }
 
   @Test
-  void nothingOfOursIsMocked() {
+  default void nothingOfOursIsMocked() {
     VerifiedRule.of(
             noClasses()
                 .should()
