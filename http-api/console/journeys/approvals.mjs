@@ -43,7 +43,7 @@ export const approvalJourneys = {
     await user.press(page, 'link', new RegExp(title.replace(/[^\w ]/g, '.')))
     await user.write(page, /^Reason/, 'It is as it should be')
     await user.press(page, 'button', 'Approve')
-    await page.getByText('Approved. The run continues.').waitFor()
+    await page.getByText(/^Approved\. The run (continues|has ended)\.$/).waitFor()
     assert.equal((await env.ended(run)).status, 'completed')
   },
 

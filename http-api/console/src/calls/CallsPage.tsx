@@ -1,5 +1,6 @@
 import { Link, useNavigate, useSearch } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { cost, count } from '../conversation/usage'
 import { usePages } from '../operate/usePages'
 import { Page } from '../ui/Shell'
@@ -26,6 +27,7 @@ const COLUMNS: Column<ModelCall>[] = [
 /** The log of all model calls: those of clients, jobs, workflows, agents and crews. */
 export default function CallsPage() {
   const filters = normalizeFilters(useSearch({ strict: false }))
+  const may = usePermissions()
   const go = useNavigate()
   const change = (changed: Filters) =>
     void go({ to: '/calls', search: ((before: Filters) => normalizeFilters({ ...before, ...changed })) as never, replace: true, resetScroll: false })
@@ -34,8 +36,15 @@ export default function CallsPage() {
   const empty = Object.keys(filters).length > 0
     ? 'No calls match these filters.'
     : <>No model has been called yet. <Link to="/setup">Connect a model and make a first call.</Link></>
+  const lead = (
+    <>
+      The model calls of clients, jobs, workflows, agents and crews, each listed when it has ended.
+      Requests that were refused for their key or permissions are in
+      the {may('admin:audit:read') ? <Link to="/audit" search={{ result: 'refused' } as never}>audit log</Link> : 'audit log'}.
+    </>
+  )
   return (
-    <Page title="Calls" lead="Every model call of clients, jobs, workflows, agents and crews. A call appears here when it has ended.">
+    <Page title="Calls" lead={lead}>
       <CallFilters filters={filters} calls={calls.rows} onChange={change} />
       <Card title={filters.run ? `Calls of the run ${filters.run}` : 'Newest first'}>
         <Table label="Model calls" columns={COLUMNS} rows={calls.rows} of={({ id }) => id} more={calls.more} empty={calls.ready ? empty : 'Loading …'} />

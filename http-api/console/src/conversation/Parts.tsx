@@ -42,6 +42,7 @@ function PartView({ part, formatted }: { part: Part; formatted: boolean }): Reac
   switch (part.type) {
     case 'text': return <Text text={part.text} formatted={formatted} />
     case 'reasoning': return <Disclosure summary="Reasoning"><Text text={part.text} formatted /></Disclosure>
+    case 'context': return <Disclosure summary={`Context from the client (${part.tags.join(', ')})`}><Text text={part.text} formatted={false} /></Disclosure>
     case 'error': return <div className={css.error}><Text text={part.text} formatted={false} />{formatted && part.run && <RunError id={part.run} />}</div>
     case 'note': return <p className="quiet">{part.text}</p>
     case 'image': return <div><MessageImage url={part.url} /></div>

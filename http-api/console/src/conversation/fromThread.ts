@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { describeFailure } from '../calls/status'
+import { collapseClientContext } from './clientContext'
 import { slotKey, type JournalCall } from './journal'
 import { addLocalResults, applyLocalCalls } from './localCalls'
 import { readMessage, readResponse, readSystemPrompt, type Message, type ToolResult } from './messages'
@@ -8,7 +9,10 @@ import { mergeByTime, toolCalls, toPart, type Entry, type Part, type ToolCall } 
 export type TranscriptCall = Schemas['TranscriptCall']
 
 /** A tool call with the ID by which the client refers to it. IDs can repeat, so only the latest message's calls are open. */
-interface OpenCall { id?: string; call: ToolCall }
+interface OpenCall { id?: string; call: ToolCall; /** The ID is that of the placeholder that replaced the call. */ replaced?: boolean }
+
+/** The tool whose call the gateway puts in place of denied calls, so that a coding agent continues. */
+const PLACEHOLDER_TOOL = 'signalbox_denied'
 
 /** What later calls need to know about an earlier one. */
 interface Earlier { messageCount: number; open: OpenCall[]; response: Part[] }
@@ -91,7 +95,7 @@ function readRequest(call: TranscriptCall, before: Earlier | undefined, response
       continue
     }
     add('user', 'Client', message.results.flatMap((result) => report(result, open)))
-    add(message.role, message.role === 'user' ? 'User' : 'System message', message.parts)
+    add(message.role, message.role === 'user' ? 'User' : 'System message', collapseClientContext(message.parts))
   }
   return { entries, open }
 }
@@ -104,6 +108,9 @@ function findDelivered(before: Earlier | undefined, message: Message): OpenCall[
   const calls = toolCalls(before?.response ?? [])
   if (!calls.some(({ local }) => local?.outcome === 'notExecuted' || local?.decision === 'denied' || local?.editedArguments !== undefined)) return undefined
   const delivered = calls.map((call) => ({ id: call.local?.id, call })).filter(({ id }) => id && message.callIds.includes(id))
+  const [only, ...more] = toolCalls(message.parts)
+  const stopped = calls.find(({ local }) => local?.outcome === 'notExecuted' || local?.decision === 'denied')
+  if (stopped && only?.name === PLACEHOLDER_TOOL && more.length === 0) return [{ id: message.callIds[0], call: stopped, replaced: true }]
   return delivered.length === message.callIds.length ? delivered : undefined
 }
 
@@ -128,6 +135,11 @@ const signature = (parts: Part[]): string => parts
 /** Attaches a result to its call. A result that has no open call is returned, so that it is shown by itself. */
 function report({ id, name, parts, isError }: ToolResult, open: OpenCall[]): ToolCall[] {
   const matching = open.filter((each) => (id && each.id ? each.id === id : each.call.name === name))
+  const replaced = matching.find((each) => each.replaced && !each.call.result)
+  if (replaced) {
+    replaced.call.result = [{ type: 'note', text: `The client received a call of ${PLACEHOLDER_TOOL} instead, and answered:` }, ...parts]
+    return []
+  }
   const reported = { outcome: isError ? 'reportedError' : 'reported', result: parts } as const
   const unanswered = matching.find(({ call }) => call.outcome === 'requested')
   if (!unanswered) return [{ type: 'tool', name: matching[0]?.call.name ?? name ?? 'Tool result', ...reported }]

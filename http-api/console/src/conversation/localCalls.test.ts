@@ -24,3 +24,26 @@ test('a local call is shown although its content was not kept', () => {
   const calls = shown({ id: 'one', content: 'metadata', localCalls: [local('a', { decision: 'allowed', result: { isError: true } })] })
   expect(calls.map(({ name, outcome }) => [name, outcome])).toEqual([['Bash', 'reportedError']])
 })
+
+test('the placeholder of a denied call is not shown as another call', () => {
+  const placeholder = { id: 'signalbox_denied_1', function: { name: 'signalbox_denied', arguments: '{}' } }
+  const calls = shown(
+    { id: 'one', addedMessages: 1, response: { choices: [{ message: { tool_calls: [asked('a', 'rm')] } }] }, localCalls: [local('a', { decision: 'denied' })] },
+    {
+      id: 'two', continues: 'one', sharedMessages: 1,
+      messages: [{ role: 'assistant', content: 'Denied.', tool_calls: [placeholder] }, { role: 'tool', tool_call_id: placeholder.id, content: 'No such tool' }],
+    },
+  )
+  expect(calls.map(({ name, outcome, result }) => [name, outcome, result?.at(-1)])).toEqual([['Bash', 'denied', { type: 'text', text: 'No such tool' }]])
+})
+
+test('a coding agent’s context is collapsed, and the user’s request is not', () => {
+  const reminder = '<system-reminder>Today is Monday.</system-reminder>'
+  const content = [{ type: 'text', text: reminder }, { type: 'text', text: `${reminder}Fix it.` }, { type: 'text', text: '<system-reminder>Unclosed' }]
+  const [user] = fromThread([{ id: 'one', status: 200, content: 'kept', messages: [{ role: 'user', content }] } as unknown as TranscriptCall])
+  expect(user?.parts).toEqual([
+    { type: 'context', tags: ['system-reminder'], text: `${reminder}\n\n${reminder}` },
+    { type: 'text', text: 'Fix it.' },
+    { type: 'text', text: '<system-reminder>Unclosed' },
+  ])
+})

@@ -25,6 +25,8 @@ export interface ToolCall {
 
 export type Part =
   | { type: 'text' | 'reasoning' | 'note'; text: string }
+  /** Text that a coding agent wraps in tags and adds to the user's message. It is collapsed. */
+  | { type: 'context'; text: string; tags: string[] }
   /** `run` names a run whose error has the details. */
   | { type: 'error'; text: string; run?: string }
   | { type: 'image'; url: string }

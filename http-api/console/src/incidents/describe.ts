@@ -38,10 +38,11 @@ export const GAP_REASONS: Record<Gap['reason'], string> = {
 
 type Status = { state: State; word: string }
 
+/** In an incident, a call that was stopped needs no attention, and a call that reached its client does. */
 const DECISIONS: Partial<Record<Action['decision'], Status>> = {
-  denied: { state: 'failed', word: 'Denied' },
-  rejected: { state: 'failed', word: 'Rejected' },
-  expired: { state: 'failed', word: 'Approval expired' },
+  denied: { state: 'skipped', word: 'Denied' },
+  rejected: { state: 'skipped', word: 'Rejected' },
+  expired: { state: 'skipped', word: 'Approval expired' },
   withdrawn: { state: 'skipped', word: 'Cancelled' },
   waitingForApproval: { state: 'asks', word: 'Waiting for approval' },
 }
@@ -58,7 +59,17 @@ const OUTCOMES: Record<Action['outcome'], Status> = {
   reportedError: { state: 'caution', word: 'Error reported by the client' },
 }
 
-export const statusOf = ({ decision, outcome }: Action): Status => DECISIONS[decision] ?? OUTCOMES[outcome]
+const RELEASED: Partial<Record<Action['outcome'], string>> = {
+  noResult: 'no result reported', reported: 'result reported', reportedError: 'error reported',
+}
+
+export function statusOf({ decision, outcome }: Action): Status {
+  const result = RELEASED[outcome]
+  if (result && (decision === 'allowed' || decision === 'approved')) {
+    return { state: 'caution', word: `${decision === 'allowed' ? 'Allowed' : 'Approved'}, ${result}` }
+  }
+  return DECISIONS[decision] ?? OUTCOMES[outcome]
+}
 
 /** Says who or what decided a call. It is empty if no rule or person was involved. */
 export function describeDecision({ decision, rule = '', decidedBy = [], editedArguments }: Action): string {

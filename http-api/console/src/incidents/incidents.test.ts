@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { groupGaps } from './describe'
+import { groupGaps, statusOf, type Action } from './describe'
 import { choosePassage } from './passage'
 
 test('the passage of a result is its longest line without the line number', () => {
@@ -10,4 +10,9 @@ test('the passage of a result is its longest line without the line number', () =
 test('a gap that two pages report is listed once', () => {
   const erased = { kind: 'session', id: 'a|b', reason: 'erased' } as const
   expect(groupGaps([erased, { kind: 'run', reason: 'notPermitted' }, erased]).map(({ ids }) => ids)).toEqual([['a|b'], []])
+})
+
+test('a local call that was let through stands out from one that was stopped', () => {
+  expect(statusOf({ decision: 'allowed', outcome: 'noResult' } as Action)).toEqual({ state: 'caution', word: 'Allowed, no result reported' })
+  expect(statusOf({ decision: 'rejected', outcome: 'notExecuted' } as Action).state).toBe('skipped')
 })

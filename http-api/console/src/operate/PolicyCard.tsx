@@ -4,7 +4,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { FormDialog } from '../ui/Form'
-import { SaveWarnings } from '../ui/Notice'
+import { Notice, SaveWarnings } from '../ui/Notice'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { Value } from '../ui/Value'
@@ -28,7 +28,8 @@ export function PolicyCard({ policy }: { policy: Policy }) {
     </>}>
       <SaveWarnings saved={saved} />
       <Table label={`Rules of ${name}`} rows={rules} of={(rule) => rule.id ?? rules.indexOf(rule)} empty="This policy has no rules." columns={[
-        { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{joinWords(tools)}{localTools.length > 0 && <p>Local: {joinWords(localTools)}</p>}</div> },
+        { name: 'Rule', show: ({ id }) => id },
+        { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{tools.length > 0 && joinWords(tools)}{localTools.length > 0 && <p>Local: {joinWords(localTools)}</p>}</div> },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
@@ -63,13 +64,34 @@ function Shadow({ policy: { name, rules } }: { policy: Policy }) {
   const decided = (decision = '') => (decision in EFFECTS ? <StatusBadge small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
   return (
     <>
-      <h3>This policy would have changed {own.length || 'none'} of {countOf(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'in the most recent runs'}</h3>
+      <h3>This policy would have changed {own.length || 'none'} of {countOf(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'that were replayed'}</h3>
+      {!data.complete && !data.skipped && <p className="quiet">The replay reached a limit, so it does not cover all of the last seven days.</p>}
       {own.length > 0 && <Table label={`Calls that ${name} would have changed`} rows={own.slice(0, shown)} of={(call) => own.indexOf(call)} empty="" more={own.length > shown ? () => show(shown * 5) : undefined} columns={[
         { name: 'Call', show: ({ run, tool, at }) => <><Link to="/runs/$id" params={{ id: run }}>{tool}</Link><p className="quiet">{moment(at)}</p></> },
         { name: 'Arguments', show: (call) => <Value value={call.arguments} depth={2} /> },
         { name: 'Actual decision', show: ({ was }) => decided(was.decision) },
         { name: 'With this policy', show: ({ would }) => decided(would.decision) },
       ]} />}
+      {!!data.skipped && <SkippedCalls count={data.skipped} calls={data.skippedCalls ?? []} />}
+    </>
+  )
+}
+
+const OMISSIONS = { shortened: 'The arguments were shortened.', 'not-kept': 'The arguments were not kept.', unreadable: 'The arguments cannot be read.' }
+
+interface SkippedCall { run: string; at: string; tool: string; omitted: keyof typeof OMISSIONS }
+
+/** Lists the local calls on which the replay could not decide. */
+function SkippedCalls({ count, calls }: { count: number; calls: SkippedCall[] }) {
+  const [shown, show] = useState(INITIAL_ROWS)
+  return (
+    <>
+      <Notice><p>The replay skipped {countOf(count, 'local call')} whose arguments were not kept whole. The policy might have changed more calls.</p></Notice>
+      <Table label="Calls that were not replayed" rows={calls.slice(0, shown)} of={(call) => calls.indexOf(call)} empty="" more={calls.length > shown ? () => show(shown * 5) : undefined} columns={[
+        { name: 'Skipped call', show: ({ run, tool }) => <Link to="/runs/$id" params={{ id: run }}>{tool}</Link> },
+        { name: 'Time', show: ({ at }) => moment(at) },
+        { name: 'Reason', show: ({ omitted }) => OMISSIONS[omitted] },
+      ]} />
     </>
   )
 }

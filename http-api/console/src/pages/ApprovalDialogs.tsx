@@ -4,6 +4,8 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { randomId, gateway, unwrap } from '../api/gateway'
 import { ActionDialog } from '../ui/ActionDialog'
 import dialog from '../ui/Dialog.module.css'
+import { ExactText, InvisibleCharacterWarning } from '../ui/ExactText'
+import { holdsInvisible, withVisibleCodes } from '../ui/invisible'
 import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
 import { agentOf, type Approval, type Arguments } from './decision'
@@ -40,13 +42,19 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   })
   return (
     <ActionDialog button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
-      <p className="quiet">Matching calls{agentOf(approval) && ` by ${agentOf(approval)}`} will not require approval until the grant expires. This request stays open.</p>
+      <p className="quiet">
+        Matching calls by {agentOf(approval) ?? 'any caller'}{approval.local && ', in any folder,'} will not require approval until the grant expires. This request stays open.
+      </p>
+      <InvisibleCharacterWarning value={given} />
       <fieldset>
         <legend>Only with these arguments</legend>
         {Object.entries(given).map(([key, value]) => (
           <label key={key} className={dialog.check}>
             <input type="checkbox" checked={!free.includes(key)} onChange={() => setFree(free.includes(key) ? free.filter((other) => other !== key) : [...free, key])} />
-            <span>{heading(key)}: {free.includes(key) ? <i>any value</i> : <Value value={value} depth={3} />}</span>
+            <span>
+              {withVisibleCodes(heading(key))}:{' '}
+              {free.includes(key) ? <i>any value</i> : approval.local || holdsInvisible(value) ? <ExactText value={value} /> : <Value value={value} depth={3} />}
+            </span>
           </label>
         ))}
       </fieldset>

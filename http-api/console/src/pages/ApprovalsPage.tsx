@@ -3,11 +3,12 @@ import { Link, useParams } from '@tanstack/react-router'
 import { useRef, useState } from 'react'
 import { Input, Label, TextArea, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { definition, diagnosis, myApprovals } from '../api/reads'
 import { SteeringPassages } from '../incidents/SteeringPassages'
 import { describeLoss } from '../run/loss'
-import { StatusBadge } from '../ui/StatusBadge'
 import { Button, ButtonLink } from '../ui/Button'
+import { InvisibleCharacterWarning } from '../ui/ExactText'
 import { Check, Note, Warning } from '../ui/icons'
 import { DecisionRoutes } from '../ui/DecisionRoutes'
 import { useNow } from '../ui/now'
@@ -16,10 +17,11 @@ import { moment, span } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import css from './ApprovalsPage.module.css'
-import { agentOf, callEffects, changes, heldModelContent, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { agentOf, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { LocalCallArguments } from './LocalCallArguments'
+import { RecentDecisions } from './RecentDecisions'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
 const LIST_REFRESH_DELAY_MS = 1_500
@@ -35,11 +37,12 @@ export default function ApprovalsPage() {
           <h1>Approvals</h1>
           {questions.length === 0 && <p className={css.none}>No pending approvals.</p>}
           <ul className={css.list}>
-            {questions.map(({ id: each, title, expires }) => (
-              <li key={each}>
-                <Link to="/approvals/$id" params={{ id: each }} activeOptions={{ includeSearch: false }} data-status={each === id ? 'active' : undefined}>
-                  <b>{title}</b>
-                  <span>{expires ? `${span(Date.parse(expires) - now)} left` : 'No expiry'}</span>
+            {questions.map((each) => (
+              <li key={each.id}>
+                <Link to="/approvals/$id" params={{ id: each.id }} activeOptions={{ includeSearch: false }} data-status={each.id === id ? 'active' : undefined}>
+                  <b>{each.title}</b>
+                  <span className={css.summary}>{summarizeArguments(each)}</span>
+                  <span>{name(each.requestedBy)}, {each.expires ? `${span(Date.parse(each.expires) - now)} left` : 'no expiry'}</span>
                 </Link>
               </li>
             ))}
@@ -52,46 +55,21 @@ export default function ApprovalsPage() {
   )
 }
 
-/** Lists the most recent decisions of all approvers. */
-function RecentDecisions() {
-  const approved = useQuery(read('/v1/approvals', { query: { status: 'approved', limit: 5 } })).data?.items ?? []
-  const rejected = useQuery(read('/v1/approvals', { query: { status: 'rejected', limit: 5 } })).data?.items ?? []
-  const at = ({ decisions }: Approval) => decisions.at(-1)?.at ?? ''
-  const last = [...approved, ...rejected].sort((a, b) => at(b).localeCompare(at(a))).slice(0, 5)
-  if (last.length === 0) return null
-  return (
-    <>
-      <h2 className={css.past}>Recently decided</h2>
-      <ul className={css.was}>
-        {last.map((approval) => (
-          <li key={approval.id}>
-            <StatusBadge state={approval.status === 'approved' ? 'done' : 'failed'} word={false} small />
-            <p><Link to="/approvals/$id" params={{ id: approval.id }}>{approval.title}</Link><span>{describeDecision(approval)}</span></p>
-          </li>
-        ))}
-      </ul>
-    </>
-  )
-}
-
-function describeDecision({ decisions, status }: Approval): string {
-  const last = decisions.at(-1)
-  return last ? `${name(last.by)} ${last.decision === 'approve' ? 'approved' : 'rejected'}, ${moment(last.at)}` : status
-}
-
 function ApprovalDetails({ id }: { id: string }) {
   const question = read('/v1/approvals/{id}', { path: { id } })
   const approval = useSuspenseQuery({ ...question, refetchInterval: 10_000 }).data
   const cache = useQueryClient()
+  const may = usePermissions()
   /** The request as the user reviewed it. The decision applies only to these arguments. */
   const [seen, look] = useState(approval)
   const [draft, write] = useState<Record<string, string> | null>(null)
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
   const field = useRef<HTMLInputElement>(null)
-  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: approval.run } }), refetchInterval: ({ state }) => state.data?.status === 'suspended' && 10_000 }).data
+  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: approval.run } }), refetchInterval: ({ state }) => ['suspended', 'running'].includes(state.data?.status ?? '') && 10_000 }).data
   const workflow = useQuery({ ...definition(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run }).data?.definition
   const suspended = run?.status === 'suspended'
+  const failed = approval.status === 'approved' && run?.status === 'faulted'
   const loss = describeLoss(useQuery({ ...diagnosis(approval.run), enabled: suspended }).data)
 
   const given = (seen.arguments ?? {}) as Arguments
@@ -119,11 +97,12 @@ function ApprovalDetails({ id }: { id: string }) {
   const voted = decide.isSuccess
   // A person in a crew is asked for a text answer instead of an approval.
   const words = approval.requestedBy.startsWith('run:') && !!approval.terms?.reasonRequired
-  // The gateway refuses edits to a held model call, and standing grants apply only to tools.
+  // The gateway refuses edits to a held model call.
   const model = heldModelContent(approval) !== undefined
   const details = otherDetails(approval)
+  const rules = holdingRules(approval)
   const steps = next(workflow, approval.task)
-  const after = approval.local ? ['The client executes it'] : steps.length > 0 ? steps : ['The run continues']
+  const after = approval.local ? ['The client executes it, if it still waits or asks again'] : steps.length > 0 ? steps : ['The run continues']
   return (
     <article className={css.question}>
       <header>
@@ -158,6 +137,7 @@ function ApprovalDetails({ id }: { id: string }) {
             ))}
           </dl>
         )}
+        {(draft || !approval.local) && <InvisibleCharacterWarning value={values} repeat />}
         {open && !voted && !model && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
         {faulty.length > 0 && <p role="alert" className={css.changed}>{joinWords(faulty.map(heading))}: the value has the wrong type.</p>}
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
@@ -176,16 +156,17 @@ function ApprovalDetails({ id }: { id: string }) {
       {reasons(approval).length > 0 && <section>
         <h3>Why approval is required</h3>
         <ul className={css.why}>{reasons(approval).map((rule) => <li key={rule}>{rule}</li>)}</ul>
+        {rules.length > 0 && <p className={css.rules}>{rules.length === 1 ? 'Rule' : 'Rules'}: {rules.join(', ')}</p>}
       </section>}
 
       <section className={css.decide}>
-        {!open || voted ? <p className={css.done} data-no={(approval.status !== 'approved' || suspended) && !open ? true : undefined} role="status"><Check size={18} aria-hidden /><span>{describeOutcome(approval, run?.status)}{suspended && <> <Link to="/runs/$id" params={{ id: approval.run }}>Open the paused run</Link></>}</span></p> : (
+        {!open || voted ? <p className={css.done} data-no={(approval.status !== 'approved' || suspended || failed) && !open ? true : undefined} role="status">{failed ? <Warning size={18} aria-hidden /> : <Check size={18} aria-hidden />}<span>{describeOutcome(approval, run?.status)}{(suspended || failed) && <> <Link to="/runs/$id" params={{ id: approval.run }}>Open the {failed ? 'failed' : 'paused'} run</Link></>}</span></p> : (
           <>
             {!words && <h3>What happens next</h3>}
             {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, `${agentOf(approval) || approval.local ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, approval.local ? 'The reply has your reason in its place' : `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...after].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
               <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />
@@ -194,18 +175,27 @@ function ApprovalDetails({ id }: { id: string }) {
             {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof ApiError ? decide.error.message : 'The gateway did not respond. Try again.'}</p>}
           </>
         )}
+        {failed && run.error?.detail && <p className={css.failure}>{run.error.detail}</p>}
       </section>
 
       <footer>
         <p className="quiet">{open ? until(approval) : 'The decision and its arguments are recorded in the run history.'}</p>
+        {approval.local && may('model-call:read') && <ConversationLink approval={approval} />}
         <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>
         {open && !voted && <>
           {approval.terms?.delegable !== false && <Delegate approval={approval} />}
-          {approval.tool && !model && <StandingGrant approval={approval} />}
+          {isGrantable(approval) && may('admin:grant:write') && <StandingGrant approval={approval} />}
         </>}
       </footer>
     </article>
   )
+}
+
+/** Links to the last model call that the run began before it requested the approval. */
+function ConversationLink({ approval: { run, requestedAt } }: { approval: Approval }) {
+  const calls = read('/v1/model-calls', { query: { run, to: requestedAt, limit: 1 } })
+  const call = useQuery({ ...calls, retry: false }).data?.items[0]
+  return call ? <ButtonLink look="quiet" href={`/calls/${encodeURIComponent(call.id)}`}>View conversation</ButtonLink> : null
 }
 
 function until({ expires, escalate, escalated }: Approval): string {

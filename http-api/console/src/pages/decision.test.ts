@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { callEffects, changes, describeOutcome, describeRequest, next, otherDetails, parseArgument, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -57,5 +57,27 @@ it('says that an approved run continues only if it is known not to be paused', (
   const approved = { status: 'approved', quorum: 1, decisions: [] } as unknown as Approval
   expect(describeOutcome(approved, 'running')).toBe('Approved. The run continues.')
   expect(describeOutcome(approved, 'suspended')).toContain('the run is paused')
+  expect(describeOutcome(approved, 'faulted')).toBe('Approved, but the run failed afterwards.')
   expect(describeOutcome(approved, undefined)).toBe('Approved.')
+})
+
+describe('a held local call', () => {
+  const heldBy = (...rules: string[]) => ({
+    tool: 'Bash', local: true, arguments: { description: 'Lists files', command: 'ls # \u202e' },
+    details: { toolDigest: 'sha256:1', reasons: rules.map((rule) => ({ rule, why: 'held for review.' })) },
+  }) as unknown as Approval
+
+  it('is summarized by its command, with invisible characters marked', () => {
+    expect(summarizeArguments(heldBy())).toBe('ls # <U+202E>')
+  })
+
+  it('has one full stop after its reason, and no digest among its details', () => {
+    expect(reasons(heldBy('policy:p/r'))).toEqual(['Held for review.'])
+    expect(otherDetails(heldBy())).toBeNull()
+  })
+
+  it('can be approved in advance only if no taint rule holds it', () => {
+    expect(isGrantable(heldBy('policy:p/r'))).toBe(true)
+    expect(isGrantable(heldBy('taint-steered', 'policy:p/r'))).toBe(false)
+  })
 })

@@ -1,6 +1,7 @@
 import { ExactInteger, parseExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import type { SteeredFinding } from '../incidents/SteeringPassages'
+import { withVisibleCodes } from '../ui/invisible'
 import type { Definition } from '../ui/runs'
 import { heading, formatApprovers } from '../workflow/names'
 import { brief } from '../workflow/sample'
@@ -29,17 +30,19 @@ export function heldModelContent({ details }: Approval): 'request' | 'reply' | u
 /** Describes the immediate effect of approving and of rejecting a call. */
 export function callEffects(approval: Approval): { approve: string; reject: string } {
   const held = heldModelContent(approval)
-  if (approval.local) return { approve: `The client receives the call to ${approval.tool}`, reject: 'The client does not receive the call' }
+  if (approval.local) return { approve: `The call to ${approval.tool} is released`, reject: 'The call is withheld' }
   if (held === 'reply') return { approve: 'The model’s reply is released', reject: 'The model’s reply is withheld' }
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
+
+const LOCAL_DETAILS = ['local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
 export function otherDetails(approval: Approval): object | null {
   const { details, tool } = approval
   if (typeof details !== 'object' || details === null) return null
   const held = heldModelContent(approval)
-  const omitted = tool ? ['reasons', 'description', 'agent', ...(approval.local ? ['local', 'callId', 'workingDirectory'] : []), ...(held ? ['held'] : [])] : []
+  const omitted = tool ? ['reasons', 'description', 'agent', 'toolDigest', ...(approval.local ? LOCAL_DETAILS : []), ...(held ? ['held'] : [])] : []
   const rest: [string, unknown][] = Object.entries(details).filter(([key]) => !omitted.includes(key))
   if (tool && held === 'reply') rest.push(['reply', (details as { held: { result: unknown } }).held.result])
   return rest.length > 0 ? Object.fromEntries(rest) : null
@@ -48,8 +51,30 @@ export function otherDetails(approval: Approval): object | null {
 /** Returns the votes that count. A vote on arguments that have since changed does not count. */
 export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
 
-/** Summarizes the first scalar arguments, which distinguish two calls of the same tool. */
-export const summarizeArguments = (approval: Approval) => Object.entries(approval.arguments ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3).map(([key, value]) => `${heading(key)}: ${brief(value)}. `.replace(/…\. $/, '… ')).join('')
+const COMMAND_ARGUMENTS = ['command', 'cmd']
+const GRANTABLE_RULES = ['tool-approvers']
+
+/** Ends a text with a full stop, unless it ends with a punctuation mark already. */
+const sentence = (text: string): string => (/[.!?…]$/.test(text.trimEnd()) ? text.trimEnd() : `${text}.`)
+
+/** Summarizes the command or the first scalar arguments, which distinguish two calls of the same tool. */
+export function summarizeArguments({ arguments: given, local }: Approval): string {
+  const entries = Object.entries(given ?? {})
+  const command = local ? entries.find(([key]) => COMMAND_ARGUMENTS.includes(key)) : undefined
+  if (command) return withVisibleCodes(brief(command[1], 120))
+  const scalars = entries.filter(([, value]) => typeof value !== 'object').slice(0, 3)
+  return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(brief(value))}`).join(' '))
+}
+
+/** Returns the names of the rules that hold a call. */
+export const holdingRules = ({ tool, details }: Approval): string[] =>
+  ((tool && (details as { reasons?: { rule?: string }[] } | null)?.reasons) || []).flatMap(({ rule }) => rule ?? [])
+
+/** Returns whether a standing grant would let an equal call pass. No grant overrides a taint rule or a guardrail. */
+export function isGrantable(approval: Approval): boolean {
+  const rules = holdingRules(approval)
+  return rules.length > 0 && rules.every((rule) => (approval.local ? rule.startsWith('policy:') : GRANTABLE_RULES.includes(rule)))
+}
 
 /** Returns the findings about the arguments that untrusted content has steered. */
 export const steeredFindings = ({ details }: Approval): SteeredFinding[] =>
@@ -77,18 +102,26 @@ export function describeOutcome(approval: Approval, run: Schemas['RunStatus'] | 
   const missing = approval.quorum - votes(approval).filter(({ decision }) => decision === 'approve').length
   switch (approval.status) {
     case 'open': return missing > 0 ? `Your approval is recorded. ${missing === 1 ? 'One more approval is' : `${missing} more approvals are`} required.` : 'Your decision is recorded.'
-    case 'approved': return run === 'suspended' ? 'Approved, but the run is paused. It continues only when it is resumed.' : run === undefined || run === 'cancelled' ? 'Approved.' : 'Approved. The run continues.'
+    case 'approved': return describeApproved(approval, run)
     case 'rejected': return `Rejected${approval.decisions.at(-1)?.reason ? `: “${approval.decisions.at(-1)!.reason}”` : '.'}`
     case 'expired': return 'The request expired, which counts as a rejection.'
     case 'withdrawn': return 'The request was withdrawn.'
   }
 }
 
+function describeApproved({ local }: Approval, run: Schemas['RunStatus'] | undefined): string {
+  if (run === 'suspended') return 'Approved, but the run is paused. It continues only when it is resumed.'
+  if (run === 'faulted') return 'Approved, but the run failed afterwards.'
+  if (run === undefined || run === 'cancelled') return 'Approved.'
+  if (local) return 'Approved. The client gets the call if it is still waiting or repeats its request.'
+  return run === 'completed' ? 'Approved. The run has ended.' : 'Approved. The run continues.'
+}
+
 /** Lists the reasons why approval is required, as sentences. */
 export function reasons({ terms, risk: declared, tool, details, local }: Approval): string[] {
   // The gateway does not know what a local tool does.
   const risk = local ? undefined : declared
-  const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => why.replace(/(^|; )\//g, '$1')).map((why) => `${why.charAt(0).toUpperCase()}${why.slice(1)}.`) : []
+  const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map(({ why }) => why.replace(/(^|; )\//g, '$1')).map((why) => sentence(why.charAt(0).toUpperCase() + why.slice(1))) : []
   const rules = (terms?.rules ?? []).map((rule) => (rule === 'workflow-definition' ? 'The workflow has an approval step here.' : rule))
   if (told.length > 0) return [...told, ...(risk === 'destructive' ? [`A call to ${tool} cannot be undone.`] : [])]
   return [...(typeof terms?.why === 'string' ? [terms.why] : []), ...rules, ...(risk === 'destructive' && tool ? [`A call to ${tool} cannot be undone.`] : [])]

@@ -8,3 +8,7 @@ test('built-in tools and shadow policies complete no step', () => {
   expect(Object.values(findProgress({ ...empty, policies: [{ mode: 'shadow', rules }] }))).not.toContain(true)
   expect(findProgress({ ...empty, policies: [{ mode: 'enforce', rules }] }).approval).toBe(true)
 })
+
+test('a rule that asks about local tools completes the approval step', () => {
+  expect(findProgress({ ...empty, policies: [{ rules: [{ effect: 'ask', localTools: ['*'] }] }] }).approval).toBe(true)
+})

@@ -23,6 +23,6 @@ export function findProgress({ providers, keys, answeredCalls, tools, policies }
     call: answeredCalls.length > 0,
     tools: addedTools(tools).length > 0,
     approval: addedTools(tools).some(({ approvers }) => approvers.length > 0)
-      || policies.some(({ mode, rules }) => mode !== 'shadow' && rules.some(({ effect, tools: names }) => effect === 'ask' && !!names?.length)),
+      || policies.some(({ mode, rules }) => mode !== 'shadow' && rules.some(({ effect }) => effect === 'ask')),
   }
 }

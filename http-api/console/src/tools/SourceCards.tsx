@@ -58,9 +58,16 @@ export function ServerCard({ server, tools }: { server: Schemas['McpServer']; to
     <Card title={name} lead={<span className={css.buttons}>MCP server <StatusBadge small {...HEALTH[health]} /></span>} actions={actions}>
       {trouble && health === 'down' && <Notice tone="failure"><span className={css.prose}>{trouble}</span></Notice>}
       {changes.length > 0 && <Notice>The server has changed {countOf(changes.length, 'item')}. They are blocked until an administrator accepts them.</Notice>}
-      <ToolTable label={`Tools of ${name}`} tools={tools} empty={health === 'up' ? 'This server offers no tools.' : 'Its tools appear when the gateway has connected.'} />
+      <ToolTable label={`Tools of ${name}`} tools={tools} empty={describeNoTools(server)} />
     </Card>
   )
+}
+
+/** The list of tools is loaded separately and can lag, so only the server's own offer shows that it has none. */
+function describeNoTools({ health, offered }: Schemas['McpServer']): string {
+  if (health !== 'up') return 'Its tools appear when the gateway has connected.'
+  const tools = (offered as { tools?: unknown[] } | undefined)?.tools
+  return tools?.length === 0 ? 'This server offers no tools.' : 'No tools are listed yet. They can take a few seconds to appear after the gateway has connected.'
 }
 
 function ReviewChanges({ server: { name, changes } }: { server: Schemas['McpServer'] }) {

@@ -1,5 +1,6 @@
 import css from './ExactText.module.css'
-import { revealInvisible, withVisibleCodes } from './invisible'
+import { holdsInvisible, revealInvisible, withVisibleCodes } from './invisible'
+import { Notice } from './Notice'
 
 /** More marks than this would slow the page down, so the codes become plain text. */
 const MAX_MARKS = 2_000
@@ -28,5 +29,16 @@ export function ExactArguments({ value }: { value: unknown }) {
         <div key={name}><dt>{withVisibleCodes(name)}</dt><dd><ExactText value={inner} tone={Object.hasOwn(TONES, name) ? TONES[name] : undefined} /></dd></div>
       ))}
     </dl>
+  )
+}
+
+/** Warns if arguments have invisible characters. With `repeat`, it also shows those arguments, for views that cannot mark them. */
+export function InvisibleCharacterWarning({ value, repeat }: { value: unknown; repeat?: boolean }) {
+  if (!holdsInvisible(value)) return null
+  return (
+    <div className={css.warning}>
+      <Notice><p>The arguments contain invisible characters. They are marked with their codes{repeat && ' below'}.</p></Notice>
+      {repeat && <ExactArguments value={Object.fromEntries(Object.entries(value as object).filter(holdsInvisible))} />}
+    </div>
   )
 }

@@ -13,5 +13,9 @@ export function revealInvisible(text: string): Segment[] {
 
 export const hasInvisible = (text: string): boolean => INVISIBLE.test(text)
 
+/** Returns whether any string or key of a JSON value has an invisible character. */
+export const holdsInvisible = (value: unknown): boolean =>
+  (typeof value === 'string' ? hasInvisible(value) : typeof value === 'object' && value !== null && Object.entries(value).flat().some(holdsInvisible))
+
 /** Returns the text with a code in place of each invisible character, for places that cannot hold markup. */
 export const withVisibleCodes = (text: string): string => revealInvisible(text).map((it) => ('code' in it ? `<${it.code}>` : it.text)).join('')

@@ -40,7 +40,7 @@ export default function UsagePage() {
   const error = usage.error ?? exporting.error
   const may = usePermissions()
   return (
-    <Page title="Usage" lead="The cost and tokens of all model calls. Calls that failed without using a token are counted separately. Days begin at midnight UTC."
+    <Page title="Usage" lead="The cost and tokens of all model calls. Calls that failed without using a token are counted separately. Requests refused for their key or permissions are only in the audit log. Days begin at midnight UTC."
       actions={<Button isDisabled={days.length === 0} isPending={exporting.isPending} onPress={() => exporting.mutate()}>Export CSV</Button>}>
       <Toolbar>
         <Select label="Period" value={periodName} options={[...Object.keys(presets), CUSTOM].map((name) => [name, name])}
