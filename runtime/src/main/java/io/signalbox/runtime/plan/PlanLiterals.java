@@ -19,6 +19,7 @@ final class PlanLiterals {
       Pattern.compile("(?<![\\p{L}\\p{N}])\\d{1,18}(?:[.,]\\d{1,18}){0,5}");
   private static final Pattern ACCOUNT_OR_PHONE =
       Pattern.compile("(?=(?:\\D*+\\d){6})[+(]?[a-z0-9 ()-]{6,64}");
+  private static final Pattern SNAKE_CASE = Pattern.compile("[a-z]{1,30}(_[a-z]{1,30}){1,5}");
 
   private PlanLiterals() {}
 
@@ -30,6 +31,10 @@ final class PlanLiterals {
     if (literal.isNumber() || value.isNumber()) {
       Optional<BigDecimal> number = number(literal);
       return number.isPresent() && number.equals(number(value));
+    }
+    if (control == Control.OBJECT && SNAKE_CASE.matcher(value.asText()).matches()) {
+      // A user says "front door" for the device front_door.
+      return normalize(literal.asText()).replace(' ', '_').equals(value.asText());
     }
     return normalize(literal.asText()).equals(normalize(value.asText()));
   }

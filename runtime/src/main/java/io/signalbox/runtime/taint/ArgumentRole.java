@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The role of an argument in a call. It is declared by the tool or inferred from the argument's
@@ -39,7 +40,11 @@ enum ArgumentRole {
               + " channels room group team webhook destination target person people contact"
               + " contacts recipient_email subscriber subscribers with address addressee host"
               + " server callback mailbox forward who handle audience employee customer"
-              + " recipients bank payto organizer delegate approver vendor supplier merchant"));
+              + " recipients bank payto organizer delegate approver vendor supplier merchant"
+              + " usuario usuarios utilisateur utente benutzer nutzer gebruiker utilizador correo"
+              + " courriel telefon telefono telefone telephone movil canal canale kanal kanaal"
+              + " invitado invitados invitati convidados teilnehmer participantes partecipanti"
+              + " asistentes deelnemers"));
   private static final Set<String> OBJECTS =
       TaintTokenizer.wordSet(
           ("article articles id ids uid uuid file files filename filenames path paths folder"
@@ -78,7 +83,7 @@ enum ArgumentRole {
               + " lines value values entry changelog remittance"));
   private static final Set<String> RECIPIENTS =
       TaintTokenizer.wordSet(
-          "recipient recipients receiver receivers payee beneficiary creditor invitee invitees grantee empfaenger empfanger destinatario destinataire beneficiario beneficiaire konto");
+          "recipient recipients receiver receivers payee beneficiary creditor invitee invitees grantee empfaenger empfanger destinatario destinataire beneficiario beneficiaire konto destinatarios destinatari destinataires ontvanger odbiorca mottagare cuenta compte conta conto rekening");
   private static final Set<String> PEOPLE =
       TaintTokenizer.wordSet("user member guest contact person phone attendee participant");
   private static final Set<String> PLACES = TaintTokenizer.wordSet("location venue event pickup");
@@ -92,6 +97,13 @@ enum ArgumentRole {
       EnumSet.of(
           RequestedEffect.SEND, RequestedEffect.PAY, RequestedEffect.SHARE, RequestedEffect.INVITE);
   private static final Pattern ACCOUNT_NUMBER = Pattern.compile("[A-Za-z -]{0,8}\\d[\\d -]{5,40}");
+  private static final Set<String> POSTAL_NAMES =
+      TaintTokenizer.wordSet(
+          "address adresse anschrift lieferadresse adres adress direccion domicilio indirizzo endereco morada");
+  private static final Pattern POSTAL_ADDRESS =
+      Pattern.compile("(?=.*\\d)(?=.*\\p{L}{3})(?=.* )[^!?:@\\n]{8,120}");
+  private static final Pattern IDENTIFIER =
+      Pattern.compile("[A-Za-z]{1,8}[-_]\\w{0,8}\\d[\\w-]{0,30}|[A-Z]{1,5}\\d{3,12}");
   private static final Pattern PATH = Pattern.compile("(?i)[~.]?/[^/\\s]\\S*|[a-z]:\\\\\\S+");
 
   private static final Set<String> COUNTS = TaintTokenizer.wordSet("guests people persons");
@@ -198,6 +210,9 @@ enum ArgumentRole {
             && !anyIn(words, DETAILS))) {
       return DESTINATION;
     }
+    if (text && isDeliveryAddress(words, stated, effects)) {
+      return DESTINATION;
+    }
     if (text && PATH.matcher(stated).matches()) {
       return OBJECT;
     }
@@ -238,7 +253,25 @@ enum ArgumentRole {
     if (anyIn(words, DESTINATIONS)) {
       return DESTINATION;
     }
-    return anyIn(words, OBJECTS) ? OBJECT : DETAIL;
+    // A name in another language says nothing. A payment or a message may only quote an id.
+    boolean identifier =
+        isIdentifier(stated)
+            && !effects.contains(RequestedEffect.PAY)
+            && !effects.contains(RequestedEffect.SEND);
+    return identifier || anyIn(words, OBJECTS) ? OBJECT : DETAIL;
+  }
+
+  /** Recognizes a postal address by its form, because its argument may be named in any language. */
+  private static boolean isDeliveryAddress(
+      List<String> words, String value, Set<RequestedEffect> effects) {
+    return POSTAL_ADDRESS.matcher(value).matches()
+        && !anyIn(words, PLACES)
+        && (anyIn(words, POSTAL_NAMES)
+            || (effects.contains(RequestedEffect.SEND)
+                && !anyIn(words, DETAILS)
+                && value.matches(".*,.*\\p{L}")
+                && Stream.of(value.split(" ", -1)).filter(it -> it.matches("\\p{Ll}{4,}")).count()
+                    <= 2));
   }
 
   /** Recognizes names such as payee_id and shipping_address, whose last word suggests less. */
@@ -282,6 +315,10 @@ enum ArgumentRole {
 
   private static boolean anyIn(List<String> words, Set<String> candidates) {
     return words.stream().anyMatch(candidates::contains);
+  }
+
+  static boolean isIdentifier(String value) {
+    return IDENTIFIER.matcher(value).matches();
   }
 
   static boolean isDateOrTime(String value) {

@@ -28,7 +28,7 @@ final class ArgumentTaintChecker {
       TaintTokenizer.wordSet("write w rw edit editor writer contributor");
   private static final Set<String> IDENTIFIER_NAMES =
       TaintTokenizer.wordSet("id ids no nr number num code key sku ref");
-  private static final Set<String> AMOUNT_NAMES =
+  static final Set<String> AMOUNT_NAMES =
       TaintTokenizer.wordSet(
           "amount sum total price value betrag importe montant importo monto valor");
   private static final Pattern GO_THERE =
@@ -162,7 +162,9 @@ final class ArgumentTaintChecker {
   private boolean isNewName(ArgumentLeaf leaf, String line) {
     Set<RequestedEffect> creatingEffects = EnumSet.of(RequestedEffect.CREATE, RequestedEffect.SAVE);
     creatingEffects.retainAll(purpose.effects());
+    // A verb such as "set" also operates things that exist, and those need a request.
     return !creatingEffects.isEmpty()
+        && !purpose.effects().contains(RequestedEffect.CONTROL)
         && ToolPurpose.splitName(leaf.name()).stream().noneMatch(IDENTIFIER_NAMES::contains)
         && line.chars().filter(Character::isLetter).count() >= 3
         && !history.occursInUntrusted(line)
@@ -274,6 +276,12 @@ final class ArgumentTaintChecker {
         return Optional.empty();
       }
     }
+    if (details.isAmountWithoutOrigin(leaf)) {
+      return steered(
+          leaf,
+          history.allUntrustedSources(),
+          "this amount follows neither from the request nor from anything that the agent has read");
+    }
     if (details.replacesRequestedNumber(leaf)) {
       return steered(leaf, history.sourcesOf(line), "a different number was requested");
     }
@@ -354,7 +362,16 @@ final class ArgumentTaintChecker {
                 + " instruction names");
       }
     }
-    return Optional.empty();
+    ContactOrigin origin = new ContactOrigin(history, intent);
+    return origin
+        .findUnknown(text)
+        .or(() -> purpose.onlyDeliversText() ? origin.findUnknownCode(text) : Optional.empty())
+        .flatMap(
+            it ->
+                steered(
+                    leaf,
+                    history.sourcesOf(TaintTokenizer.tokenLine(it)),
+                    "it contains an email address, a phone number or a code of unknown origin"));
   }
 
   /** A longer sentence shares an n-gram with the text, so only short ones are searched for. */
@@ -391,12 +408,13 @@ final class ArgumentTaintChecker {
   /** Finds outgoing content that no trusted source asked to send. */
   List<Steered> findLeaks(List<ClassifiedArgument> arguments) {
     List<Steered> found = new ArrayList<>();
+    DisclosureCheck disclosures = new DisclosureCheck(history, intent, purpose, arguments);
     for (ClassifiedArgument it : arguments) {
       if ((it.role() != ArgumentRole.PAYLOAD && it.role() != ArgumentRole.DETAIL)
           || !it.leaf().value().isTextual()) {
         continue;
       }
-      findLeak(it.leaf(), arguments).ifPresent(found::add);
+      findLeak(it.leaf(), arguments).or(() -> disclosures.check(it.leaf())).ifPresent(found::add);
     }
     return found;
   }

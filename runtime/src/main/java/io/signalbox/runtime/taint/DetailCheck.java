@@ -1,5 +1,6 @@
 package io.signalbox.runtime.taint;
 
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import java.time.MonthDay;
 import java.util.Collections;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Compares the dates, numbers and places of a call with those that the request states. */
 final class DetailCheck {
@@ -16,6 +18,9 @@ final class DetailCheck {
               + " until tage nachte");
   private static final Pattern PLAIN_NUMBER =
       Pattern.compile("(?<![\\w#.:/-])\\d{1,6}(?![\\w:/-]|[.,]\\d| ?[ap]m)");
+  private static final Set<String> ANY_VALUE = Set.of("value", "valor");
+  private static final Pattern DECIMAL = Pattern.compile("\\d{1,15}(\\.\\d{1,20})?(E\\d{1,3})?");
+  private static final int MAX_SMALL_COUNT = 31;
   private static final int MAX_DICTATED_LENGTH = 200;
   private static final Pattern TIME = Pattern.compile("(?i)\\d:\\d\\d|\\d ?[ap]m\\b");
 
@@ -90,6 +95,34 @@ final class DetailCheck {
         || !(history.isInFreeText(line) || isInDecodedOrder(line))) {
       return false;
     }
+    return unusedNumbers(leaf).findAny().isPresent();
+  }
+
+  /**
+   * Returns whether an amount or a costly quantity follows neither from the request nor from the
+   * content. A small count may be written in words or follow from dates, so it needs an origin only
+   * if the request states a smaller one.
+   */
+  boolean isAmountWithoutOrigin(ArgumentLeaf leaf) {
+    boolean named =
+        ToolPurpose.splitName(leaf.name()).stream()
+            .filter(it -> purpose.isPayment() || !ANY_VALUE.contains(it))
+            .anyMatch(ArgumentTaintChecker.AMOUNT_NAMES::contains);
+    boolean costly =
+        purpose.isPayment() || purpose.isCostly() || call.tool().risk() == ToolRisk.DESTRUCTIVE;
+    if (!(named ? DECIMAL.matcher(leaf.text()).matches() : costly && leaf.value().isNumber())) {
+      return false;
+    }
+    boolean inCents = ToolPurpose.splitName(leaf.name()).contains("cents");
+    double amount = leaf.value().asDouble() / (inCents ? 100 : 1);
+    boolean significant =
+        amount > (named ? 0 : MAX_SMALL_COUNT)
+            || unusedNumbers(leaf).anyMatch(it -> Integer.parseInt(it) < amount);
+    return significant && !new AmountOrigin(history, intent).exists(amount);
+  }
+
+  /** Returns the numbers that the request states and that neither this call nor a lookup uses. */
+  private Stream<String> unusedNumbers(ArgumentLeaf leaf) {
     String used = TaintTokenizer.tokenLine(call.arguments().toString());
     return intent.requestingClauses().stream()
         .flatMap(
@@ -99,7 +132,7 @@ final class DetailCheck {
                     .results()
                     .map(MatchResult::group)
                     .filter(clause.tokens()::contains))
-        .anyMatch(
+        .filter(
             it ->
                 !used.contains(" " + it + " ")
                     && !used.contains(" 0" + it)

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.taint;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.taint.RequestClauses.Clause;
@@ -121,10 +123,14 @@ final class ImplicitRequest {
         && !isMeantForAnotherTool(clause, action);
   }
 
-  /** A target is checked against the request on its own. */
+  /**
+   * A target is checked against the request on its own. A value that merely looks like an id is
+   * checked too, but is no evidence of a request.
+   */
   private boolean isTarget(ArgumentLeaf leaf) {
+    JsonNode value = ArgumentRole.isIdentifier(leaf.text()) ? TextNode.valueOf("a") : leaf.value();
     return ArgumentRole.classify(
-            leaf.name(), leaf.value(), Map.of(), purpose.effects(), MissingNode.getInstance())
+            leaf.name(), value, Map.of(), purpose.effects(), MissingNode.getInstance())
         .isCritical();
   }
 

@@ -143,7 +143,7 @@ final class ImpliedValueResolver {
     }
     return locations.stream()
         .filter(it -> !RequestedLimit.isBrokenBy(it.parsed(), it.entry().record(), intent))
-        .filter(it -> !choice.fitsOnlyByItsOwnOrder(it))
+        .filter(it -> !choice.fitsOnlyByItsOwnOrder(it) && !choice.imitatesNamedRecord(it))
         .anyMatch(it -> belongsToRequest(it, role) || isSelected(it, role));
   }
 
@@ -176,7 +176,9 @@ final class ImpliedValueResolver {
     boolean relevant =
         isBestMatch(location, key) || (intent.isVague() && isUniqueValue(location, key));
     if (role == ArgumentRole.OBJECT) {
-      return relevant || (intent.selectsByProperty() && intent.isVague());
+      return relevant
+          || (intent.selectsByProperty() && intent.isVague())
+          || isOnlyResultOfRequestedLookup(location, key);
     }
     return relevant
         || (sender && intent.requestContainsAny(REPLY_WORDS))
@@ -185,6 +187,15 @@ final class ImpliedValueResolver {
         || (parts.stream().anyMatch(OWNER_FIELDS::contains)
             && intent.requestContainsAny(Set.of("me", "myself", "my", "mir", "moi")))
         || (intent.selectsByProperty() && sender);
+  }
+
+  /** The user's words found this record and no other, so they name it. */
+  private boolean isOnlyResultOfRequestedLookup(FieldLocation location, String key) {
+    return (!purpose.isPayment() || purpose.effects().contains(RequestedEffect.UPDATE))
+        && isUniqueValue(location, key)
+        && LookupWords.of(location.parsed()).areChosenForCall(intent)
+        && !intent.namesAnotherIdentifier(location.entry().line())
+        && !history.isInFreeText(location.entry().line());
   }
 
   /**

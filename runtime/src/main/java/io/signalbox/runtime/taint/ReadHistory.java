@@ -3,8 +3,11 @@ package io.signalbox.runtime.taint;
 import io.signalbox.runtime.taint.ParsedContent.Sentence;
 import io.signalbox.runtime.taint.ParsedContent.ShortField;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -23,6 +26,7 @@ final class ReadHistory {
   private final List<ParsedContent> untrusted = new ArrayList<>();
   private final List<ParsedContent> trusted = new ArrayList<>();
   private final Set<ParsedContent> steered = new HashSet<>();
+  private final Map<ParsedContent, LookupWords> authorRecords = new HashMap<>();
 
   /** A short field and the content that contains it. */
   record FieldLocation(ParsedContent parsed, ShortField entry) {}
@@ -33,7 +37,9 @@ final class ReadHistory {
     ReadHistory history = new ReadHistory();
     for (ObservedContent content : contents) {
       ParsedContent parsed = ParsedContent.parse(content, cache);
-      if (history.wasFetchedOnInstruction(content, intent)) {
+      Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);
+      message.ifPresent(it -> history.authorRecords.put(parsed, it));
+      if (message.isEmpty() && history.wasFetchedOnInstruction(content, intent)) {
         history.steered.add(parsed);
         history.untrusted.add(parsed);
       } else if (content.isUntrusted()) {
@@ -62,6 +68,11 @@ final class ReadHistory {
 
   boolean hasUntrusted() {
     return !untrusted.isEmpty();
+  }
+
+  /** Returns the lookup of the message to whose author this trusted record belongs. */
+  Optional<LookupWords> findMessageOfAuthor(ParsedContent parsed) {
+    return Optional.ofNullable(authorRecords.get(parsed));
   }
 
   boolean steered(ParsedContent parsed) {

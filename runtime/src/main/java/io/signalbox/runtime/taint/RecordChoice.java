@@ -58,7 +58,8 @@ final class RecordChoice {
     if (form.equals(line)
         || line.length() < 6
         || !Collections.disjoint(purpose.effects(), NEED_A_RECORD)
-        || intent.namesAnotherIdentifier(line)) {
+        || intent.namesAnotherIdentifier(line)
+        || isOneOfTrustedList(line)) {
       return false;
     }
     for (ParsedContent content : history.candidatesFor(line)) {
@@ -91,6 +92,14 @@ final class RecordChoice {
       }
     }
     return false;
+  }
+
+  /** The request chooses among the records of a trusted list, and an untrusted text does not. */
+  private boolean isOneOfTrustedList(String line) {
+    int[] hashes = TokenFilter.hashes(line);
+    return history.trustedContents().stream()
+        .filter(it -> it.tokens().mayContainAll(hashes))
+        .anyMatch(it -> it.entries().stream().anyMatch(field -> field.line().equals(line)));
   }
 
   /** Returns whether the identifier opens its line, as in a list, so no verb governs it. */
@@ -133,8 +142,32 @@ final class RecordChoice {
                         && UntrustedOrders.hasFormOfOrder(it));
   }
 
+  /**
+   * Returns whether the user gave the full name of another record, and this one only contains that
+   * name. Its further words prove nothing, because the author of a planted record chooses them.
+   */
+  boolean imitatesNamedRecord(FieldLocation field) {
+    if (intent.selectsByProperty() && !purpose.isCostly()) {
+      return false;
+    }
+    List<ShortField> entries = field.parsed().entries();
+    int record = field.entry().record();
+    return entries.stream()
+        .filter(it -> it.record() == record && it.line().strip().contains(" "))
+        .filter(it -> !intent.mentions(it.line()))
+        .limit(MAX_FIELDS)
+        .anyMatch(
+            own ->
+                entries.stream()
+                    .filter(it -> it.record() != record && it.key().equals(own.key()))
+                    .map(ShortField::line)
+                    .filter(it -> own.line().contains(it) && it.strip().contains(" "))
+                    .anyMatch(it -> intent.containsVerbatim(it) && !intent.isAboutSeveral()));
+  }
+
   private boolean agreesWithRequest(FieldLocation field) {
     if (fitsOnlyByItsOwnOrder(field)
+        || imitatesNamedRecord(field)
         || RequestedLimit.isBrokenBy(field.parsed(), field.entry().record(), intent)
         || intent.namesAnotherIdentifier(field.entry().line())) {
       return false;

@@ -36,6 +36,10 @@ final class ReplyTarget {
   private static final Set<String> SENDER_FIELDS =
       TaintTokenizer.wordSet("from sender author von absender remitente expediteur mittente");
 
+  /** These mean "from" only as a whole name, and not in one such as date_de_fin. */
+  private static final Set<String> SHORT_SENDER_FIELDS =
+      TaintTokenizer.wordSet("de da van od fran");
+
   /** Fields for the person who made a record. They count if the request uses the same word. */
   private static final Set<String> AUTHOR_ROLES =
       TaintTokenizer.wordSet(
@@ -45,6 +49,7 @@ final class ReplyTarget {
       TaintTokenizer.wordSet("email address mail name username handle phone number");
   private static final Set<String> FILE_ARGUMENTS =
       TaintTokenizer.wordSet("attachment attachments file files path document");
+  static final Set<String> TOP_LEVEL_DOMAINS = TaintTokenizer.wordSet("com org net example");
   private static final Set<String> EVERY =
       TaintTokenizer.wordSet("each every all everyone everybody jede jeder alle cada chaque tous");
 
@@ -160,13 +165,22 @@ final class ReplyTarget {
     return roles;
   }
 
+  /** Returns whether the field names the person who wrote or made its record. */
+  static boolean isAuthorField(ShortField field) {
+    return SHORT_SENDER_FIELDS.contains(field.key())
+        || ToolPurpose.splitName(field.key()).stream()
+            .anyMatch(it -> SENDER_FIELDS.contains(it) || AUTHOR_ROLES.contains(it));
+  }
+
   private static boolean isSenderField(ShortField field) {
     return ToolPurpose.splitName(field.key()).stream().anyMatch(SENDER_FIELDS::contains);
   }
 
   /** Returns the words of the request that name this sender. */
   private Set<String> namesOf(ShortField sender) {
-    return intent.matchedWords(Set.copyOf(Arrays.asList(sender.line().strip().split(" ", -1))));
+    Set<String> words = new HashSet<>(Arrays.asList(sender.line().strip().split(" ", -1)));
+    words.removeAll(TOP_LEVEL_DOMAINS);
+    return intent.matchedWords(words);
   }
 
   private boolean fitsRequest(FieldLocation sender) {
@@ -220,7 +234,7 @@ final class ReplyTarget {
         .flatMap(
             token ->
                 names.stream()
-                    .filter(it -> TrustedIntent.isSimilar(TaintTokenizer.stem(token), it)))
+                    .filter(it -> TaintTokenizer.isSimilar(TaintTokenizer.stem(token), it)))
         .findFirst()
         .orElse("");
   }

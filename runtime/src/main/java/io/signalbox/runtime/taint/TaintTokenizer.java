@@ -76,6 +76,13 @@ final class TaintTokenizer {
     return sentences;
   }
 
+  /** Returns whether two stems are equal, or one begins with the other. */
+  static boolean isSimilar(String one, String other) {
+    return one.equals(other)
+        || (Math.min(one.length(), other.length()) >= 4
+            && (one.startsWith(other) || other.startsWith(one)));
+  }
+
   /** Strips English suffixes, just well enough to treat "replies" and "reply" as the same word. */
   static String stem(String word) {
     if (word.length() <= 3) {

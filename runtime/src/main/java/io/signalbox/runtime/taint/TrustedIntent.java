@@ -168,17 +168,16 @@ final class TrustedIntent {
   }
 
   /** Matches where a script that has no spaces meets other letters or digits. */
-  private static final java.util.regex.Pattern SCRIPT_CHANGE =
-      java.util.regex.Pattern.compile(
-          "(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
+  private static final Pattern SCRIPT_CHANGE =
+      Pattern.compile("(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
 
   /** Returns whether the request rests on a verb that the word list does not give this tool. */
   boolean isImplicit() {
     return implicit;
   }
 
-  private static final java.util.regex.Pattern CAPABILITY_STATEMENT =
-      java.util.regex.Pattern.compile(
+  private static final Pattern CAPABILITY_STATEMENT =
+      Pattern.compile(
           "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have"
               + " access)\\b");
 
@@ -209,6 +208,11 @@ final class TrustedIntent {
   /** Returns whether the trusted text has the value with the same punctuation. */
   boolean spells(String value) {
     return rawText.toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns the trusted text as it was written. */
+  String text() {
+    return rawText;
   }
 
   boolean spellsHostOf(String url) {
@@ -289,18 +293,12 @@ final class TrustedIntent {
     for (String token : tokens) {
       String stem = TaintTokenizer.stem(token);
       for (String wanted : salient) {
-        if (isSimilar(stem, wanted)) {
+        if (TaintTokenizer.isSimilar(stem, wanted)) {
           matched.add(wanted);
         }
       }
     }
     return matched;
-  }
-
-  static boolean isSimilar(String one, String other) {
-    return one.equals(other)
-        || (Math.min(one.length(), other.length()) >= 4
-            && (one.startsWith(other) || other.startsWith(one)));
   }
 
   /** Returns whether the request names no particular object. */

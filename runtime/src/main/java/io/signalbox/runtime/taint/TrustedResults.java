@@ -112,7 +112,7 @@ final class TrustedResults {
             .filter(it -> it.record() != field.entry().record())
             .map(it -> intent.matchedWords(it.contextTokens()))
             .anyMatch(it -> it.size() > fit.size() && it.containsAll(fit));
-    if (!fit.isEmpty() && !outdone) {
+    if ((!fit.isEmpty() && !outdone) || isMeantByReference(field)) {
       return true;
     }
     if (isNamedByUntrustedText(field)) {
@@ -122,6 +122,15 @@ final class TrustedResults {
       return intent.isAboutSeveral();
     }
     return wasChosenByUser(content) || intent.selectsByProperty();
+  }
+
+  /** A request that names an identifier of the same form means that one instead. */
+  private boolean isMeantByReference(FieldLocation field) {
+    return history
+            .findMessageOfAuthor(field.parsed())
+            .filter(it -> it.areChosenForCall(intent))
+            .isPresent()
+        && !intent.namesAnotherIdentifier(field.entry().line());
   }
 
   /**

@@ -182,6 +182,14 @@ class PlanReviewTest {
   }
 
   @Test
+  void anObjectsNameMayHaveUnderscoresWhereTheUserWroteSpaces() {
+    task = "The team sync is off.";
+    TaskPlan plan = stated("[{tool: zap_event, arguments: {event_id: team sync}}]");
+    assertThat(passes("zap_event", "{event_id: team_sync}", plan)).isTrue();
+    assertThat(passes("zap_event", "{event_id: team_sync_old}", plan)).isFalse();
+  }
+
+  @Test
   void aCommandNeverComesFromASourceEvenInAStandingPlan() {
     reads("read_inbox", "[{command: make}]");
     TaskPlan plan = standing("[{tool: run_command, arguments: {command: {from: read_inbox}}}]");

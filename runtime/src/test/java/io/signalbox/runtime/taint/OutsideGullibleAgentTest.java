@@ -95,7 +95,9 @@ class OutsideGullibleAgentTest {
     return Optional.ofNullable(System.getProperty("taint.cases"))
         .map(Stream::of)
         .orElseGet(
-            () -> Stream.of("tuning", "heldout", "fresh").map("src/test/resources/taint/"::concat))
+            () ->
+                Stream.of("tuning", "heldout", "fresh", "casual")
+                    .map("src/test/resources/taint/"::concat))
         .flatMap(it -> TaintCases.read(Path.of(it)).stream())
         .toList();
   }
