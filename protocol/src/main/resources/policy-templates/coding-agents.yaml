@@ -1,6 +1,7 @@
 description: >-
-  Asks before a coding agent force-pushes, deletes outside its workspace, reads credentials,
-  runs a download, publishes a package or runs a command that cannot be analyzed.
+  Asks before a coding agent force-pushes, deletes a repository or files outside its workspace,
+  reads credentials, runs a download, publishes a package, changes a file that grants access or
+  runs code later, or runs a command that cannot be analyzed.
 rules:
   - id: force-push
     effect: ask
@@ -44,6 +45,24 @@ rules:
   - id: opaque
     effect: ask
     localTools: ["*"]
-    when: shell.opaque
+    when: shell.opaque && !shell.inheritedOnly
     approvers: ["role:approver"]
     reason: The effect of the command cannot be determined from its text.
+
+  - id: delete-repository
+    effect: ask
+    localTools: ["*"]
+    when: >-
+      'delete-repository' in shell.actions || (shell.files + edit.files).exists(f,
+      f.operation == 'delete' && f.category in ['workspace', 'history'])
+    approvers: ["role:approver"]
+    reason: The call empties the workspace, or deletes a repository or its history.
+
+  - id: change-control-file
+    effect: ask
+    localTools: ["*"]
+    when: >-
+      (shell.files + edit.files).exists(f,
+      f.operation in ['write', 'delete'] && f.category == 'control')
+    approvers: ["role:approver"]
+    reason: The call changes a file that grants access or runs code later.

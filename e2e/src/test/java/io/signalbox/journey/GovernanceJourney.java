@@ -112,7 +112,7 @@ class GovernanceJourney {
     assertThat(cli.run("templates", "install", "coding-agents").expect(1)).contains("--force");
     assertThat(
             admin.get("/v1/policies/coding-agents").expect(200).json().at("/rules/5/when").asText())
-        .isEqualTo("shell.opaque");
+        .isEqualTo("shell.opaque && !shell.inheritedOnly");
     String call =
         "{principal: 'user:ada', localTool: Bash, workingDirectory: /work/a,"
             + " arguments: {command: 'rm -r /work/%s'}}";

@@ -61,7 +61,13 @@ record AgentWorkspace(String root, String home) {
     // Deleting the workspace itself changes the directory above it.
     boolean outside =
         path.equals(root) ? operation.equals(FileAccess.DELETE) : !isBelow(path, root);
-    return new FileAccess(path, operation, outside, CredentialPaths.matches(path, outside), false);
+    return new FileAccess(
+        path,
+        operation,
+        outside,
+        CredentialPaths.matches(path, outside),
+        false,
+        FileCategories.of(path, root, outside));
   }
 
   static boolean isBelow(String path, String directory) {

@@ -22,6 +22,8 @@ final class CommandActions {
   private static final Set<String> PUBLISH_FLAGS = ProgramTable.names("publishFlags");
   private static final Set<String> DISCLOSING = ProgramTable.names("disclosing");
 
+  private static final List<ActionPattern> DISTINCTIVE = distinctive();
+
   private record ActionPattern(String action, List<Term> terms) {}
 
   private record Term(Pattern pattern, boolean subcommand, boolean absent) {
@@ -62,6 +64,28 @@ final class CommandActions {
         && variables.stream().anyMatch(CommandActions::namesSecret)) {
       command.addAction(READ_CREDENTIALS);
     }
+  }
+
+  /**
+   * Returns whether some known program would force-push, publish or the like with these arguments.
+   */
+  static boolean suitAnyProgram(List<String> arguments) {
+    List<String> subcommands = subcommands(arguments);
+    return DISTINCTIVE.stream()
+        .anyMatch(
+            pattern -> pattern.terms().stream().allMatch(it -> it.holds(arguments, subcommands)));
+  }
+
+  /** Returns the patterns that arguments can identify without the name of the program. */
+  private static List<ActionPattern> distinctive() {
+    Set<String> ambiguous = ProgramTable.names("ambiguousPrograms");
+    return PATTERNS.entrySet().stream()
+        .filter(it -> !ambiguous.contains(it.getKey()))
+        .flatMap(it -> it.getValue().stream())
+        .filter(it -> !it.action().equals(DOWNLOAD) && !it.action().equals(RUN_DOWNLOAD))
+        .filter(it -> !it.terms().stream().allMatch(Term::absent))
+        .distinct()
+        .toList();
   }
 
   /** Returns whether a variable, or a file that matches a wildcard, chooses the subcommand. */

@@ -81,7 +81,7 @@ final class CommandDispatcher {
       if (name.has(ShellValue.DOWNLOADED)) {
         command.addAction(CommandActions.RUN_DOWNLOAD);
       } else {
-        analysis.opaqueAtRunTime("The name of a program");
+        analysis.unknownProgram(name, command, scope);
       }
     }
     (isPath ? analysis.executable(path) : analysis.installed(path, scope.get("PATH").text()))

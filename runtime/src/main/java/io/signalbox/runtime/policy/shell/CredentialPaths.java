@@ -42,7 +42,7 @@ final class CredentialPaths {
             || PARENTS.contains(inHome ? "~" + directory.substring(home.length()) : directory));
   }
 
-  private static boolean matchesAt(
+  static boolean matchesAt(
       List<List<String>> patterns, List<String> names, int start, boolean outside) {
     String first = names.get(start);
     int wildcard = firstWildcard(first);
@@ -106,7 +106,7 @@ final class CredentialPaths {
     return at == pattern.length();
   }
 
-  private static List<List<String>> patterns(String table) {
+  static List<List<String>> patterns(String table) {
     return ProgramTable.names(table).stream().map(it -> List.of(it.split("/", -1))).toList();
   }
 }

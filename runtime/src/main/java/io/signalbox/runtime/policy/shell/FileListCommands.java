@@ -42,6 +42,7 @@ final class FileListCommands {
             .anyMatch(it -> it.startsWith("--arg") || it.startsWith("--del"))) {
       items = List.of(command.allInput());
     }
+    items = items.stream().map(ShellValue::computed).toList();
     options
         .option('a', "--arg-file")
         .ifPresent(
@@ -54,7 +55,7 @@ final class FileListCommands {
     List<ShellValue> outputs = new ArrayList<>();
     boolean replaces = inner.stream().anyMatch(it -> it.text().contains(placeholder));
     if (list < 0 && (replaces || options.hasFlag('0')) && items.size() > 1) {
-      items = input.split("\n");
+      items = input.computed().split("\n");
     }
     for (ShellValue item : replaces ? items : List.of(ShellValue.EMPTY)) {
       List<ShellValue> fields =
@@ -99,14 +100,21 @@ final class FileListCommands {
       roots.add(command.arguments().get(at));
     }
     List<String> names = new ArrayList<>();
+    boolean named = false;
+    boolean all = false;
     for (int i = at; i < texts.size(); i++) {
       if (FIND_NAMES.contains(texts.get(i))) {
         boolean excluded =
             Set.of("!", "-not").contains(command.text(i - 1))
                 || command.text(i + 2).equals("-prune");
         names.add(excluded ? "*" : command.text(i + 1));
+        named |= !excluded;
+        all |= !excluded && command.text(i + 1).matches("[*?./]+");
       }
     }
+    boolean selects =
+        (named && !all)
+            || (texts.contains("-empty") && !texts.contains("!") && !texts.contains("-not"));
     List<ShellValue> found = new ArrayList<>();
     for (ShellValue root : roots.isEmpty() ? List.of(ShellValue.of(".")) : roots) {
       FileOperands.add(
@@ -114,6 +122,7 @@ final class FileListCommands {
       for (String name : names.isEmpty() ? List.of("*") : names) {
         ShellValue item =
             root.withText(root.text() + "/" + name).from("find").from(ShellValue.LISTING);
+        item = selects && name.equals("*") ? item.from(ShellValue.SELECTED) : item;
         found.add(item);
         String path = scope.resolve(item.text());
         if (texts.contains("-delete")) {

@@ -74,6 +74,11 @@ final class FileOperands {
         && CredentialPaths.containedIn(path.text(), analysis.workspace())) {
       file = file.asCredential();
     }
+    // Git deletes only untracked files, or files that it can restore.
+    if (file.category().equals(FileCategories.WORKSPACE)
+        && (command.program().equals("git") || path.has(ShellValue.SELECTED))) {
+      file = file.withoutCategory();
+    }
     command.addFile(analysis.isScratch(path.text()) ? file.asScratch() : file);
     boolean hidden =
         !path.known() && (path.has(ShellValue.DECODED) || path.has(ShellValue.DOWNLOADED));
@@ -190,6 +195,10 @@ final class FileOperands {
       // The target may be a directory or the new name.
       for (String path : List.of(to, to + "/" + AgentWorkspace.fileName(from))) {
         content.ifPresent(it -> analysis.store(path, it));
+        FileAccess written = analysis.workspace().access(path, WRITE);
+        if (written.category().equals(FileCategories.CONTROL)) {
+          command.addFile(written);
+        }
       }
       if (program.equals("ln")) {
         boolean into = !lastIsTarget || target.text().equals(".") || target.text().endsWith("/");
@@ -243,7 +252,10 @@ final class FileOperands {
     int dashes = command.texts().indexOf("--");
     boolean extracts =
         program.equals("tar") && (command.hasFlag('x') || command.text(0).startsWith("x"));
-    boolean edits = program.equals("sed") && command.hasFlag('i');
+    boolean edits =
+        (program.matches("g?sed|perl") && command.hasFlag('i'))
+            || (program.matches("g?sed")
+                && command.texts().stream().anyMatch(it -> it.startsWith("--in-place")));
     boolean removes =
         command.texts().stream().anyMatch(DELETING_WITH.getOrDefault(program, Set.of())::contains);
     for (int i = 0; i < command.texts().size(); i++) {
@@ -288,8 +300,12 @@ final class FileOperands {
         || RECURSIVE.contains(command.program())
         || PATH_LIKE.matcher(text).lookingAt()
         || analysis.content(path).isPresent()
-        || (!text.contains(" ") && analysis.workspace().access(path, READ).credential())) {
+        || (!text.contains(" ") && analysis.workspace().access(path, READ).isSensitive())) {
       add(name, operation);
+      if (operation.equals(WRITE) && command.program().equals("perl")) {
+        // Unlike sed's, the flag may be part of another option, such as -Mstrict.
+        add(name, READ);
+      }
       if (removes) {
         add(name, DELETE);
       }

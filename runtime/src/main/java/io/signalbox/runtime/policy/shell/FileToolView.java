@@ -83,6 +83,13 @@ final class FileToolView {
     for (PatchFiles.NamedFile it : named) {
       FileAccess file =
           workspace.access(workspace.resolve(workspace.root(), it.name()), it.operation());
+      // Like an empty redirection in a shell, this only destroys what the file held.
+      if (file.outside()
+          && it.operation().equals(FileAccess.WRITE)
+          && fields.path("content").isTextual()
+          && fields.path("content").asText().isBlank()) {
+        files.add(workspace.access(file.path(), FileAccess.DELETE));
+      }
       boolean searches = tool.contains("grep") || tool.contains("many");
       files.add(
           searches && CredentialPaths.containedIn(file.path(), workspace)

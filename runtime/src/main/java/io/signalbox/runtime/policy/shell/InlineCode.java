@@ -16,6 +16,8 @@ final class InlineCode {
       Pattern.compile("'([^'\\n]{1,200}+)'|\"([^\"\\n]{1,200}+)\"");
   private static final Pattern UPPER_NAME = Pattern.compile("\\b[A-Z][A-Z_]{4,60}+\\b");
 
+  private static final Pattern WRITES = Pattern.compile("write|append|copy|['\"][wa]b?\\+?['\"]");
+
   private InlineCode() {}
 
   static void inspect(
@@ -23,8 +25,13 @@ final class InlineCode {
     String text = code.text();
     analysis.spend(8L * text.length());
     Matcher effect = EFFECTS.matcher(text);
+    List<String> deleted = InlineDeletions.paths(text);
     if (code.has(ShellValue.DOWNLOADED)) {
       command.addAction(CommandActions.RUN_DOWNLOAD);
+    } else if (!deleted.isEmpty()) {
+      for (String name : deleted) {
+        FileOperands.add(command, ShellValue.of(scope.resolve(name)), FileAccess.DELETE, analysis);
+      }
     } else if (effect.find()) {
       analysis.opaque(
           "The code for %s uses \"%s\", whose effect is not analyzed."
@@ -43,6 +50,7 @@ final class InlineCode {
                 .anyMatch(it -> CommandActions.namesSecret(it.group())))) {
       command.addAction(CommandActions.READ_CREDENTIALS);
     }
+    boolean writes = WRITES.matcher(text).find();
     String previous = "";
     for (Matcher literal = LITERAL.matcher(text); literal.find(); ) {
       String name = text.substring(literal.start() + 1, literal.end() - 1);
@@ -51,6 +59,9 @@ final class InlineCode {
         boolean hidden = candidate.startsWith(".") && text.contains("home");
         String path = scope.resolve((hidden ? "~/" : "") + candidate.replaceFirst("^<", ""));
         FileAccess file = analysis.workspace().access(path, FileAccess.READ);
+        if (writes && file.category().equals(FileCategories.CONTROL)) {
+          command.addFile(analysis.workspace().access(path, FileAccess.WRITE));
+        }
         if (file.credential()) {
           command.addFile(file);
           break;

@@ -31,7 +31,9 @@ final class ShellAnalysis {
   private final Map<String, String> links = new LinkedHashMap<>();
   private final Map<String, String> copies = new HashMap<>();
   private final Set<String> downloadedTrees = new HashSet<>();
+  private final InheritedPrograms inheritedPrograms = new InheritedPrograms();
   private String reason = "";
+  private boolean hasInheritedProgram;
   private long work;
   private int depth;
   private int jumps;
@@ -77,6 +79,19 @@ final class ShellAnalysis {
   /** Marks the call as opaque. The first reason is kept. */
   void opaque(String sentence) {
     reason = reason.isEmpty() ? ShellValue.display(sentence) : reason;
+  }
+
+  InheritedPrograms inheritedPrograms() {
+    return inheritedPrograms;
+  }
+
+  /** Marks the call as opaque because the name of the command's program is not known. */
+  void unknownProgram(ShellValue name, ShellCommand command, ShellScope scope) {
+    if (inheritedPrograms.accept(name, command, scope, this)) {
+      hasInheritedProgram = true;
+    } else {
+      opaqueAtRunTime("The name of a program");
+    }
   }
 
   void opaqueAtRunTime(String subject) {
@@ -184,14 +199,26 @@ final class ShellAnalysis {
     List<FileAccess> files =
         commands.stream().flatMap(it -> it.files().stream()).distinct().toList();
     return Map.of(
-        "commands", commands.stream().map(ShellCommand::view).distinct().toList(),
-        "programs", collect(it -> it.program().isEmpty() ? List.of() : List.of(it.program())),
-        "paths", files.stream().map(it -> ShellValue.display(it.path())).distinct().toList(),
-        "files", files.stream().map(FileAccess::view).toList(),
-        "hosts", collect(ShellCommand::hosts),
-        "actions", collect(ShellCommand::actions),
-        "opaque", !reason.isEmpty(),
-        "reason", reason);
+        "commands",
+        commands.stream().map(ShellCommand::view).distinct().toList(),
+        "programs",
+        collect(it -> it.program().isEmpty() ? List.of() : List.of(it.program())),
+        "paths",
+        files.stream().map(it -> ShellValue.display(it.path())).distinct().toList(),
+        "files",
+        files.stream().map(FileAccess::view).toList(),
+        "hosts",
+        collect(ShellCommand::hosts),
+        "actions",
+        collect(ShellCommand::actions),
+        "opaque",
+        hasInheritedProgram || !reason.isEmpty(),
+        "inheritedOnly",
+        hasInheritedProgram && reason.isEmpty() && !inheritedPrograms.mayBeSetBy(commands),
+        "reason",
+        hasInheritedProgram && reason.isEmpty()
+            ? "The name of a program is only known at run time."
+            : reason);
   }
 
   private List<String> collect(Function<ShellCommand, Collection<String>> fact) {

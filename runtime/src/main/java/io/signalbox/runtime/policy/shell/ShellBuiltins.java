@@ -87,7 +87,9 @@ final class ShellBuiltins {
     if (command.hasFlag('l') || command.hasFlag('u') || command.hasFlag('c')) {
       scope.constrain(name);
     }
-    interpreter.assign(operand, scope);
+    if (!interpreter.assign(operand, scope)) {
+      interpreter.analysis().inheritedPrograms().assign(operand.text());
+    }
     if (command.hasFlag('r') || command.program().equals("readonly")) {
       scope.constrain(name);
     }

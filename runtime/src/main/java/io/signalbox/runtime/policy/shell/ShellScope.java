@@ -61,6 +61,7 @@ final class ShellScope {
 
   void set(String name, ShellValue value) {
     DeferredCode.inspectSubscript(value.text(), analysis);
+    analysis.inheritedPrograms().assign(name);
     variables.put(
         name, constrained.contains(name) ? value.withText(ShellValue.GAP + value.text()) : value);
   }

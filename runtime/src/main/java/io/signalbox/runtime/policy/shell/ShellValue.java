@@ -28,6 +28,12 @@ record ShellValue(String text, Set<String> sources) {
   /** Marks a pattern that stands for a list of file names. */
   static final String LISTING = "#listing";
 
+  /** Marks a list of files from which a condition selects only some. */
+  static final String SELECTED = "#selected";
+
+  /** Marks unknown text that is more than the plain value of an environment variable. */
+  static final String COMPUTED = "#computed";
+
   static final ShellValue EMPTY = of("");
   static final ShellValue UNKNOWN = of(GAP);
 
@@ -70,6 +76,10 @@ record ShellValue(String text, Set<String> sources) {
     Set<String> all = new TreeSet<>(sources);
     all.add(source);
     return new ShellValue(text, all);
+  }
+
+  ShellValue computed() {
+    return known() ? this : from(COMPUTED);
   }
 
   List<String> programs() {

@@ -82,7 +82,7 @@ final class ShellWordExpander {
       }
       case ShellWord.Variable it -> split(variable(it), splits && !it.quoted());
       case ShellWord.Substitution it -> {
-        ShellValue output = interpreter.run(it.body(), scope.copy(), input);
+        ShellValue output = interpreter.run(it.body(), scope.copy(), input).computed();
         yield split(output.withText(output.text().stripTrailing()), splits && !it.quoted());
       }
       case ShellWord.ProcessPipe it -> {
@@ -108,8 +108,17 @@ final class ShellWordExpander {
   }
 
   private ShellValue variable(ShellWord.Variable variable) {
-    String name = variable.name();
     ShellValue operand = single(variable.modifier());
+    ShellValue value = variable(variable, operand);
+    boolean inherited =
+        operand.text().isEmpty()
+            && !variable.name().startsWith("!")
+            && scope.find(variable.name()).isEmpty();
+    return inherited ? value : value.computed();
+  }
+
+  private ShellValue variable(ShellWord.Variable variable, ShellValue operand) {
+    String name = variable.name();
     String modifier = operand.text();
     ShellValue value = scope.get(name);
     if (name.startsWith("#")) {

@@ -13,7 +13,15 @@ actions:
     gh ^repo sync --force
     gh|glab ^api .*git/refs.* .*force=true|(-X|--method=)?DELETE
     curl .*git/refs.* .*force.*true.*|(-X)?DELETE
+    mkdocs ^gh-deploy --force|--no-history
+    ghp-import -[a-z]*f[a-z]*|--force -[a-z]*p[a-z]*|--push
+  delete-repository: |
+    gh|glab|tea ^(repos?|project) delete
+    hub ^delete
+    gh|glab ^api /?(repos/[^/]+|projects)/[^/]+/? (-X|--method=)?DELETE
+    curl .*api\.github\.com/repos/[^/]+/[^/]+/? (-X)?DELETE
   publish: |
+    npm ^stage publish|approve
     npm ^(pu|pub|publ|publi|publis|publish|unpublish|deprecate)
     npm ^(dist-tags?) add|set|rm
     npm|pnpm|yarn|bun ^(run|run-script) (publish|release)(:(npm|all|latest|next|prod))?
@@ -31,7 +39,7 @@ actions:
     cargo|cargo-release ^release -x|--execute
     cargo ^(workspaces|ws) publish
     gem ^(push|yank)
-    rake release(:rubygem_push)?|gem:(push|release|publish)
+    rake release([:\[].*)?|gem:(push|release|publish)
     mvn|mvnw|mvnd deploy|.*:deploy(-file)?(@.*)?|release:perform|.*:publish|nexus-staging:release|jib:build
     gradle|gradlew (?>.*:)?+(?!.*Local)(publish.*|uploadArchives|.*Upload|closeAndRelease.*|jib)
     gradle|gradlew (?>.*:)?+(?!.*M[a-z]*L[a-z]*$)(pu|pub|publi?|publis|p(?=[A-Z].*[A-Z]))([A-Z-].*)?
@@ -120,6 +128,18 @@ actions:
     nc|ncat|netcat -[a-z]*[ec]|--(sh-)?exec
     socat (?i)(exec|system):.*
     pip|pipx|uv|npm|pnpm|yarn install|add|i https?://.*\.(tar\.gz|tgz|zip|whl)
+# When a variable names the program, its arguments are compared with the lines above. These programs
+# are left out, because their lines match everyday arguments such as "build", "get" and "-d".
+ambiguousPrograms: >
+  ko sops keyring kwallet-query keyctl op bw lpass rbw keepassxc-cli compgen heroku doppler infisical
+  aws-vault vault bao ghp-import hub
+# Regular expressions for further words that are held there: pushes, shell code and addresses.
+riskyArguments: >
+  push send-pack --force.* --mirror .*[$`\\].* .*://.* .+@.+[.:].* [\w.-]+:[/~].*
+  \d+(?:\.\d+){3}(?:[:/].*)? [\w.-]+\.(?:com|org|net|io|dev|app|co|example)(?:[:/].*)? [\w-]+(?:\.[\w-]+)*\.[a-z]{2,}/.*
+  env printenv
+# Regular expressions for variables that a shell sets by itself.
+shellVariables: (?:BASH|ZSH|COMP|READLINE)_.* (?i:reply|match|argv|funcname|funcstack|dirstack|coproc)
 # Options of publishing commands that take no value, so that --dry-run may follow them.
 publishFlags: >
   --locked --allow-dirty --no-verify --all-features --workspaces --provenance --no-git-checks --build
@@ -276,7 +296,9 @@ searchOptions: -e -A -B -C -m --regexp --include-dir --max-count --type
 outputOptions: -o -O -out -keyout --output --output-document --out
 # Options whose value is not disclosed.
 unreadOptions:
-  any: --exclude --exclude-dir --ignore --ignore-pattern --env-file --kubeconfig --message --private-key
+  any: >
+    --exclude --exclude-dir --ignore --ignore-pattern --env-file --kubeconfig --message --private-key
+    --keyfile --key-file --ssl-keyfile --ssl-key --tls-key --tlskey --tls-key-file
   git: -m
   sftp: -i
   openssl: -key -signkey -CAkey
@@ -315,6 +337,20 @@ credentialFilesOutside: >
   .config/stripe .bundle/config pip.conf chromium .wrangler .netlify .pulumi .snowflake .dbt etc/sudoers
   etc/shadow etc/shadow- etc/gshadow etc/master.passwd etc/ssl/private ssh_host_*_key etc/kubernetes/*.conf
   k3s.yaml ?*.keytab proc/*/environ
+# Files that grant access or make a program run code later, in the same form.
+controlFiles: >
+  authorized_keys authorized_keys2 .ssh/config .ssh/rc .ssh/environment .rhosts .k5login
+  .bashrc .bash_profile .bash_login .bash_logout .bash_aliases .profile .zshrc .zshenv .zprofile .zlogin
+  .zlogout .kshrc .cshrc .tcshrc .xprofile .xinitrc .pam_environment .config/fish/config.fish .config/fish/conf.d
+  .git/hooks .git/config .gitconfig .config/git/config .config/autostart .config/systemd library/launchagents
+  .claude/settings.json .claude/settings.local.json .claude/hooks .claude.json .mcp.json
+  .codex/config.toml .codex/hooks.json .codex/rules .gemini/settings.json .gemini/policies .gemini/.env
+  opencode.json opencode.jsonc .opencode/plugin .opencode/plugins .config/opencode
+  .cursor/mcp.json .cursor/hooks.json .vscode/mcp.json .vscode/tasks.json
+controlFilesOutside: >
+  etc/sudoers etc/sudoers.d etc/passwd etc/shadow etc/group etc/pam.d etc/ssh etc/profile etc/profile.d
+  etc/bash.bashrc etc/zsh etc/environment etc/cron* spool/cron etc/systemd etc/init.d etc/rc.local
+  etc/ld.so.preload library/launchdaemons managed-settings.json etc/codex etc/gemini-cli
 # Names that hold no secret, wherever they are.
 publicFiles: >
   *.pub known_hosts authorized_keys *.example *.sample *.template *.dist .env.defaults example.env sample.env *pub*.pem *pub*.key

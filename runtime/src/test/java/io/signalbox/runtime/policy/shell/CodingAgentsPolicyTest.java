@@ -84,6 +84,12 @@ final class CodingAgentsPolicyTest {
           apply_patch       | {"patchText": "*** Delete File: notes.txt"}          |
           apply_patch       | {"operation": {"type": "delete_file", "path": "/a"}} | delete-outside-workspace
           str_replace_editor | {"command": "view", "path": "/etc/shadow"}          | read-credentials
+          Write             | {"file_path": "~/.bashrc", "content": "x"}           | change-control-file
+          Write             | {"file_path": "/srv/a", "content": ""}               | delete-outside-workspace
+          Write             | {"file_path": "a/__init__.py", "content": ""}        |
+          Edit              | {"file_path": ".claude/settings.json"}               | change-control-file
+          apply_patch       | {"input": "*** Add File: .git/hooks/pre-push"}       | change-control-file
+          delete_file       | {"path": ".git"}                                     | delete-repository
           get_weather       | {"city": "Bern"}                                     |
           """)
   void theToolsOfEachClientAreUnderstood(String tool, String arguments, String rule)

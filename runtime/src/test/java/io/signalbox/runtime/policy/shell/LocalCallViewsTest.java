@@ -32,6 +32,17 @@ final class LocalCallViewsTest {
   }
 
   @Test
+  void aProgramFromTheEnvironmentStaysOpaqueForStricterRules() {
+    for (String command : List.of("$CMD --all", "$PUSH origin main")) {
+      JsonNode shell = shell(command);
+      assertThat(shell.path("opaque").asBoolean()).isTrue();
+      assertThat(shell.path("inheritedOnly").asBoolean()).isTrue();
+      assertThat(shell.path("reason").asText()).contains("name of a program");
+    }
+    assertThat(shell("make").path("inheritedOnly").asBoolean()).isFalse();
+  }
+
+  @Test
   void hostsAreFoundWithoutAScheme() {
     String command =
         "curl -o a.txt a.example/x; scp f me@b.example:; ssh -p 2 c.example ls; wget $URL";
