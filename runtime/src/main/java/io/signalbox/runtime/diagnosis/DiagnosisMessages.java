@@ -1,5 +1,6 @@
 package io.signalbox.runtime.diagnosis;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.RunDiagnosis.Kind;
@@ -42,6 +43,14 @@ final class DiagnosisMessages {
 
   static String title(TaskRecord execution) {
     return truncate(execution.approval.map(it -> it.event().title()).orElse(execution.name()));
+  }
+
+  /** Returns the recommended action for a run that failed with this error. */
+  static String remedy(Kind firstCause, WorkflowError error) {
+    return firstCause == Kind.TOOL_ERROR && error.errorCode() == ErrorCode.ARGUMENTS_INVALID
+        ? "Correct the arguments and make a new call, because a retry would send the same ones."
+            + " GET /v1/tools/NAME returns their schema as `parameters`."
+        : remedy(firstCause);
   }
 
   /** Returns the recommended action for a cause of this kind. */

@@ -88,6 +88,8 @@ final class ErrorClassifier {
     if (error.status() == 429) {
       return Kind.RATE_LIMIT;
     }
-    return execution.call.isPresent() ? Kind.TOOL_ERROR : Kind.OTHER;
+    return execution.call.isPresent() || error.errorCode() == ErrorCode.ARGUMENTS_INVALID
+        ? Kind.TOOL_ERROR
+        : Kind.OTHER;
   }
 }

@@ -43,7 +43,7 @@ public final class RunDiagnoser {
           chain,
           List.of(),
           similar,
-          DiagnosisMessages.remedy(causes.getFirst().kind()));
+          DiagnosisMessages.remedy(causes.getFirst().kind(), error.event()));
     }
     if (history.status.ended()) {
       return healthy(history);
