@@ -141,4 +141,22 @@ class PackagingToolTest {
     }
     return lines;
   }
+
+  @Test
+  void aLinkedPageOrDataFileIsShippedAndALinkToCodeBecomesText() throws IOException {
+    Files.createDirectories(from.resolve("sdk"));
+    Files.writeString(from.resolve("sdk/README.md"), "[rules](rules.yaml) [`Main`](Main.java#L1)");
+    Files.writeString(from.resolve("sdk/rules.yaml"), "rules: []");
+    Files.writeString(from.resolve("sdk/Main.java"), "class Main {}");
+    String page = "[SDK](../sdk/README.md#use) [top](#top) [web](https://example.org) `[a](b)`";
+    Files.writeString(Files.createDirectory(to.resolve("docs")).resolve("page.md"), page);
+
+    PackagingTool.main(new String[] {"links", from.toString(), to.toString()});
+
+    assertThat(to.resolve("docs/page.md")).hasContent(page);
+    assertThat(to.resolve("sdk/rules.yaml")).hasContent("rules: []");
+    assertThat(to.resolve("sdk/Main.java")).doesNotExist();
+    assertThat(to.resolve("sdk/README.md"))
+        .hasContent("[rules](rules.yaml) `Main` (`sdk/Main.java` in the source code)");
+  }
 }
