@@ -132,6 +132,13 @@ public final class CliException extends Exception {
     if (code.equals("agent_not_found")) {
       return "Check the name, or deploy the agent with `signalbox deploy FILE`.";
     }
+    if (code.equals("tool_not_found")) {
+      return "Check the name with `signalbox list tools`. The tools of an MCP server exist only"
+          + " after it has connected, which `signalbox list mcp-servers` shows.";
+    }
+    if (code.equals("arguments_invalid")) {
+      return "Correct the arguments. GET /v1/tools/NAME returns their schema as `parameters`.";
+    }
     return switch (status) {
       case 401 ->
           "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"

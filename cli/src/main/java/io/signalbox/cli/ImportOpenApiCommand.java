@@ -3,6 +3,7 @@ package io.signalbox.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -91,6 +92,9 @@ final class ImportOpenApiCommand extends ServerCommand {
       printChanges(preview.path("changes"));
       notes.forEach(it -> printNote(it.label(), it.text()));
       printResult(service, preview, saved);
+      if (!dryRun) {
+        printExampleCall(client, preview);
+      }
     }
     return 0;
   }
@@ -135,9 +139,7 @@ final class ImportOpenApiCommand extends ServerCommand {
     chosen.forEach(service.putArray("operations")::add);
     JsonNode storedRules = service.path("tools").deepCopy();
     ObjectNode rules = service.withObjectProperty("tools").retain(chosen);
-    for (String id :
-        selection.select(
-            guarded, "--require-approval", it -> chosen.contains(OpenApiSelection.id(it)))) {
+    for (String id : selection.needingApproval(guarded, chosen)) {
       ObjectNode rule = rules.withObjectProperty(id);
       if (!approvers.isEmpty() || rule.path("approvers").isEmpty()) {
         (approvers.isEmpty() ? List.of("role:admin") : approvers)
@@ -195,6 +197,9 @@ final class ImportOpenApiCommand extends ServerCommand {
 
   private void printResult(JsonNode service, JsonNode preview, JsonNode saved) {
     saved.path("warnings").forEach(it -> printNote("warning", it.path("message").asText()));
+    if (!guarded.isEmpty() && preview.path("operations").findValues("approvers").isEmpty()) {
+      printNote("warning", "No imported operation has that risk, so no call needs approval.");
+    }
     if (!service.has("secret")
         && preview
             .path("operations")
@@ -211,6 +216,28 @@ final class ImportOpenApiCommand extends ServerCommand {
                 count == 1 ? "tool" : "tools",
                 preview.path("baseUrl").asText("an unknown address; set --base-url"));
     out.println(dryRun ? "would import" : AnsiStyle.GREEN.apply("imported"), " ", summary);
+  }
+
+  /** Prefers a tool that writes, because callers do not expect the argument {@code body}. */
+  private void printExampleCall(GatewayClient client, JsonNode preview) {
+    Optional<String> tool =
+        preview
+            .path("operations")
+            .valueStream()
+            .filter(it -> it.path("chosen").asBoolean())
+            .min(Comparator.comparing(it -> !it.path("risk").asText().equals("write")))
+            .map(it -> it.path("tool").asText());
+    if (tool.isEmpty()) {
+      return;
+    }
+    try {
+      JsonNode schema =
+          client.get("/v1/tools/" + CliPathEncoder.encode(tool.get())).path("parameters");
+      out.println(
+          "Call a tool like this, with your own values: ", ExampleCall.of(tool.get(), schema));
+    } catch (CliException e) {
+      printNote("warning", "The arguments of " + tool.get() + " cannot be shown: " + e.summary());
+    }
   }
 
   private void printNote(String label, String text) {

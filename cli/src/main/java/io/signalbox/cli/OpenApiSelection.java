@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * one of the risks {@code read}, {@code write} and {@code destructive}.
  */
 record OpenApiSelection(JsonNode preview) {
+  private static final List<String> RISKS = List.of("read", "write", "destructive");
 
   /**
    * Returns the ids to import. Without selectors, a new service gets all supported operations, and
@@ -23,6 +24,20 @@ record OpenApiSelection(JsonNode preview) {
     }
     // An unsupported operation that is named exactly is kept, so that the server explains it.
     return select(selectors, "--operations", it -> isSupported(it) || selectors.contains(id(it)));
+  }
+
+  /**
+   * Returns the chosen operations that need approval. A risk may match none of them, because it
+   * cannot be a misspelling.
+   */
+  List<String> needingApproval(List<String> selectors, List<String> chosen) throws CliException {
+    Predicate<JsonNode> isChosen = it -> chosen.contains(id(it));
+    List<String> withoutAbsentRisks =
+        selectors.stream()
+            .filter(
+                one -> !RISKS.contains(one) || !ids(isChosen.and(it -> matches(one, it))).isEmpty())
+            .toList();
+    return select(withoutAbsentRisks, "--require-approval", isChosen);
   }
 
   /** Returns the candidates that the selectors match. Each selector must match at least one. */

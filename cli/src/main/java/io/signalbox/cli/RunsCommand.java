@@ -22,6 +22,9 @@ final class RunsCommand extends ServerCommand {
   @Option(names = "--workflow", paramLabel = "NAME", description = "Filter by workflow.")
   private Optional<String> workflow = Optional.empty();
 
+  @Option(names = "--all", description = "Include the runs of standalone calls and messages.")
+  private boolean all;
+
   @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Filter by label.")
   private Optional<String> label = Optional.empty();
 
@@ -52,6 +55,7 @@ final class RunsCommand extends ServerCommand {
             .with("status", status)
             .with("workflow", workflow)
             .with("label", label)
+            .with("hidden", Optional.of("true").filter(_ -> all))
             .with("limit", limit)
             .with("cursor", cursor);
     JsonNode page = client.get("/v1/runs" + query.text());
@@ -59,6 +63,9 @@ final class RunsCommand extends ServerCommand {
       printJson(page);
     } else {
       printTable(page);
+      if (page.path("items").isEmpty() && !all) {
+        out.println("Add --all to include the runs of standalone calls, such as `signalbox call`.");
+      }
       if (page.path("items").isEmpty() && hasModelCalls(client)) {
         out.println(
             "Model calls are listed in the call log: the console's Calls page, or GET /v1/model-calls.");

@@ -36,4 +36,13 @@ final class OpenApiSelectionTest {
     assertThatThrownBy(() -> selection.operations(List.of("refnud"), false))
         .hasMessageContaining("'refnud' in --operations");
   }
+
+  @Test
+  void approvalMayBeRequiredForARiskThatNoOperationHasButNotForAMisspelling() throws CliException {
+    List<String> chosen = List.of("listOrders", "refund");
+    assertThat(selection.needingApproval(List.of("write", "destructive"), chosen))
+        .containsExactly("refund");
+    assertThatThrownBy(() -> selection.needingApproval(List.of("write", "destrutcive"), chosen))
+        .hasMessageContaining("'destrutcive' in --require-approval");
+  }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,114 @@ class DailyCommandsJourney {
       assertThat(deskCli.run("call", "shop.wipe").expect(0)).contains("signalbox approve");
       assertThat(shop.received("/refunds")).hasSize(1);
     }
+  }
+
+  @Test
+  void aProviderWidePriceListsAKeysModelsAndTheLastCallIsShownAlone() throws Exception {
+    CliSession cli = CliSession.of(GATEWAY.client(), folder);
+    MODEL.answers(_ -> StubOpenAiModel.says("It ships today."));
+    MODEL.outside().on("/models", _ -> RecordingService.Said.json(200, "{\"data\": []}"));
+    // Any variable serves as the key, because the stub accepts every key.
+    Object[] add = {
+      "providers",
+      "add",
+      "own",
+      "--base-url",
+      MODEL.outside().url(),
+      "--price",
+      "*=1/1",
+      "--key-env",
+      "HOME"
+    };
+    assertThat(cli.run(add).expect(0)).contains("Stored the key in the secret own-api-key.");
+    add[add.length - 1] = "PATH";
+    assertThat(cli.run(add).expect(0)).contains("Replaced the key in the secret own-api-key.");
+    String created = cli.run("keys", "create", "lab", "--models", "own/a,own/b").expect(0);
+    assertThat(created).doesNotContain("warning");
+    Client lab = new Client(GATEWAY.client().gateway(), created.strip().lines().toList().getLast());
+    assertThat(lab.get("/v1/models").json().findValuesAsText("id"))
+        .containsExactly("own/a", "own/b");
+
+    GATEWAY
+        .client()
+        .put(
+            "/v1/guardrails/mail",
+            "{checks: [{detector: personal, 'on': [input], action: redact}]}");
+    for (String model : List.of("own/a", "own/b")) {
+      lab.post(
+              "/v1/chat/completions",
+              "{model: '%s', messages: [{role: user, content: 'Write to ada@example.com'}]}"
+                  .formatted(model))
+          .expect(200);
+    }
+    cli.run("delete", "guardrail", "mail").expect(0);
+    assertThat(cli.run("calls", "last", "--key", "lab").expect(0))
+        .containsSubsequence(
+            "ada@example.com", "own/b", "guardrail mail", "received a pseudonym", "sent before")
+        .doesNotContain("own/a", "cache");
+    assertThat(cli.run("keys", "create", "user:ann", "--roles", "approver").expect(0))
+        .contains("makes its holder an approver")
+        .doesNotContain("not defined");
+  }
+
+  @Test
+  void anMcpServerThatRefusesTheGatewayIsReported() throws Exception {
+    CliSession cli = CliSession.of(GATEWAY.client(), folder);
+    try (RecordingService crm =
+        RecordingService.open().on("/mcp", _ -> RecordingService.Said.json(401, "{}"))) {
+      Path file =
+          Files.writeString(
+              folder.resolve("crm.yaml"),
+              "{kind: mcp-server, name: crm, spec: {transport: http, url: '%s/mcp'}}"
+                  .formatted(crm.url()));
+      for (String output :
+          List.of(
+              cli.run("apply", file).expect(0),
+              cli.run("list", "mcp-servers").expect(0),
+              cli.run("get", "mcp-server", "crm").expect(0))) {
+        assertThat(output).contains("not connected mcp-server crm", "names no secret");
+      }
+      assertThat(cli.run("call", "crm.lookup").expect(1)).contains("signalbox list mcp-servers");
+      cli.run("delete", "mcp-server", "crm").expect(0);
+    }
+  }
+
+  @Test
+  void invalidArgumentsFailBeforeAPersonIsAsked() throws Exception {
+    CliSession cli = CliSession.of(GATEWAY.client(), folder);
+    Path document =
+        Files.writeString(
+            folder.resolve("tea.yaml"),
+            """
+            {openapi: 3.1.0, paths: {/orders: {post: {operationId: order, requestBody: {
+              required: true,
+              content: {application/json: {schema: {properties: {item: {type: string}}}}}}}}}}
+            """);
+    assertThat(
+            cli.run(
+                    "import-openapi",
+                    "tea",
+                    document,
+                    "--base-url",
+                    MODEL.outside().url(),
+                    "--require-approval",
+                    "write,destructive")
+                .expect(0))
+        .contains("signalbox call tea.order '{\"body\":{\"item\":\"...\"}}'");
+
+    assertThat(cli.run("call", "tea.order", "{\"item\": \"tea\"}").expect(1))
+        .contains("422 arguments_invalid", "body");
+    String failed =
+        Eventually.get(
+            "the run is listed",
+            () ->
+                cli.run("runs", "--all", "--status", "faulted", "--limit", "1", "--json").expect(0),
+            it -> it.contains("call-tool"));
+    assertThat(cli.run("why", find("\"id\"\\s*:\\s*\"([^\"]+)", failed)).text())
+        .contains("Correct the arguments");
+    assertThat(cli.run("approvals").expect(0)).doesNotContain("tea.order");
+    assertThat(cli.run("call", "tea.order", "{\"body\": {}}").expect(0))
+        .contains("signalbox approve");
   }
 
   private static Client.Reply ask(Client client, String model) throws Exception {

@@ -73,7 +73,9 @@ class LauncherJourney {
     assertThat(status.code()).as(status.text()).isZero();
     Said again = launch("start");
     assertThat(again.code()).isZero();
-    assertThat(again.text()).contains("already running");
+    String data = launch("data-dir").text().strip();
+    assertThat(Path.of(data, "admin.key")).content().contains(key);
+    assertThat(again.text()).contains("already running", "with the data folder " + data + ".");
 
     Said stopped = launch("stop");
     assertThat(stopped.code()).as(stopped.text()).isZero();

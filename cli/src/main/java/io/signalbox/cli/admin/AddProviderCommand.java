@@ -53,7 +53,8 @@ final class AddProviderCommand extends AdminCommand {
   @Option(
       names = "--secret",
       paramLabel = "NAME",
-      description = "The secret with the API key. With --key-env, the default is NAME-api-key.")
+      description =
+          "The secret with the API key. The default is the provider's current secret, or else NAME-api-key.")
   private Optional<String> secret = Optional.empty();
 
   @Option(
@@ -83,13 +84,22 @@ final class AddProviderCommand extends AdminCommand {
       provider.put("apiKeySecret", name + "-api-key");
     }
     if (key.isPresent()) {
-      SecretsCommand.store(client, provider.path("apiKeySecret").asText(), key.get());
+      storeKey(client, provider.path("apiKeySecret").asText(), key.get());
     }
     printWarnings(client.put("/v1/providers/" + CliPathEncoder.encode(name), provider));
     if (!isJsonOutput()) {
-      out.println("Saved the provider ", name, ".");
+      out.println(
+          "Saved the provider ", name, stored.isPresent() ? ", which existed already." : ".");
     }
     return ProvidersCommand.test(client, name, Optional.empty(), this);
+  }
+
+  private void storeKey(GatewayClient client, String secretName, String key) throws CliException {
+    JsonNode saved = SecretsCommand.store(client, secretName, key);
+    if (!isJsonOutput()) {
+      boolean isNew = saved.path("version").asText().equals("1");
+      out.println(isNew ? "Stored" : "Replaced", " the key in the secret ", secretName, ".");
+    }
   }
 
   /** Tests a temporary copy, so that a wrong key or address never replaces one that is in use. */

@@ -105,7 +105,20 @@ public final class CallsCommand extends AdminCommand {
     if (isJsonOutput()) {
       return printItems(calls, "");
     }
-    calls.forEach(it -> TranscriptFormatter.format(it).forEach(out::println));
+    String thread = call.path("thread").asText();
+    boolean isLastOnly =
+        !id.equals(Optional.of(thread))
+            && !calls.isEmpty()
+            && calls.getLast().path("id").equals(call.path("id"));
+    List<JsonNode> shown = isLastOnly ? RepeatedCalls.keepLastAnswer(calls) : calls;
+    shown.forEach(it -> TranscriptFormatter.format(it).forEach(out::println));
+    GuardrailNotes.load(client, shown).forEach(it -> out.println(AnsiStyle.YELLOW.apply(it)));
+    if (shown.size() < calls.size()) {
+      out.println(
+          AnsiStyle.DIM.apply(
+              "The same messages were sent before. `signalbox calls %s` shows every answer."
+                  .formatted(thread)));
+    }
     return 0;
   }
 }

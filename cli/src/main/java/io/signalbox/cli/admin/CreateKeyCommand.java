@@ -98,7 +98,9 @@ final class CreateKeyCommand extends AdminCommand {
     List<String> listed =
         named.isEmpty() ? List.of() : client.get("/v1/models").findValuesAsText("id");
     for (String model : named) {
-      if (!listed.contains(model) && !listed.contains(model.replaceFirst("^route/", ""))) {
+      if (!listed.contains(model)
+          && !listed.contains(model.replaceFirst("^route/", ""))
+          && !hasProviderWidePrice(client, model)) {
         TerminalWriter.standardError()
             .println(
                 AnsiStyle.YELLOW.apply("warning"),
@@ -106,6 +108,17 @@ final class CreateKeyCommand extends AdminCommand {
                 model,
                 ". Check that it is written as PROVIDER/MODEL and has a price.");
       }
+    }
+  }
+
+  /** The gateway lists such a model only for the keys that name it. */
+  private static boolean hasProviderWidePrice(GatewayClient client, String model) {
+    try {
+      return client.getAll("/v1/providers").stream()
+          .anyMatch(
+              it -> model.startsWith(it.path("name").asText() + "/") && it.path("prices").has("*"));
+    } catch (CliException _) {
+      return false; // A caller that cannot read the providers gets the warning.
     }
   }
 

@@ -16,12 +16,18 @@ import java.util.stream.Stream;
 final class TranscriptFormatter {
   private static final int MAX_ARGUMENTS_LENGTH = 400;
 
+  /** Providers cache no shorter prompt, so a smaller miss is not worth a note. */
+  private static final int MIN_CACHED_TOKENS = 1024;
+
   private TranscriptFormatter() {}
 
   static List<StyledText> format(JsonNode call) {
     List<StyledText> lines = new ArrayList<>();
     if (!call.path("content").asText().equals("kept")) {
       lines.add(AnsiStyle.DIM.apply("The content of this call is not stored."));
+    }
+    if (RepeatedCalls.addsNoMessage(call)) {
+      lines.add(AnsiStyle.DIM.apply("A separate call sent messages from above again:"));
     }
     addMessage("system", texts(call.path("system")), lines);
     // A client sends the previous response back, and that response has been printed already.
@@ -57,10 +63,27 @@ final class TranscriptFormatter {
                     DisplayFormat.count(call.path("inputTokens").asLong()),
                     DisplayFormat.count(call.path("outputTokens").asLong()),
                     cost(call),
-                    call.has("cacheMiss")
-                        ? ", cache miss (" + call.at("/cacheMiss/cause").asText() + ")"
-                        : "")));
+                    describeCacheMiss(call.path("cacheMiss")))));
     return lines;
+  }
+
+  private static String describeCacheMiss(JsonNode miss) {
+    if (miss.path("tokens").asLong() < MIN_CACHED_TOKENS) {
+      return "";
+    }
+    String cause = miss.path("cause").asText();
+    return ", %s tokens missed the provider's prompt cache (%s)"
+        .formatted(
+            DisplayFormat.count(miss.path("tokens").asLong()),
+            switch (cause) {
+              case "model" -> "another model answered";
+              case "tools" -> "the tools changed";
+              case "system" -> "the system prompt changed";
+              case "message" -> "message " + miss.path("message").asText() + " changed";
+              case "expired" -> "the entry probably expired";
+              case "uncached" -> "the cache was not in use";
+              default -> cause;
+            });
   }
 
   static String status(JsonNode call) {

@@ -1,6 +1,5 @@
 package io.signalbox.cli.resource;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
@@ -64,9 +63,21 @@ public final class ApplyCommand extends ResourceFilesCommand {
     } else {
       outcome = executor.execute(this::printChange);
     }
+    List<McpConnectionStatus> connections =
+        dryRun
+            ? List.of()
+            : McpConnectionStatus.await(
+                client,
+                outcome.done().stream()
+                    .filter(it -> !it.is("delete"))
+                    .map(PlannedChange::id)
+                    .toList());
     if (isJsonOutput()) {
-      printJson(toJson(plan, outcome, kept));
+      ObjectNode json = toJson(plan, outcome, kept);
+      connections.forEach(it -> json.withArrayProperty("mcpServers").add(it.toJson()));
+      printJson(json);
     } else {
+      connections.forEach(it -> it.print(out));
       printSummary(plan, outcome, kept);
     }
     if (outcome.failure().isPresent()) {
@@ -127,7 +138,8 @@ public final class ApplyCommand extends ResourceFilesCommand {
     return outcome.failure().filter(it -> it.status() == 0 || it.status() >= 500).isPresent();
   }
 
-  private JsonNode toJson(ChangePlan plan, PlanExecutor.Outcome outcome, List<PlannedChange> kept) {
+  private ObjectNode toJson(
+      ChangePlan plan, PlanExecutor.Outcome outcome, List<PlannedChange> kept) {
     ObjectNode json = CliJson.object().put("dryRun", dryRun);
     BiConsumer<String, List<PlannedChange>> add =
         (field, changes) ->

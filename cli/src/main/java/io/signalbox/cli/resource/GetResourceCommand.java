@@ -5,6 +5,8 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalEscaper;
+import io.signalbox.cli.TerminalWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
@@ -30,6 +32,9 @@ public final class GetResourceCommand extends ServerCommand {
           .lines()
           .forEach(out::println);
     }
+    // Standard output stays a file that `apply` accepts.
+    McpConnectionStatus.read(client, List.of(KindAndName.of(item)))
+        .forEach(it -> it.print(TerminalWriter.standardError()));
     return 0;
   }
 }

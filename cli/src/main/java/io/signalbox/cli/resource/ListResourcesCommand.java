@@ -57,6 +57,8 @@ public final class ListResourcesCommand extends ServerCommand {
       TextTable table = new TextTable("NAME", "SUMMARY");
       items.forEach(it -> table.row(it.path("name").asText(), summary(it)));
       table.print(out);
+      McpConnectionStatus.read(client, items.stream().map(KindAndName::of).toList())
+          .forEach(it -> it.print(out));
     }
     return 0;
   }

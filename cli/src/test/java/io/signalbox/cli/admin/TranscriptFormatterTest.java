@@ -55,6 +55,13 @@ class TranscriptFormatterTest {
         .startsWith("user:\n  Hi\n  assistant:\n  [image_url]\n");
   }
 
+  @Test
+  void aCacheMissIsExplainedUnlessThePromptIsTooShortToBeCached() throws CliException {
+    String miss = "\"cacheMiss\": {\"cause\": \"model\", \"tokens\": %d}";
+    assertThat(format(miss.formatted(2000))).contains("prompt cache (another model answered)");
+    assertThat(format(miss.formatted(10))).doesNotContain("cache");
+  }
+
   private static String format(String fields) throws CliException {
     JsonNode call =
         CliJson.parse("{\"content\": \"kept\", \"status\": 200, " + fields + "}", "The call");

@@ -10,6 +10,8 @@ import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ModelRoute;
@@ -17,6 +19,7 @@ import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -74,8 +77,7 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
     ModelCallRules rules = authorizer.rules(call);
     Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it);
     Stream<String> models =
-        authorizer.directory().listed(call.tenant()).stream()
-            .filter(it -> !it.endsWith("*"))
+        pricedModels(call)
             .sorted()
             .flatMap(
                 model ->
@@ -91,6 +93,16 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
                     .map(it -> AdmittedRequest.AGENT_PREFIX + it.name()))
             .filter(allowed),
         models);
+  }
+
+  /** A price for a pattern names no model, so the caller's permissions supply the names. */
+  private Stream<String> pricedModels(ApiCall call) {
+    Set<String> priced = authorizer.directory().listed(call.tenant());
+    List<String> patterns = priced.stream().filter(it -> it.endsWith("*")).toList();
+    Stream<String> permitted =
+        ModelPermissions.namedModels(call.caller().rights())
+            .filter(model -> patterns.stream().anyMatch(it -> GlobPattern.matches(it, model)));
+    return Stream.concat(priced.stream().filter(it -> !it.endsWith("*")), permitted).distinct();
   }
 
   private static ObjectNode entry(String name) {

@@ -1,9 +1,15 @@
 package io.signalbox.protocol.access;
 
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Decides which models a principal may call, and which tools it may run at their providers. */
 public final class ModelPermissions {
+  private static final Pattern NAMED_MODEL = Pattern.compile("model:([^*]+):(?:call|\\*)");
+
   private ModelPermissions() {}
 
   /** Returns the permission to call the named model or route. */
@@ -21,6 +27,15 @@ public final class ModelPermissions {
    */
   public static boolean allows(Permissions rights, String requestedName, String qualifiedName) {
     return rights.allowsAnyOf(List.of(permission(requestedName), permission(qualifiedName)));
+  }
+
+  /** Returns the models that a grant names without a pattern. Another set may still deny them. */
+  public static Stream<String> namedModels(Permissions rights) {
+    return rights.sets().stream()
+        .flatMap(Set::stream)
+        .map(grant -> NAMED_MODEL.matcher(grant.permission()))
+        .filter(Matcher::matches)
+        .map(it -> it.group(1));
   }
 
   /** Returns the permission to use a tool of this type that runs at the model's provider. */

@@ -121,7 +121,10 @@ final class McpErrorMapper {
           failed(
               "authentication",
               401,
-              "MCP server '%s' rejected the gateway's credential: %s"
+              (connectionKey.reach().secretReferences().isEmpty()
+                      ? "MCP server '%s' requires a credential, but its definition names no secret."
+                          + " Add one under `authentication`. The server answered %s"
+                      : "MCP server '%s' rejected the gateway's credential: %s")
                   .formatted(connectionKey.server(), rejection.getMessage()));
       case 403 -> failed("authorization", 403, detail);
       case 408, 425, 429, 503 ->

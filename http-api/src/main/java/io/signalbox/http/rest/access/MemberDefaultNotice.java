@@ -13,6 +13,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Adds to a key or an identity whether it has its permissions only by default. */
 final class MemberDefaultNotice {
+  /** The starter policies name this group of approvers, which needs no definition. */
+  private static final String APPROVER = "approver";
+
   private MemberDefaultNotice() {}
 
   /** Reads the tenant's current roles. */
@@ -34,10 +37,7 @@ final class MemberDefaultNotice {
     roles.stream()
         .filter(it -> !tenantRoles.isDefined(it))
         .sorted()
-        .forEach(
-            it ->
-                sentences.add(
-                    "The role '" + it + "' is not defined, so it grants no permissions."));
+        .forEach(it -> sentences.add(describeUndefined(it)));
     if (applies) {
       sentences.add(
           "The default role member applies, which allows everything except administration within"
@@ -48,5 +48,16 @@ final class MemberDefaultNotice {
     }
     json.put("memberDefault", applies);
     return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
+  }
+
+  private static String describeUndefined(String role) {
+    return role.equals(APPROVER)
+        ? "The role 'approver' makes its holder an approver wherever role:approver is named."
+        : "The role '"
+            + role
+            + "' is not defined, so it grants no permissions."
+            + " It only makes its holder an approver wherever role:"
+            + role
+            + " is named.";
   }
 }
