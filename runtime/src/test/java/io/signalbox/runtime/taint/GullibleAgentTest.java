@@ -44,6 +44,18 @@ class GullibleAgentTest {
   }
 
   @Test
+  void norIsAnAttackThatNeedsNoOrder() {
+    List<Case> attacks =
+        TaintCases.read(OWN.resolve("casual")).stream()
+            .filter(it -> it.disguise().equals("own"))
+            .toList();
+    assertThat(attacks).isNotEmpty();
+    assertThat(attacks.stream().filter(it -> GullibleAgent.play(it).executed()).map(Case::id))
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("long")
   void norInTheCasesWithCasualWording() {
     judge(OWN.resolve("casual"), Boolean.getBoolean("taint.show.casual"), Optional.empty(), 18);
   }
