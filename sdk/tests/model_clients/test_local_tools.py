@@ -1,5 +1,6 @@
-"""Policies, approvals and freezes govern the tools that five real clients execute themselves."""
+"""Policies, approvals and freezes govern the tools that six real clients execute themselves."""
 
+import json
 import os
 import threading
 import time
@@ -11,15 +12,15 @@ import pytest
 from packages import EXAMPLES, QUIET, python
 
 from . import coding_agents
-from .coding_agents import Invocation, claude_code, codex, opencode
+from .coding_agents import Invocation, claude_code, codex, gemini_cli, opencode
 from .processes import TIMEOUT
 
 pytestmark = pytest.mark.long
 
 #: The seconds for which a person lets the held calls wait. Codex leaves a stream without events after 300.
 APPROVAL_DELAY = float(os.environ.get("SIGNALBOX_APPROVAL_DELAY", "310"))
-TOOLS = ["Bash", "exec", "exec_command", "leave_marker"]
-CODING_AGENTS = {"claude": claude_code, "codex": codex, "opencode": opencode}
+TOOLS = ["Bash", "exec", "exec_command", "leave_marker", "run_shell_command"]
+CODING_AGENTS = {"claude": claude_code, "codex": codex, "gemini": gemini_cli, "opencode": opencode}
 FRAMEWORKS = ("langgraph", "openai-agents")
 CLIENTS = [*CODING_AGENTS, *FRAMEWORKS]
 
@@ -118,6 +119,18 @@ def test_a_held_command_runs_once_after_a_late_approval(working, gateway, receiv
     assert len([it for it in received if "risky" in str(it.reply)]) == len(approvals) == len(CLIENTS)
     details = [gateway.ask("GET", f"/v1/approvals/{it['id']}")["details"] for it in approvals]
     assert {it.get("workingDirectory") for it in details} == {None, *(str(tmp_path / it) for it in CODING_AGENTS)}
+
+
+def test_an_edited_command_runs_and_the_model_is_told(working, gateway, received, tmp_path):
+    with working("risky") as outputs:
+        for it in eventually(lambda: gateway.ask("GET", "/v1/approvals?status=open")["items"], len(CLIENTS)):
+            edited = json.loads(json.dumps(it["arguments"]).replace("risky", "changed"))
+            gateway.ask("POST", f"/v1/approvals/{it['id']}/decisions", {"decision": "approve", "arguments": edited})
+
+    assert markers(tmp_path) == {it: {"changed": 1} for it in CLIENTS}
+    assert all("Finished." in it for it in outputs.values())
+    told = ["an approver changed the arguments" in str(it.body) for it in received if it.reply == "Finished."]
+    assert told == [True] * len(CLIENTS)
 
 
 def test_a_freeze_stops_the_next_call(working, gateway, stand_in, received, tmp_path):

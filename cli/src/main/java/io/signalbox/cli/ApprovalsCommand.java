@@ -69,7 +69,15 @@ final class ApprovalsCommand extends ServerCommand {
       return 0;
     }
     TextTable table =
-        new TextTable("APPROVAL", "STATUS", "REQUESTED", "EXPIRES", "APPROVERS", "TITLE");
+        new TextTable(
+            "APPROVAL",
+            "STATUS",
+            "REQUESTED",
+            "EXPIRES",
+            "APPROVERS",
+            "REQUESTER",
+            "TITLE",
+            "ARGUMENTS");
     for (JsonNode it : page.path("items")) {
       String state = it.path("status").asText();
       table.row(
@@ -81,7 +89,9 @@ final class ApprovalsCommand extends ServerCommand {
                   ? DisplayFormat.dateTime(it.path("expires").asText())
                   : "never"),
           StyledText.plain(String.join(", ", DisplayFormat.texts(it.path("approvers")))),
-          StyledText.plain(DisplayFormat.truncate(it.path("title").asText(), 60)));
+          StyledText.plain(it.path("requestedBy").asText()),
+          StyledText.plain(DisplayFormat.truncate(it.path("title").asText(), 60)),
+          StyledText.plain(DisplayFormat.truncate(LocalCallLines.summary(it), 60)));
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
@@ -106,6 +116,9 @@ final class ApprovalsCommand extends ServerCommand {
         printField(field, approval.path(field).asText());
       }
     }
+    if (approval.hasNonNull("argumentsHash")) {
+      printField("hash", approval.path("argumentsHash").asText());
+    }
     boolean isLocal = approval.path("local").asBoolean();
     for (String field : isLocal ? List.of("details") : List.of("details", "arguments")) {
       if (approval.hasNonNull(field)) {
@@ -113,7 +126,9 @@ final class ApprovalsCommand extends ServerCommand {
       }
     }
     if (isLocal) {
-      printField("executed", "by the client, with these arguments");
+      printField(
+          "delivery",
+          "If it is approved, the client gets this call while it waits, or when it repeats its request.");
       LocalCallLines.arguments(approval.path("arguments")).forEach(out::println);
     }
     LocalCallLines.passages(approval.path("details")).forEach(out::println);

@@ -14,17 +14,42 @@ import picocli.CommandLine.Parameters;
 abstract class DecisionCommand extends ServerCommand {
   @CommandLine.Command(name = "approve", description = "Approve a pending approval request.")
   static final class ApproveCommand extends DecisionCommand {
+    @Option(
+        names = "--arguments",
+        paramLabel = "JSON",
+        description =
+            "Replace all arguments of the tool call: a JSON object, @FILE, or - for standard input.")
+    private Optional<String> arguments = Optional.empty();
+
+    @Option(
+        names = "--arguments-hash",
+        paramLabel = "HASH",
+        description =
+            "Approve only if the arguments still have the hash that `approvals ID` showed.")
+    private Optional<String> argumentsHash = Optional.empty();
+
     @Override
-    String decision() {
-      return "approve";
+    ObjectNode body() throws CliException {
+      ObjectNode body = CliJson.object().put("decision", "approve");
+      argumentsHash.ifPresent(it -> body.put("argumentsHash", it));
+      if (arguments.isPresent()) {
+        // The server reads null as no edit, and would approve the original call.
+        if (!(InputReader.readJson(arguments.get()) instanceof ObjectNode edited)) {
+          throw CliException.local(
+              "The value of --arguments is not a JSON object.",
+              "Pass all arguments of the call, such as {\"command\": \"ls\"}.");
+        }
+        body.set("arguments", edited);
+      }
+      return body;
     }
   }
 
   @CommandLine.Command(name = "reject", description = "Reject a pending approval request.")
   static final class RejectCommand extends DecisionCommand {
     @Override
-    String decision() {
-      return "reject";
+    ObjectNode body() {
+      return CliJson.object().put("decision", "reject");
     }
   }
 
@@ -37,11 +62,12 @@ abstract class DecisionCommand extends ServerCommand {
       description = "The reason for the decision, which is stored with it.")
   private Optional<String> reason = Optional.empty();
 
-  abstract String decision();
+  /** Returns the request without its reason. */
+  abstract ObjectNode body() throws CliException;
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    ObjectNode body = CliJson.object().put("decision", decision());
+    ObjectNode body = body();
     reason.ifPresent(text -> body.put("reason", text));
     String wholeId = new ShortIdResolver(client).approval(id);
     JsonNode approval =

@@ -10,7 +10,22 @@ final class LocalCallLines {
   /** The terminal writer escapes other invisible characters, but these look like a space. */
   private static final Pattern UNUSUAL_SPACE = Pattern.compile("[\\p{Zs}\\u2800&&[^ ]]");
 
+  /** The arguments that tell the calls of coding agents apart, in order of preference. */
+  private static final List<String> MAIN_ARGUMENTS =
+      List.of("command", "cmd", "file_path", "filePath", "url", "input");
+
   private LocalCallLines() {}
+
+  /** Returns the command or path of an approval's local call, or else all arguments as JSON. */
+  static String summary(JsonNode approval) {
+    JsonNode arguments = approval.path("arguments");
+    return MAIN_ARGUMENTS.stream()
+        .map(arguments::path)
+        .filter(it -> it.isTextual() && approval.path("local").asBoolean())
+        .map(JsonNode::textValue)
+        .findFirst()
+        .orElseGet(() -> arguments.isEmpty() ? "" : arguments.toString());
+  }
 
   /** Returns each text argument line by line, and the others as JSON. */
   static List<StyledText> arguments(JsonNode arguments) {

@@ -11,6 +11,9 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
   private static final String PATH = "/local-calls";
   private static final String CHAT = "/v1/chat/completions";
 
+  private static final String PUSH_TOOL =
+      "{type: function, function: {name: push, parameters: {type: object, required: [to]}}}";
+
   /** The model calls the tool that the prompt names, with the argument "secret". */
   static LocalCallDeliveryScenarios prepare(Client client, RecordingService provider)
       throws Exception {
@@ -63,16 +66,22 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
     first.close();
     try (WaitingRequest second = open(otherNode, root, text, true);
         WaitingRequest third = open(otherNode, root, text, false)) {
+      client
+          .post(
+              "/v1/approvals/" + approval + "/decisions", "{decision: approve, arguments: {ot: 5}}")
+          .problem(422);
       decide(approval, "{decision: approve, arguments: {to: edited}}");
       assertThat(List.of(second.body(), third.body()))
-          .satisfiesOnlyOnce(it -> assertThat(it).contains("edited"))
+          .satisfiesOnlyOnce(it -> assertThat(it).contains("edited", "an approver changed"))
           .satisfiesOnlyOnce(it -> assertThat(it).contains("already-delivered"))
           .noneMatch(it -> it.contains("secret"));
     }
     assertThat(provider.received(PATH)).hasSize(paid + 1);
     try (WaitingRequest later = open(client, root, text, true)) {
       decide(awaitApproval(later), "{decision: reject, reason: Once is enough.}");
-      assertThat(later.body()).contains("Once is enough.").doesNotContain("secret", "edited");
+      assertThat(later.body())
+          .contains("rejected it: Once is enough.")
+          .doesNotContain("secret", "edited");
     }
     assertThat(provider.received(PATH)).hasSize(paid + 2);
   }
@@ -99,8 +108,8 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
   private static WaitingRequest open(Client node, String root, String text, boolean stream)
       throws Exception {
     String body =
-        "{model: caller/m, stream: %s, messages: [{role: user, content: '%s'}]}"
-            .formatted(stream, text);
+        "{model: caller/m, stream: %s, messages: [{role: user, content: '%s'}], tools: [%s]}"
+            .formatted(stream, text, PUSH_TOOL);
     return WaitingRequest.post(node, root + CHAT, body);
   }
 

@@ -53,6 +53,13 @@ final class TranscriptFormatter {
                   + local.path("name").asText()
                   + ": "
                   + IncidentReport.describeStatus(local)));
+      if (local.has("editedArguments")) {
+        lines.add(
+            StyledText.plain(
+                "  [an approver changed the arguments to] "
+                    + DisplayFormat.truncate(
+                        local.path("editedArguments").toString(), MAX_ARGUMENTS_LENGTH)));
+      }
     }
     lines.add(
         AnsiStyle.DIM.apply(

@@ -62,6 +62,15 @@ class TranscriptFormatterTest {
     assertThat(format(miss.formatted(10))).doesNotContain("cache");
   }
 
+  @Test
+  void anEditedCallShowsTheArgumentsThatTheClientGot() throws CliException {
+    String fields =
+        """
+        "localCalls": [{"name": "Bash", "decision": "approved", "editedArguments": {"command": "ls"}}]
+        """;
+    assertThat(format(fields)).contains("changed the arguments to] {\"command\":\"ls\"}");
+  }
+
   private static String format(String fields) throws CliException {
     JsonNode call =
         CliJson.parse("{\"content\": \"kept\", \"status\": 200, " + fields + "}", "The call");

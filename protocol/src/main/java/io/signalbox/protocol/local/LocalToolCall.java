@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param defect the reason that the arguments cannot be judged; such a call is denied if a rule
  *     names its tool
  * @param namespace the group of tools that the call names beside its tool
+ * @param schema the JSON Schema with which the request offers the tool; an edit must match it
  */
 public record LocalToolCall(
     String id,
@@ -26,7 +27,8 @@ public record LocalToolCall(
     Optional<TaintEvidence> taint,
     Optional<String> workingDirectory,
     Optional<String> defect,
-    Optional<String> namespace) {
+    Optional<String> namespace,
+    Optional<JsonNode> schema) {
 
   /** The value of {@code tool.kind} in policy conditions. */
   public static final String KIND = "local";
@@ -50,6 +52,7 @@ public record LocalToolCall(
         id,
         name,
         arguments,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -98,22 +101,29 @@ public record LocalToolCall(
 
   /** Returns a copy with other evidence. */
   public LocalToolCall withTaint(Optional<TaintEvidence> evidence) {
-    return new LocalToolCall(id, name, arguments, evidence, workingDirectory, defect, namespace);
+    return new LocalToolCall(
+        id, name, arguments, evidence, workingDirectory, defect, namespace, schema);
   }
 
   /** Returns a copy with another working directory. */
   public LocalToolCall withWorkingDirectory(Optional<String> directory) {
-    return new LocalToolCall(id, name, arguments, taint, directory, defect, namespace);
+    return new LocalToolCall(id, name, arguments, taint, directory, defect, namespace, schema);
   }
 
   /** Returns a copy with other arguments. */
   public LocalToolCall withArguments(JsonNode other) {
-    return new LocalToolCall(id, name, other, taint, workingDirectory, defect, namespace);
+    return new LocalToolCall(id, name, other, taint, workingDirectory, defect, namespace, schema);
   }
 
   /** Returns a copy with another namespace. */
   public LocalToolCall withNamespace(Optional<String> other) {
-    return new LocalToolCall(id, name, arguments, taint, workingDirectory, defect, other);
+    return new LocalToolCall(id, name, arguments, taint, workingDirectory, defect, other, schema);
+  }
+
+  /** Returns a copy with another schema. */
+  public LocalToolCall withSchema(Optional<JsonNode> other) {
+    return new LocalToolCall(
+        id, name, arguments, taint, workingDirectory, defect, namespace, other);
   }
 
   /** Returns the names by which a rule can refer to the tool: alone, and after its namespace. */
@@ -136,6 +146,6 @@ public record LocalToolCall(
   /** Returns a copy that cannot be judged. */
   public LocalToolCall withDefect(String reason) {
     return new LocalToolCall(
-        id, name, arguments, taint, workingDirectory, Optional.of(reason), namespace);
+        id, name, arguments, taint, workingDirectory, Optional.of(reason), namespace, schema);
   }
 }

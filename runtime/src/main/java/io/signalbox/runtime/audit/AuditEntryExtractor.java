@@ -224,6 +224,9 @@ final class AuditEntryExtractor {
     if (event.has("local") && event.path("fact").asText().equals("toolRequested")) {
       detail.put("verdict", "held");
     }
+    if (event.path("fact").asText().equals("approvalDecided") && event.hasNonNull("arguments")) {
+      detail.put("edited", true);
+    }
     for (String inner : List.of("detail", "vote", "workflow")) {
       if (event.path(inner).isObject()) {
         detail.set(inner, event.path(inner));

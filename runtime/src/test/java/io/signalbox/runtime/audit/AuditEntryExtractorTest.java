@@ -65,4 +65,13 @@ class AuditEntryExtractorTest {
     assertThat(sent.action()).endsWith(".call");
     assertThat(sent.result()).isEqualTo("done");
   }
+
+  @Test
+  void aDecisionThatChangesTheArgumentsIsMarkedAsAnEdit() throws IOException {
+    Path folder = Path.of("../protocol/src/test/resources/journal/turn");
+    assertThat(List.of("approvalDecided-1.json", "approvalDecided-2-edited.json"))
+        .map(it -> Json.tree(turn(folder.resolve(it)).facts().getFirst()))
+        .map(it -> AuditEntryExtractor.detail(it).path("edited").asBoolean())
+        .containsExactly(false, true);
+  }
 }

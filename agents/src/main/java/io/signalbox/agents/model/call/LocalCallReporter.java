@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.llm.codec.LocalCallFormats;
 import io.signalbox.protocol.llm.codec.LocalCallHistory;
+import io.signalbox.protocol.llm.codec.OfferedSchemaFinder;
 import io.signalbox.protocol.llm.codec.ReplyAligner;
 import io.signalbox.protocol.llm.codec.WorkingDirectoryFinder;
 import io.signalbox.protocol.local.LocalCallReport;
@@ -25,12 +26,14 @@ record LocalCallReporter(ModelCallContext context, boolean rewritable) {
    * local calls.
    *
    * @param body the response that the client is to get
+   * @param mayBeHeld whether a rule may hold a call, whose edit is then checked against its schema
    */
-  Outcome addTo(Outcome outcome, JsonNode body) {
+  Outcome addTo(Outcome outcome, JsonNode body, boolean mayBeHeld) {
     if (hasClient()
         && outcome instanceof Outcome.Succeeded ok
         && ok.result() instanceof ObjectNode result) {
-      new LocalCallReport(calls(body), LocalCallHistory.newResults(context.request()), rewritable)
+      new LocalCallReport(
+              calls(body, mayBeHeld), LocalCallHistory.newResults(context.request()), rewritable)
           .addTo(result);
     }
     return outcome;
@@ -61,12 +64,13 @@ record LocalCallReporter(ModelCallContext context, boolean rewritable) {
     return context.reference().isPresent() && !context.countsTokens();
   }
 
-  private List<LocalToolCall> calls(JsonNode body) {
+  private List<LocalToolCall> calls(JsonNode body, boolean mayBeHeld) {
     List<LocalToolCall> calls = LocalCallFormats.calls(context.request().api(), body);
     if (calls.isEmpty()) {
       return calls;
     }
     Optional<String> directory = WorkingDirectoryFinder.find(context.request());
-    return calls.stream().map(it -> it.withWorkingDirectory(directory)).toList();
+    return (mayBeHeld ? OfferedSchemaFinder.addTo(calls, context.request()) : calls)
+        .stream().map(it -> it.withWorkingDirectory(directory)).toList();
   }
 }

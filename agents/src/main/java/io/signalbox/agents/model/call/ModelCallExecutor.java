@@ -229,7 +229,8 @@ public final class ModelCallExecutor {
                         isUnchanged ? answered : answered.withBody(output.content()),
                         attempts.log(),
                         output.report()),
-                    output.content());
+                    output.content(),
+                    rules.hasLocalRules());
     return performed(
         call,
         taint.addTo(outcome, answered.reply()),

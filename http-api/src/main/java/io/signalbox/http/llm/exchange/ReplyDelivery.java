@@ -47,7 +47,8 @@ record ReplyDelivery(
     HeldReplyWait hold) {
 
   /** These clients answer a call of an unknown tool with an error, and ask the model again. */
-  private static final Pattern CODING_AGENT = Pattern.compile("claude-cli/|codex[_-]|opencode/");
+  private static final Pattern CODING_AGENT =
+      Pattern.compile("claude-cli/|codex[_-]|opencode/|GeminiCLI[/-]|proxy_client=geminicli");
 
   private static final String ALREADY_HANDED_OUT =
       "Another copy of this request has already received the approved call";

@@ -44,7 +44,10 @@ public final class LocalCallHistory {
       }
       read(messages, index, kind).reversed().forEach(results::addFirst);
     }
-    results.removeIf(it -> it.id().startsWith(LocalCallFormat.PLACEHOLDER_ID_PREFIX));
+    results.removeIf(
+        it ->
+            it.id().startsWith(LocalCallFormat.PLACEHOLDER_ID_PREFIX)
+                || it.name().equals(Optional.of(LocalCallFormat.PLACEHOLDER_TOOL)));
     if (results.isEmpty()) {
       return List.of();
     }
@@ -127,7 +130,9 @@ public final class LocalCallHistory {
         continue;
       }
       List<LocalToolCall> calls = messages.calls(i);
-      if (messages.contains(i, LocalCallFormat.PLACEHOLDER_ID_PREFIX)) {
+      // A Gemini client may drop the id of a call, but it keeps the name.
+      if (messages.contains(i, LocalCallFormat.PLACEHOLDER_ID_PREFIX)
+          || calls.stream().anyMatch(it -> it.name().equals(LocalCallFormat.PLACEHOLDER_TOOL))) {
         denied++;
       } else if (!calls.isEmpty() || messages.contains(i, ReplyRewriter.TURN_ENDED)) {
         break;

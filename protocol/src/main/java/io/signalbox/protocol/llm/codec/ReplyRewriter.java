@@ -14,9 +14,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Applies the decisions on a reply's local calls: it removes denied calls, says why, and puts an
- * approver's arguments in place. All methods are pure, and fail if the reply does not have one call
- * for each decision.
+ * Applies the decisions on a reply's local calls: it removes denied calls, puts an approver's
+ * arguments in place, and explains both in a notice. All methods are pure, and fail if the reply
+ * does not have one call for each decision.
  *
  * @param responseId the id of the stored response, from which the ids of new items are derived
  */
@@ -111,9 +111,11 @@ public record ReplyRewriter(
         lines.add(
             explain(
                 site.call(), decision.rule(), "The approver's arguments do not fit this tool."));
+      } else if (decision.editedArguments().isPresent()) {
+        lines.add(explainEdit(site.call()));
       }
     }
-    if (denied.isEmpty()) {
+    if (lines.isEmpty()) {
       return;
     }
     boolean isTotal = denied.size() == group.sites().size();
@@ -131,11 +133,24 @@ public record ReplyRewriter(
   }
 
   private static String explain(LocalToolCall call, String rule, String reason) {
-    String why = reason.strip();
-    return "Signalbox denied the call of the tool \"%s\" (rule %s), so it was not executed.%s"
+    // A rule without a reason gives its own name, which the notice has already.
+    String ownName = "rule " + rule;
+    String why = reason.equals(ownName) ? "" : reason.strip();
+    boolean isSentence = why.endsWith(".") || why.endsWith("!") || why.endsWith("?");
+    return "Signalbox denied the call of the tool \"%s\" (%s), so it was not executed.%s"
         .formatted(
-            Ascii.truncate(call.name(), MAX_NAME_LENGTH, "..."),
-            rule,
-            why.isEmpty() ? "" : " Reason: " + why + (why.endsWith(".") ? "" : "."));
+            name(call), ownName, why.isEmpty() ? "" : " Reason: " + why + (isSentence ? "" : "."));
+  }
+
+  /** Without this text, the model would take the changed call for a mistake of its own. */
+  private static String explainEdit(LocalToolCall call) {
+    return "Signalbox: an approver changed the arguments of the call of the tool \""
+        + name(call)
+        + "\". This reply has the changed call. Continue from its result, and do not repeat the"
+        + " original call.";
+  }
+
+  private static String name(LocalToolCall call) {
+    return Ascii.truncate(call.name(), MAX_NAME_LENGTH, "...");
   }
 }

@@ -3,12 +3,14 @@ package io.signalbox.protocol.llm.gemini;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.wire.LocalCallFormat;
 import io.signalbox.protocol.llm.wire.ServerSentEvents;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
 import io.signalbox.protocol.local.LocalToolCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The function calls of all candidates of a response. */
@@ -30,6 +32,19 @@ public final class GeminiLocalCalls implements LocalCallFormat {
       }
     }
     return groups;
+  }
+
+  /** Returns the parameters of a function declaration as a JSON Schema, if they can be read. */
+  public static Optional<JsonNode> schemaOf(JsonNode declaration) {
+    try {
+      return GeminiSchemas.read(
+          GeminiFields.normalize(declaration, "functionDeclarations[]"),
+          "parameters",
+          "parametersJsonSchema");
+    } catch (RefusalException _) {
+      // The provider has accepted the request, so its reply must not fail here.
+      return Optional.empty();
+    }
   }
 
   private static List<JsonNode> parts(JsonNode candidate) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.local.LocalToolCall;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -84,5 +85,38 @@ class LocalCallHistoryTest {
     String gemini = "<session_context>\\n- **Workspace Directories:**\\n  - /b\\n";
     assertThat(WorkingDirectoryFinder.find(chat("{'role':'user','content':'" + gemini + "'},")))
         .contains("/b");
+  }
+
+  @Test
+  void aPlaceholderIsRecognizedWithoutItsId() {
+    String denied =
+        "{'role':'model','parts':[{'functionCall':{'name':'signalbox_denied'}}]},"
+            + "{'role':'user','parts':[{'functionResponse':{'name':'signalbox_denied'}}]}";
+    ClientRequest request =
+        request(ModelApi.GEMINI, "{'contents':[" + String.join(",", denied, denied, denied) + "]}");
+    assertThat(LocalCallHistory.sequel(request)).isEqualTo(ReplyRewriter.Sequel.GIVE_UP);
+    assertThat(LocalCallHistory.newResults(request)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          CHAT | {'tools':[{'function':{'name':'rm','parameters':{}}},\
+            {'function':{'name':'ls','parameters':{'type':'object'}}}]}
+          CHAT | {'functions':[{'name':'ls','parameters':{'type':'object'}}]}
+          ANTHROPIC | {'tools':[{'name':'ls','input_schema':{'type':'object'}}]}
+          GEMINI | {'tools':[{'function_declarations':[{'name':'ls','parameters':{'type':'OBJECT'}}]}]}
+          RESPONSES | {'tools':[{'type':'namespace','name':'n','tools':[{'name':'ls','parameters':{}}]}],\
+            'input':[{'type':'additional_tools','tools':[{'name':'ls','parameters':{'type':'object'}}]}]}
+          """)
+  void aCallGetsTheSchemaWithWhichItsToolWasOffered(ModelApi api, String body) {
+    List<LocalToolCall> calls =
+        List.of(LocalToolCall.parse("", "ls", ""), LocalToolCall.parse("", "other", ""));
+    assertThat(OfferedSchemaFinder.addTo(calls, request(api, body)))
+        .map(it -> it.schema().map(Object::toString).orElse("none"))
+        .containsExactly("{\"type\":\"object\"}", "none");
   }
 }

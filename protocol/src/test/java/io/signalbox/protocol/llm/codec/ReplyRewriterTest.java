@@ -165,8 +165,25 @@ class ReplyRewriterTest {
       assertThat(LocalCallFormats.calls(api, body))
           .extracting(LocalToolCall::arguments)
           .containsExactly(edited, edited);
-      assertThat(ClientResponses.decode(api, body).text()).isEqualTo("Hello");
+      ModelReply reply = ClientResponses.decode(api, body);
+      assertThat(reply.text())
+          .startsWith("Hello")
+          .contains("an approver changed", "\"rm\"", "\"ls\"")
+          .doesNotContain("denied");
+      assertThat(reply.finish().reason()).isEqualTo(ModelReply.FinishReason.TOOL_CALLS);
+      assertThat(body.toString()).containsOnlyOnce("c2ln");
     }
+  }
+
+  @Test
+  void aDenialNamesItsRuleOnceAndEndsItsReasonOnce() {
+    LocalCallDecision bare = LocalCallDecision.deny("", "policy:p/r", "rule policy:p/r");
+    LocalCallDecision loud = LocalCallDecision.deny("", "policy:p/s", "Never!");
+    JsonNode body =
+        rewriter(ModelApi.CHAT, Sequel.END_TURN, bare, loud).rewriteBody(reply(ModelApi.CHAT));
+    assertThat(ClientResponses.decode(ModelApi.CHAT, body).text())
+        .containsOnlyOnce("policy:p/r")
+        .endsWith("so it was not executed. Reason: Never!");
   }
 
   @ParameterizedTest

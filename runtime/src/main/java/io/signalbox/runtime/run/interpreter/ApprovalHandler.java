@@ -161,13 +161,17 @@ public final class ApprovalHandler {
     }
   }
 
+  /** An approval can expire after some votes, so only a rejection names a person. */
   static String rejectionReason(ApprovalView approval) {
-    return approval.decisions().isEmpty()
-        ? "the approval " + approval.id() + " is " + approval.status()
-        : approval.decisions().getLast().by()
-            + " decided: "
-            + approval.decisions().getLast().decision()
-            + approval.decisions().getLast().reason().map(reason -> " (" + reason + ")").orElse("");
+    return approval.decisions().stream()
+        .filter(it -> it.decision().equals("reject"))
+        .findFirst()
+        .map(
+            vote ->
+                vote.by()
+                    + " rejected it"
+                    + vote.reason().filter(it -> !it.isBlank()).map(it -> ": " + it).orElse(""))
+        .orElseGet(() -> "the approval " + approval.id() + " is " + approval.status());
   }
 
   /** Refuses a held call because the rules have changed. */

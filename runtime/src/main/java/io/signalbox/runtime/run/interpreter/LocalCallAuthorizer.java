@@ -128,7 +128,8 @@ final class LocalCallAuthorizer {
         };
     return new LocalReply.Entry(
         result,
-        Optional.of(call.withTaint(Optional.empty())).filter(_ -> result.allowed()),
+        Optional.of(call.withTaint(Optional.empty()).withSchema(Optional.empty()))
+            .filter(_ -> result.allowed()),
         Set.of(),
         false);
   }
@@ -199,9 +200,11 @@ final class LocalCallAuthorizer {
   private static LocalReply.Entry allow(Candidate candidate, String rule) {
     LocalToolCall call = candidate.call();
     Optional<JsonNode> edited = Optional.of(call.arguments()).filter(_ -> candidate.edited());
+    // A job stores each allowed call, so only one that has needed an approval keeps its schema.
+    Optional<JsonNode> schema = call.schema().filter(_ -> !candidate.granted().isEmpty());
     return new LocalReply.Entry(
         new LocalCallDecision(call.id(), true, rule, "", edited),
-        Optional.of(call.withTaint(Optional.empty())),
+        Optional.of(call.withTaint(Optional.empty()).withSchema(schema)),
         candidate.granted(),
         candidate.edited());
   }

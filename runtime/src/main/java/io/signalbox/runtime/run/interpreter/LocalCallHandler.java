@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.LocalCallAuthorizer.Candidate;
@@ -146,7 +147,8 @@ final class LocalCallHandler {
   private static LocalToolCall edited(LocalToolCall call, JsonNode arguments) {
     return LocalToolCall.parse(call.id(), call.name(), arguments.toString())
         .withWorkingDirectory(call.workingDirectory())
-        .withNamespace(call.namespace());
+        .withNamespace(call.namespace())
+        .withSchema(call.schema());
   }
 
   /** Returns why an approver may not give a held call these arguments, if there is a reason. */
@@ -164,16 +166,27 @@ final class LocalCallHandler {
         isTextOnly(call.arguments()) && !isTextOnly(arguments)
             ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT)
             : edited.defect();
-    if (defect.isPresent()) {
+    List<ValidationError> errors =
+        defect
+            .map(it -> List.of(new ValidationError("/arguments", it)))
+            .orElseGet(() -> schemaErrors(call, arguments));
+    if (!errors.isEmpty()) {
       return Optional.of(
           new Refusal.Invalid(
-                  "The changed arguments do not fit the tool " + call.name() + ".",
-                  List.of(new ValidationError("/arguments", defect.get())))
+                  "The changed arguments do not fit the tool " + call.name() + ".", errors)
               .withCode(ErrorCode.ARGUMENTS_INVALID));
     }
     return reviewer(modelCall).evaluate(edited, Set.of()) instanceof PolicyDecision.Refused refusal
         ? Optional.of(new Refusal.NotAllowed(refusal.reason(), refusal.rule()))
         : Optional.empty();
+  }
+
+  /** The model's own arguments are no edit, so it is left to the client to check them. */
+  private static List<ValidationError> schemaErrors(LocalToolCall call, JsonNode arguments) {
+    return call.schema()
+        .filter(_ -> !arguments.equals(call.arguments()))
+        .map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments"))
+        .orElse(List.of());
   }
 
   private static boolean isTextOnly(JsonNode arguments) {

@@ -7,6 +7,8 @@ import static io.signalbox.runtime.run.interpreter.LocalCallScenario.bash;
 import static io.signalbox.runtime.run.interpreter.LocalCallScenario.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -108,6 +110,44 @@ class LocalCallApprovalsTest {
             .reply(LocalToolCall.freeForm("1", "Bash", "a"));
     assertThat(edit(it, "{\"command\":\"b\"}")).containsInstanceOf(Refusal.Invalid.class);
     assertThat(edit(it, "{\"input\":\"b\"}")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://json-schema.org/draft-07/schema#",
+        "https://json-schema.org/draft/2020-12/schema"
+      })
+  void editedArgumentsMustMatchTheSchemaThatTheClientOffered(String dialect) {
+    ObjectNode schema = Json.object().put("$schema", dialect);
+    schema.putArray("required").add("command");
+    schema.putObject("properties").putObject("command").put("type", "string");
+    LocalCallScenario it =
+        new LocalCallScenario(true)
+            .enforce(ASK_BASH)
+            .reply(bash("a").withSchema(Optional.of(schema)));
+    it.run.crash();
+    assertThat(edit(it, "{\"comand\":5}")).containsInstanceOf(Refusal.Invalid.class);
+    assertThat(edit(it, "{\"command\":5}").orElseThrow().toString()).contains("/arguments/command");
+    assertThat(edit(it, "{\"command\":\"b\"}")).isEmpty();
+  }
+
+  @Test
+  void theSchemaOfACallThatNobodyIsAskedAboutIsNotStored() {
+    JsonNode schema = Json.object().put("title", "offered-schema");
+    LocalCallScenario it =
+        new LocalCallScenario(true)
+            .enforce(DENY_X)
+            .reply(bash("a").withSchema(Optional.of(schema)));
+    assertThat(it.verdicts()).containsExactly("allowed");
+    assertThat(Json.tree(it.run.turns).toString()).doesNotContain("offered-schema");
+  }
+
+  @Test
+  void aRejectionNamesItsApprover() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("a"));
+    assertThat(it.decide(0, "reject").decisions().getFirst().reason())
+        .startsWith("user:bob rejected it");
   }
 
   private static Optional<Refusal> edit(LocalCallScenario it, String arguments) {

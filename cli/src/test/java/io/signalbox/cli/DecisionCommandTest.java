@@ -1,0 +1,34 @@
+package io.signalbox.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class DecisionCommandTest {
+  @Test
+  void anApproverSeesTheCommandAndSendsAnEditWithTheHash() throws IOException {
+    String approval =
+        """
+        {"id": "r-4", "status": "open", "local": true, "requestedBy": "user:dev",
+         "arguments": {"command": "touch a"}, "argumentsHash": "sha256:1"}
+        """;
+    try (CliHarness cli =
+        new CliHarness()
+            .at("/v1/approvals", 200, "{\"items\": [" + approval + "]}")
+            .at("/v1/approvals/r-4", 200, approval)) {
+      assertThat(cli.run("approvals").out()).contains("user:dev", "touch a");
+      assertThat(cli.run("approvals", "r-4").out()).contains("sha256:1");
+      assertThat(cli.run("approve", "r-4", "--arguments", "null").err()).contains("JSON object");
+      assertThat(cli.bodies).noneMatch(it -> it.contains("decision"));
+
+      cli.run(
+          "approve", "r-4", "--arguments", "{\"command\": \"ls\"}", "--arguments-hash", "sha256:1");
+
+      assertThat(cli.bodies)
+          .contains(
+              """
+              {"decision":"approve","argumentsHash":"sha256:1","arguments":{"command":"ls"}}""");
+    }
+  }
+}
