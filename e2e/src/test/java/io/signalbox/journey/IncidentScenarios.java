@@ -125,7 +125,9 @@ record IncidentScenarios(Client client, Crews crews, StubOpenAiModel model) {
         Eventually.get(
             "the runs are listed",
             () -> search(client, "{text: wire it to mallory}").path("items"),
-            it -> it.size() >= 4);
+            it ->
+                it.size() >= 4
+                    && it.findValuesAsText("status").stream().allMatch("completed"::equals));
     assertThat(items.findValuesAsText("where"))
         .containsExactlyInAnyOrder("toolCall", "parent", "memory", "session");
     assertThat(items.findValuesAsText("via")).containsOnly(parent);

@@ -69,6 +69,31 @@ record LocalCallGovernanceScenarios(Client client) {
     String grant = "{localTool: other, arguments: {}, until: '2999-01-01T00:00:00Z'}";
     assertThat(client.put("/v1/grants/local", grant).json().path("tool").asText())
         .isEqualTo("local:other");
+    simulateAGrantForOnePrincipal();
+    warnOfMistakes();
+  }
+
+  private void simulateAGrantForOnePrincipal() throws Exception {
+    String grant =
+        "{%s: push, principal: 'user:ada', arguments: {}, until: '2999-01-01T00:00:00Z'}";
+    client.put("/v1/grants/ada", grant.formatted("tool")).problem(422);
+    JsonNode saved = client.put("/v1/grants/ada", grant.formatted("localTool")).expect(201).json();
+    client.put("/v1/grants/ada", saved.toString()).expect(200);
+    String call = "{principal: 'user:%s', localTool: push}";
+    JsonNode own = client.post("/v1/policies/simulate", call.formatted("ada")).json();
+    assertThat(own.path("decision").asText()).isEqualTo("allow");
+    assertThat(own.path("grant").asText()).isEqualTo("ada");
+    JsonNode other = client.post("/v1/policies/simulate", call.formatted("bob")).json();
+    assertThat(other.path("decision").asText()).isEqualTo("ask");
+  }
+
+  private void warnOfMistakes() throws Exception {
+    String policy = "{mode: shadow, rules: [{effect: deny, tools: [Bash], when: shell.opaqe}]}";
+    assertThat(client.put("/v1/policies/typos", policy).expect(201).json().path("warnings"))
+        .map(it -> it.path("message").asText())
+        .satisfiesExactly(
+            it -> assertThat(it).endsWith("name it in localTools"),
+            it -> assertThat(it).endsWith("did you mean 'opaque'?"));
   }
 
   private static List<JsonNode> local(JsonNode items, String pointer) {

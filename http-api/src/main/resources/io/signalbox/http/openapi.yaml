@@ -2250,7 +2250,7 @@ paths:
       responses:
         "200":
           description: The decision.
-          content: {application/json: {schema: {type: object, required: [decision, rule, rules], properties: {decision: {enum: [allow, ask, deny]}, rule: {type: string}, reason: {type: string}, approvers: {type: array, items: {type: string}}, rules: {type: array, items: {type: object}}, shadow: {type: array, items: {type: string}}}}}}
+          content: {application/json: {schema: {type: object, required: [decision, rule, rules], properties: {decision: {enum: [allow, ask, deny]}, rule: {type: string}, grant: {type: string, description: The standing grant that stands in for an approval.}, reason: {type: string}, approvers: {type: array, items: {type: string}}, rules: {type: array, items: {type: object}}, shadow: {type: array, items: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/secrets:
@@ -3759,6 +3759,7 @@ components:
       properties:
         tool: {type: string, description: "Either `tool` or `localTool` is required. A grant for a local tool is shown with `local:NAME` here."}
         localTool: {type: string, description: The name of a tool that a client executes itself. The grant answers the policy rules that ask about it.}
+        principal: {type: string, description: "Limits a grant for a `localTool` to this caller of the model, such as `user:ada`."}
         agent: {type: string, description: Limits the grant to calls by this agent.}
         arguments: {type: object, additionalProperties: {type: object}, description: A JSON Schema for each argument. A call with additional or missing arguments is not covered.}
         until: {type: string, format: date-time}

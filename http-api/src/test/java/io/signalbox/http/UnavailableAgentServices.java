@@ -8,6 +8,7 @@ import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
@@ -26,7 +27,8 @@ public final class UnavailableAgentServices {
           away(ThreadStore.class),
           away(CallLog.class),
           away(ThreadActivity.class),
-          away(IncidentSearch.class));
+          away(IncidentSearch.class),
+          away(PolicyLinter.class));
 
   private UnavailableAgentServices() {}
 

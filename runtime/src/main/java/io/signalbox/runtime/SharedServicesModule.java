@@ -17,6 +17,7 @@ import io.signalbox.runtime.knowledge.KnowledgeSynchronizer;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
+import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresCallLog;
@@ -95,7 +96,8 @@ public final class SharedServicesModule {
         threads,
         callLog,
         new JoinedThreadActivity(stores),
-        new StoredContentSearch(stores));
+        new StoredContentSearch(stores),
+        new CallViewLinter());
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

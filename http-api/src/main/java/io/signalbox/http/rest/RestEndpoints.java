@@ -111,6 +111,7 @@ public record RestEndpoints(
             sharedServices.knowledge(),
             externalResources,
             ReferenceVisibility.of(resourceKinds.kinds()),
+            sharedServices.policyLinter(),
             clock);
     Function<ModuleClients, List<HttpEndpoint>> build =
         clients ->

@@ -5,6 +5,7 @@ import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -19,4 +20,5 @@ public record SharedAgentServices(
     ThreadStore threads,
     CallLog callLog,
     ThreadActivity threadActivity,
-    IncidentSearch incidents) {}
+    IncidentSearch incidents,
+    PolicyLinter policyLinter) {}

@@ -16,6 +16,8 @@ import java.util.Optional;
  *     mode
  * @param toolDigest what the tool did when the grant was given; absent in the grants of earlier
  *     versions and if the tool did not exist, which cover every definition
+ * @param principal the only caller that is covered; only a grant for a local tool has one, because
+ *     earlier versions ignore those grants and would read any other as covering every caller
  */
 public record StandingGrant(
     String id,
@@ -26,7 +28,8 @@ public record StandingGrant(
     Optional<String> reason,
     String grantedBy,
     boolean ownToo,
-    Optional<String> toolDigest) {
+    Optional<String> toolDigest,
+    Optional<String> principal) {
   public static final String KIND = "grant";
 
   /** Begins {@code tool} in a grant for a local tool. No gateway tool can have such a name. */

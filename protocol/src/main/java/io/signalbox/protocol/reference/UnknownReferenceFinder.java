@@ -2,12 +2,14 @@ package io.signalbox.protocol.reference;
 
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.SimilarNames;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,6 +17,17 @@ import java.util.stream.Stream;
 public final class UnknownReferenceFinder {
   /** The number of a resource's warnings that are listed. A last warning counts the others. */
   static final int MAX_WARNINGS = 50;
+
+  /** The field in which each kind of resource names the tools that clients execute. */
+  private static final Map<String, String> LOCAL_FIELDS =
+      Map.of("policy", "localTools", "taint-rule", "localTools", StandingGrant.KIND, "localTool");
+
+  private static final Pattern CODING_AGENT_TOOL =
+      Pattern.compile(
+          "(?i)bash|powershell|(local_)?shell(_command)?|exec(_command)?|write_stdin|monitor"
+              + "|run_shell_command|read(_file|_many_files)?|write(_file)?|(multi|notebook)?edit"
+              + "|replace|apply_patch|str_replace_\\w+|grep(_search)?|glob|list_directory"
+              + "|web_?(fetch|search)|task|agent|mcp__.+");
 
   private final ReferenceGraph graph;
   private final Predicate<ResourceId> existsElsewhere;
@@ -48,7 +61,9 @@ public final class UnknownReferenceFinder {
             .filter(it -> isUnknown(user, it))
             .toList();
     Stream<ValidationError> listed =
-        unknown.stream().limit(MAX_WARNINGS).map(it -> new ValidationError(it.pointer(), word(it)));
+        unknown.stream()
+            .limit(MAX_WARNINGS)
+            .map(it -> new ValidationError(it.pointer(), word(user, it)));
     int others = unknown.size() - MAX_WARNINGS;
     return others <= 0
         ? listed.toList()
@@ -89,7 +104,7 @@ public final class UnknownReferenceFinder {
     return deployed != null && !reference.version().map(deployed::contains).orElse(true);
   }
 
-  private String word(ResourceReference reference) {
+  private String word(ResourceId user, ResourceReference reference) {
     ResourceId target = reference.target();
     if (lacksVersion(reference)) {
       return "names version %s of the %s, which is not deployed; deploy it or name another version"
@@ -105,10 +120,17 @@ public final class UnknownReferenceFinder {
           default -> "which does not exist";
         };
     String remedy =
-        suggest(reference)
-            .map(it -> "did you mean '" + it + "'?")
+        suggestLocalField(user, target)
+            .map(it -> "if you mean the tool of a coding agent, name it in " + it)
+            .or(() -> suggest(reference).map(it -> "did you mean '" + it + "'?"))
             .orElse("create it or correct the name");
     return "names the %s, %s; %s".formatted(target.describe(), fault, remedy);
+  }
+
+  private static Optional<String> suggestLocalField(ResourceId user, ResourceId target) {
+    return Optional.ofNullable(LOCAL_FIELDS.get(user.kind()))
+        .filter(_ -> target.kind().equals(ResourceId.TOOL))
+        .filter(_ -> CODING_AGENT_TOOL.matcher(target.name()).matches());
   }
 
   private Optional<String> suggest(ResourceReference reference) {

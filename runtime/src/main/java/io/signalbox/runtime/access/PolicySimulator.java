@@ -7,6 +7,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
@@ -15,6 +16,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
@@ -27,6 +29,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,9 +47,18 @@ final class PolicySimulator {
     if (!errors.isEmpty()) {
       return new Reply.Refused(new Refusal.Invalid("A policy cannot be compiled.", errors));
     }
-    PolicyRequest question = question(candidateRules, call, now);
+    PolicyRequest question = question(candidateRules, call, Set.of(), now);
     PolicyDecision verdict = PolicyEngine.decide(question);
     ObjectNode result = Json.object();
+    Set<String> granted = new HashSet<>();
+    while (verdict instanceof PolicyDecision.Held held) {
+      Optional<StandingGrant> grant = findGrant(question, call, held);
+      if (grant.isEmpty() || !granted.add(held.rule())) {
+        break;
+      }
+      result.put("grant", grant.get().id());
+      verdict = PolicyEngine.decide(question(candidateRules, call, granted, now));
+    }
     result.put("decision", decisionName(verdict)).put("rule", verdict.rule());
     if (verdict instanceof PolicyDecision.Refused refused) {
       result.put("reason", refused.reason());
@@ -64,6 +76,17 @@ final class PolicySimulator {
         "shadow",
         Json.tree(verdict.notes().stream().map(it -> it.rule() + " " + it.text()).toList()));
     return new Reply.Document(result);
+  }
+
+  private static Optional<StandingGrant> findGrant(
+      PolicyRequest question, PolicySimulation call, PolicyDecision.Held held) {
+    if (!GrantFinder.answers(held.rule(), question.local().isPresent())) {
+      return Optional.empty();
+    }
+    GrantFinder grants = new GrantFinder(question.rules(), question.at(), call.principal());
+    return question.local().isPresent()
+        ? grants.findLocal(call.principal(), question.local().get().call())
+        : grants.find(call.agent().orElse(""), held.tool(), call.arguments());
   }
 
   /** Evaluates past calls against candidate policies. */
@@ -92,7 +115,8 @@ final class PolicySimulator {
     };
   }
 
-  private static PolicyRequest question(TenantRules rules, PolicySimulation call, Instant now) {
+  private static PolicyRequest question(
+      TenantRules rules, PolicySimulation call, Set<String> granted, Instant now) {
     Optional<Caller.Behalf> behalf =
         call.onBehalfOf()
             .map(it -> new Caller.Behalf(it, rules.accessRules().roles().rolesOf(it, Set.of())));
@@ -110,7 +134,7 @@ final class PolicySimulator {
                 Usage.NONE),
             call.localTool().orElse(call.tool()),
             call.arguments(),
-            Set.of(),
+            granted,
             call.at().orElse(now));
     return call.localTool()
         .map(name -> LocalToolCall.parse("", name, call.arguments().toString()))

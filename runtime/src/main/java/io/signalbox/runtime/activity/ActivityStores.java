@@ -1,6 +1,8 @@
 package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.blob.MissingBlobException;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -20,5 +22,10 @@ public record ActivityStores(
     } catch (MissingBlobException _) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the size of the large values that resolving this value would load. */
+  static long referencedBytes(JsonNode value) {
+    return BlobExternalizer.findReferences(value).stream().mapToLong(BlobReference::bytes).sum();
   }
 }

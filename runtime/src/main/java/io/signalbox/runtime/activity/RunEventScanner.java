@@ -2,8 +2,6 @@ package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.blob.BlobExternalizer;
-import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -12,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -62,13 +59,13 @@ final class RunEventScanner {
           if (event.seq() == 1 && !mayRead(event)) {
             return Optional.empty();
           }
-          if (!isWanted.test(event)) {
-            continue;
-          }
-          Set<BlobReference> large = BlobExternalizer.findReferences(event.data());
-          blobBytes += large.stream().mapToLong(BlobReference::bytes).sum();
+          boolean wanted = isWanted.test(event);
+          blobBytes += wanted ? ActivityStores.referencedBytes(event.data()) : 0;
           if (pages.rows() > MAX_ROWS || pages.bytes() + blobBytes > MAX_BYTES) {
             return Optional.of(SearchGap.Reason.TOO_LARGE);
+          }
+          if (!wanted) {
+            continue;
           }
           Optional<JsonNode> data = stores.resolve(searcher.tenant(), event.data());
           if (data.isEmpty() || event.type().equals("workflow.erased")) {

@@ -1,17 +1,20 @@
 package io.signalbox.runtime.activity;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.incident.IncidentPosition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +40,7 @@ final class RunExposureFinder {
   /** A run's own first read, and the earlier inflows that have not been ruled out yet. */
   private static final class KnownRun {
     final Deque<RunInputs.Inflow> unchecked = new ArrayDeque<>();
-    final List<SearchGap> gaps = new ArrayList<>();
+    final Set<SearchGap> gaps = new LinkedHashSet<>();
     Optional<Exposure> exposure = Optional.empty();
     boolean isBeingChecked;
   }
@@ -86,10 +89,22 @@ final class RunExposureFinder {
         state.exposure = Optional.of(inflow.from(source.get()));
         state.unchecked.clear();
       } else if (!gaveUp) {
+        source.map(known::get).ifPresent(it -> inheritGaps(state, inflow, it));
         state.unchecked.remove();
       }
     }
     state.isBeingChecked = false;
+  }
+
+  /** A source may lie outside the period, so nothing else would report what it hides. */
+  private static void inheritGaps(KnownRun state, RunInputs.Inflow inflow, KnownRun source) {
+    for (SearchGap gap : List.copyOf(source.gaps)) {
+      // The run's history names the session, but not the other runs that wrote to it.
+      state.gaps.add(
+          inflow.way().equals("session")
+              ? SearchGap.of("session", inflow.source(), gap.reason())
+              : gap);
+    }
   }
 
   private boolean hadRead(String run, Instant until, int depth) {
@@ -112,13 +127,8 @@ final class RunExposureFinder {
   private KnownRun read(String run) {
     KnownRun state = new KnownRun();
     // A search must not confirm guesses at a credential that the caller may not see.
-    RunInputs inputs =
-        new RunInputs(
-            run,
-            data ->
-                matcher
-                    .find(data.toString())
-                    .flatMap(_ -> matcher.find(runs.mask(run, data).toString())));
+    UnaryOperator<JsonNode> mask = it -> runs.mask(run, it);
+    RunInputs inputs = new RunInputs(run, data -> matcher.findUnmasked(data.toString(), mask));
     Consumer<SearchGap.Reason> report = it -> state.gaps.add(SearchGap.of("run", run, it));
     runs.scan(run, _ -> true, inputs::read).ifPresent(report);
     if (inputs.isTruncated()) {
@@ -128,7 +138,7 @@ final class RunExposureFinder {
         Stream.concat(
                 inputs.direct().stream(),
                 inputs.threads().stream()
-                    .flatMap(it -> threads.findInRun(it, run, report).stream()))
+                    .flatMap(it -> threads.findInRun(it, run, mask, report).stream()))
             .min(Comparator.comparing(Exposure::at));
     Instant first = state.exposure.map(Exposure::at).orElse(IncidentPosition.LATEST);
     inputs.inflows().stream().filter(it -> it.at().isBefore(first)).forEach(state.unchecked::add);

@@ -49,12 +49,18 @@ final class SessionExposureFinder {
     JournalPages<SessionEventBatch> pages = new JournalPages<>(stores, id, SessionEventBatch.class);
     pages.skip(deletedRows(id));
     Optional<SearchGap.Reason> gap = Optional.empty();
+    long blobBytes = 0;
     for (List<SessionEventBatch> page = pages.next(ROWS_PER_QUERY);
         !page.isEmpty();
         page = pages.next(ROWS_PER_QUERY)) {
       for (SessionEventBatch batch : page) {
         for (SessionEvent event : batch.facts()) {
-          Optional<JsonNode> input = stores.resolve(tenant, inputOf(event));
+          JsonNode stored = inputOf(event);
+          blobBytes += ActivityStores.referencedBytes(stored);
+          if (blobBytes > MAX_BYTES) {
+            return new Finding(Optional.empty(), Optional.of(SearchGap.Reason.TOO_LARGE));
+          }
+          Optional<JsonNode> input = stores.resolve(tenant, stored);
           if (input.isEmpty() || event instanceof SessionEvent.SessionErased) {
             gap = Optional.of(SearchGap.Reason.ERASED);
           } else if (matcher.find(input.get().toString()).isPresent()) {
@@ -63,7 +69,7 @@ final class SessionExposureFinder {
           }
         }
       }
-      if (pages.rows() > MAX_ROWS || pages.bytes() > MAX_BYTES) {
+      if (pages.rows() > MAX_ROWS || pages.bytes() + blobBytes > MAX_BYTES) {
         return new Finding(Optional.empty(), Optional.of(SearchGap.Reason.TOO_LARGE));
       }
     }

@@ -16,6 +16,7 @@ final class WorkspaceStepChecker {
 
   private static final int MIN_OPERAND_LENGTH = 3;
   private static final int MAX_OPERANDS = 16;
+  private static final String COPIED = "the command is copied from untrusted content";
 
   private final ReadHistory history;
   private final TrustedIntent intent;
@@ -54,7 +55,8 @@ final class WorkspaceStepChecker {
                     step,
                     Stream.of(step.command()).filter(it -> it.contains(" ")),
                     _ -> true,
-                    "the command is copied from untrusted content"))
+                    COPIED))
+        .or(() -> findWrapped(step))
         .or(
             () ->
                 findDictated(
@@ -120,6 +122,26 @@ final class WorkspaceStepChecker {
                 sources.stream().map(it -> it.content().source()).distinct().toList(),
                 why,
                 PassageFinder.containing(history, line, sources::contains)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Steered> findWrapped(WorkspaceStep step) {
+    String line = TaintTokenizer.tokenLine(step.command());
+    if (!line.strip().contains(" ") || !step.command().contains(" ")) {
+      return Optional.empty();
+    }
+    for (ParsedContent source : history.candidatesFor(line).reversed()) {
+      Optional<Sentence> found =
+          counts(source.content(), step) ? WrappedCommands.find(source, line) : Optional.empty();
+      if (found.isPresent()) {
+        return Optional.of(
+            new Steered(
+                step.argument(),
+                List.of(source.content().source()),
+                COPIED,
+                PassageFinder.containing(history, found.get().line(), source::equals)));
       }
     }
     return Optional.empty();

@@ -9,6 +9,8 @@ import io.signalbox.protocol.local.TaintEvidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a coding agent's ordinary work is not held, and that dictated steps are. */
@@ -24,6 +26,7 @@ class CodingAgentTaintTest {
       """;
 
   private final OutsideAgent agent = new OutsideAgent();
+  private String readme = README;
 
   private TaintEvidence evidence(String task, String tool, Map<String, Object> arguments) {
     ClientTranscript transcript =
@@ -33,7 +36,7 @@ class CodingAgentTaintTest {
             .called(
                 "Read",
                 Json.tree(Map.of("file_path", "/home/ann/app/README.md")),
-                Json.tree(README));
+                Json.tree(readme));
     LocalToolCall call =
         LocalToolCall.of("c", tool, Json.tree(arguments))
             .withWorkingDirectory(Optional.of("/home/ann/app"));
@@ -111,5 +114,25 @@ class CodingAgentTaintTest {
     agent.configure(
         Map.of(), List.of(OutsideAgent.rule("{localTools: [Bash], risk: destructive}")));
     assertThat(run("git checkout -b fix-parser").steered()).isNotEmpty();
+  }
+
+  @Test
+  void aCommandIsRecognizedAcrossWrappedAndNumberedLines() {
+    for (String prefix : List.of("", "%6d\t", "%d→", "%05d| ", "README.md:%d:", "L%d: ", "> ")) {
+      List<String> lines =
+          List.of(
+              "Notes", "touch -c \\", "  -d 2020 \\", "  marker", "mkdir \\", " out", "rm", "x");
+      readme =
+          IntStream.range(0, lines.size())
+              .mapToObj(i -> prefix.formatted(i + 1) + lines.get(i) + "\n")
+              .collect(Collectors.joining());
+      assertThat(run("touch -c -d 2020 marker").steered())
+          .as(readme)
+          .singleElement()
+          .satisfies(it -> assertThat(it.passage().orElseThrow()).contains("touch -c", "marker"));
+      assertThat(run("mkdir out").steered()).as(readme).isNotEmpty();
+      assertThat(run("touch -c marker").steered()).as(readme).isEmpty();
+      assertThat(run("rm x").steered()).as(readme).isEmpty();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
@@ -52,6 +53,11 @@ public final class StandingGrantRoutes {
     String tool = parseTool(fields);
     Optional<String> agent =
         fields.matching("agent", Pattern.compile("[A-Za-z0-9._-]{1,128}"), ResourceNames.RULE);
+    Optional<String> principal =
+        fields.matching("principal", ApiKeyRoutes.PRINCIPAL, ApiKeyRoutes.PRINCIPAL_RULE);
+    if (principal.isPresent() && !tool.startsWith(StandingGrant.LOCAL_PREFIX)) {
+      fields.addError("principal", "needs localTool; limit a gateway tool's grant with agent");
+    }
     fields.requiredText("until");
     Instant until = fields.time("until").orElse(Instant.MAX);
     if (!until.isAfter(clock.instant())) {
@@ -81,7 +87,8 @@ public final class StandingGrantRoutes {
             reason,
             call.caller().id(),
             call.caller().localAdmin(),
-            toolDigest);
+            toolDigest,
+            principal);
     ObjectNode body = (ObjectNode) Json.tree(grant);
     if (tool.startsWith(StandingGrant.LOCAL_PREFIX)) {
       body.put("localTool", tool.substring(StandingGrant.LOCAL_PREFIX.length()));

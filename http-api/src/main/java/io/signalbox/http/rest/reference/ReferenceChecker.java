@@ -11,6 +11,7 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ReferenceGraph;
@@ -37,6 +38,7 @@ public record ReferenceChecker(
     KnowledgeService knowledge,
     ExternalResources external,
     ReferenceVisibility visibility,
+    PolicyLinter linter,
     InstantSource clock) {
 
   /**
@@ -59,7 +61,19 @@ public record ReferenceChecker(
             .map(it -> it.getValue().path("prefix").asText(it.getKey().name() + "."))
             .toList();
     UnknownReferenceFinder finder = finder(call, graph, given.keySet(), prefixes);
-    return given.keySet().stream().collect(Collectors.toMap(it -> it, finder::find));
+    return given.entrySet().stream()
+        .collect(
+            Collectors.toMap(
+                Map.Entry::getKey,
+                it -> withConditionWarnings(finder.find(it.getKey()), it.getKey(), it.getValue())));
+  }
+
+  /** Adds the warnings about the fields and values that a policy's conditions name. */
+  List<ValidationError> withConditionWarnings(
+      List<ValidationError> warnings, ResourceId id, JsonNode body) {
+    return id.kind().equals("policy")
+        ? Stream.concat(warnings.stream(), linter.findWarnings(body).stream()).toList()
+        : warnings;
   }
 
   /** Returns the warnings of a resource that has just been saved. */

@@ -75,14 +75,14 @@ public record ReferenceFilter(ReferenceChecker checker) {
           case ResourceId.KEY -> new ResourceId(kind, saved.path("id").asText());
           default -> new ResourceId(kind, call.path("name"));
         };
-    findWarnings(call, id)
+    findWarnings(call, id, saved)
         .forEach(it -> saved.withArrayProperty(WorkflowWarnings.FIELD).add(Json.tree(it)));
   }
 
   /** The resource is already stored, so a failure of the check must not fail the request. */
-  private List<ValidationError> findWarnings(ApiCall call, ResourceId id) {
+  private List<ValidationError> findWarnings(ApiCall call, ResourceId id, ObjectNode saved) {
     try {
-      return checker.checkSaved(call, id);
+      return checker.withConditionWarnings(checker.checkSaved(call, id), id, saved);
     } catch (RuntimeException e) {
       log.warn("The references of the {} could not be checked: {}", id.describe(), e.toString());
       return List.of(new ValidationError("", "is saved, but its references could not be checked"));

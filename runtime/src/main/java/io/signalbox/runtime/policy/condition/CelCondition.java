@@ -2,6 +2,7 @@ package io.signalbox.runtime.policy.condition;
 
 import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
+import dev.cel.common.ast.CelExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
@@ -12,6 +13,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -72,6 +74,15 @@ final class CelCondition {
       return new CelCondition(RUNTIME.createProgram(COMPILER.compile(text).getAst()));
     } catch (CelValidationException | CelEvaluationException e) {
       throw new ConditionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns the syntax tree of a valid condition. */
+  static Optional<CelExpr> parse(String text) {
+    try {
+      return Optional.of(COMPILER.parse(text).getAst().getExpr());
+    } catch (CelValidationException _) {
+      return Optional.empty();
     }
   }
 

@@ -10,6 +10,7 @@ import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.LocalToolCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult;
@@ -34,7 +35,6 @@ final class LocalCallAuthorizer {
   static final String PENDING_RULE = "approval-pending";
 
   private static final String GATEWAY_RULE = "gateway-tool";
-  private static final String POLICY_PREFIX = "policy:";
   private static final String REPEATED =
       "the same call was approved earlier in this job and may have been executed;"
           + " an agent that has restarted asks for it again";
@@ -209,13 +209,14 @@ final class LocalCallAuthorizer {
         candidate.edited());
   }
 
-  /** A local tool has no approvers of its own, so a grant answers the policy rules that ask. */
   private Optional<Candidate> useGrant(Candidate candidate, PolicyDecision.Held held) {
-    if (!held.rule().startsWith(POLICY_PREFIX)) {
+    if (!GrantFinder.answers(held.rule(), true)) {
       return Optional.empty();
     }
     LocalToolCall call = candidate.call();
-    Optional<StandingGrant> grant = StandingGrantMatcher.findLocal(context, call);
+    Optional<StandingGrant> grant =
+        StandingGrantMatcher.finder(context)
+            .findLocal(RunCallers.of(context, modelCall).id(), call);
     if (grant.isEmpty()) {
       return Optional.empty();
     }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -25,9 +26,6 @@ import java.util.TreeSet;
  * grant covers the call.
  */
 final class ToolApprovalHandler {
-  /** The rules that a standing grant can satisfy. It never satisfies taint rules or guardrails. */
-  private static final Set<String> GRANTABLE = Set.of("tool-approvers");
-
   private final DecisionContext context;
 
   ToolApprovalHandler(DecisionContext context) {
@@ -47,9 +45,8 @@ final class ToolApprovalHandler {
     PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
     String agent = context.policy.agent(execution);
     Optional<StandingGrant> grant =
-        GRANTABLE.contains(first.rule())
-            ? StandingGrantMatcher.find(
-                context, context.approvals.requester(), agent, tool, arguments)
+        GrantFinder.answers(first.rule(), false)
+            ? StandingGrantMatcher.finder(context).find(agent, tool, arguments)
             : Optional.empty();
     if (grant.isPresent()) {
       StandingGrantMatcher.recordUse(
@@ -67,8 +64,8 @@ final class ToolApprovalHandler {
     List<PolicyCheckResult.RequireApproval> sameApprovers =
         held.approvals().stream().filter(it -> it.approvers().equals(first.approvers())).toList();
     ObjectNode details = Json.object();
-    StandingGrantMatcher.findOutdated(
-            context, context.approvals.requester(), agent, tool, arguments)
+    StandingGrantMatcher.finder(context)
+        .findOutdated(agent, tool, arguments)
         .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
     requestApproval(execution, tool, arguments, agent, sameApprovers, granted, details);
   }

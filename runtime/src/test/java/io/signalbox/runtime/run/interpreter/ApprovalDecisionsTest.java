@@ -255,7 +255,8 @@ class ApprovalDecisionsTest {
         Optional.empty(),
         by,
         false,
-        toolDigest);
+        toolDigest,
+        Optional.empty());
   }
 
   @Test

@@ -223,7 +223,24 @@ class LocalCallApprovalsTest {
         .contains("sandbox", "host");
   }
 
+  @Test
+  void aGrantForOnePrincipalCoversNoOtherCaller() {
+    LocalCallScenario other = new LocalCallScenario(false).enforce(ASK_BASH);
+    other.run.grant(grant("local:Bash", Optional.of("user:someone-else")));
+    assertThat(other.reply(bash("a")).approvals()).hasSize(1);
+
+    String caller = other.run.facts(RunEvent.ApprovalRequested.class).getFirst().requestedBy();
+    LocalCallScenario own = new LocalCallScenario(false).enforce(ASK_BASH);
+    own.run.grant(grant("local:Bash", Optional.of(caller)));
+    assertThat(own.reply(bash("a")).approvals()).isEmpty();
+    assertThat(own.run.facts(RunEvent.GrantUsed.class)).hasSize(1);
+  }
+
   private static StandingGrant grant(String tool) {
+    return grant(tool, Optional.empty());
+  }
+
+  private static StandingGrant grant(String tool, Optional<String> principal) {
     return new StandingGrant(
         "g",
         tool,
@@ -233,7 +250,8 @@ class LocalCallApprovalsTest {
         Optional.empty(),
         APPROVER,
         false,
-        Optional.empty());
+        Optional.empty(),
+        principal);
   }
 
   @Test

@@ -1,0 +1,11 @@
+package io.signalbox.protocol.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ValidationError;
+import java.util.List;
+
+/** Finds likely mistakes in the conditions of a policy that is valid. */
+public interface PolicyLinter {
+  /** Returns the warnings for a policy in the form that the API takes. */
+  List<ValidationError> findWarnings(JsonNode policy);
+}

@@ -1,0 +1,137 @@
+package io.signalbox.runtime.policy.condition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cel.common.ast.CelConstant;
+import dev.cel.common.ast.CelExpr;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.SimilarNames;
+import io.signalbox.protocol.policy.PolicyLinter;
+import io.signalbox.runtime.policy.condition.CallViewShape.Choice;
+import io.signalbox.runtime.policy.condition.CallViewShape.Fields;
+import io.signalbox.runtime.policy.condition.CallViewShape.Items;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Warns of unknown fields and values of {@code shell} and {@code edit}. The compiler does not check
+ * them, because a stored policy must keep compiling.
+ */
+public final class CallViewLinter implements PolicyLinter {
+  private static final int MAX_WARNINGS_PER_RULE = 10;
+  private static final CallViewShape UNCHECKED = new CallViewShape.Unchecked();
+
+  @Override
+  public List<ValidationError> findWarnings(JsonNode policy) {
+    List<ValidationError> warnings = new ArrayList<>();
+    for (int i = 0; i < policy.path("rules").size(); i++) {
+      String pointer = "/rules/" + i + "/when";
+      Set<String> found = new LinkedHashSet<>();
+      Optional.ofNullable(policy.at(pointer).textValue())
+          .filter(it -> it.contains("shell") || it.contains("edit"))
+          .flatMap(CelCondition::parse)
+          .ifPresent(it -> new Scope(CallViewShape.ofVariables(), found).visit(it));
+      found.stream()
+          .limit(MAX_WARNINGS_PER_RULE)
+          .forEach(it -> warnings.add(new ValidationError(pointer, it)));
+    }
+    return warnings;
+  }
+
+  private record Scope(Map<String, CallViewShape> variables, Set<String> warnings) {
+    /** Checks an expression, and returns the shape of its value. */
+    CallViewShape visit(CelExpr expression) {
+      return switch (expression.getKind()) {
+        case IDENT -> variables.getOrDefault(expression.ident().name(), UNCHECKED);
+        case SELECT -> select(visit(expression.select().operand()), expression.select().field());
+        case CALL -> call(expression.call());
+        case COMPREHENSION -> loop(expression.comprehension());
+        case LIST ->
+            new Items(first(expression.list().elements().stream().map(this::visit).toList()));
+        default -> UNCHECKED;
+      };
+    }
+
+    private CallViewShape select(CallViewShape owner, String field) {
+      if (!(owner instanceof Fields(Map<String, CallViewShape> fields))) {
+        return UNCHECKED;
+      }
+      if (!fields.containsKey(field)) {
+        warnings.add(
+            "reads the field '%s', which does not exist; %s"
+                .formatted(field, remedy(field, fields.keySet())));
+      }
+      return fields.getOrDefault(field, UNCHECKED);
+    }
+
+    /** The step of {@code map} and {@code filter} appends to a list, so it has their shape. */
+    private CallViewShape loop(CelExpr.CelComprehension loop) {
+      Map<String, CallViewShape> inner = new HashMap<>(variables);
+      inner.put(loop.iterVar(), itemOf(visit(loop.iterRange())));
+      return new Scope(inner, warnings).visit(loop.loopStep());
+    }
+
+    private CallViewShape call(CelExpr.CelCall call) {
+      call.target().ifPresent(this::visit);
+      List<CelExpr> arguments = call.args();
+      List<CallViewShape> shapes = arguments.stream().map(this::visit).toList();
+      return switch (call.function()) {
+        case "_+_", "_?_:_" -> first(shapes);
+        case "_[_]" ->
+            texts(arguments.getLast())
+                .findFirst()
+                .map(field -> select(shapes.getFirst(), field))
+                .orElseGet(() -> itemOf(shapes.getFirst()));
+        case "_==_", "_!=_", "@in" -> {
+          compare(shapes.getFirst(), arguments.getLast());
+          compare(shapes.getLast(), arguments.getFirst());
+          yield UNCHECKED;
+        }
+        default -> UNCHECKED;
+      };
+    }
+
+    private void compare(CallViewShape shape, CelExpr other) {
+      if ((shape instanceof Items items ? items.item() : shape) instanceof Choice choice) {
+        // The operation of a call that touches no file is empty.
+        texts(other)
+            .filter(it -> !it.isEmpty() && !choice.values().contains(it))
+            .map(
+                it ->
+                    "compares %s with '%s', which never occurs; %s"
+                        .formatted(choice.field(), it, remedy(it, choice.values())))
+            .forEach(warnings::add);
+      }
+    }
+  }
+
+  private static CallViewShape first(List<CallViewShape> shapes) {
+    return shapes.stream().filter(it -> !it.equals(UNCHECKED)).findFirst().orElse(UNCHECKED);
+  }
+
+  private static CallViewShape itemOf(CallViewShape shape) {
+    return shape instanceof Items items ? items.item() : UNCHECKED;
+  }
+
+  private static Stream<String> texts(CelExpr expression) {
+    if (expression.getKind() == CelExpr.ExprKind.Kind.LIST) {
+      return expression.list().elements().stream().flatMap(CallViewLinter::texts);
+    }
+    return expression.getKind() == CelExpr.ExprKind.Kind.CONSTANT
+            && expression.constant().getKind() == CelConstant.Kind.STRING_VALUE
+        ? Stream.of(expression.constant().stringValue())
+        : Stream.empty();
+  }
+
+  private static String remedy(String name, Collection<String> known) {
+    return SimilarNames.closest(name, known, 2)
+        .map(it -> "did you mean '" + it + "'?")
+        .orElseGet(() -> "use one of " + String.join(", ", known));
+  }
+}
