@@ -37,7 +37,13 @@ sealed interface CallViewShape {
       return new Items(
           new Choice(
               field,
-              List.of("force-push", "publish", "read-credentials", "download", "run-download")));
+              List.of(
+                  "force-push",
+                  "delete-repository",
+                  "publish",
+                  "read-credentials",
+                  "download",
+                  "run-download")));
     }
     if (field.equals("operation")) {
       return new Choice(field, List.of("read", "write", "delete", "use"));
