@@ -150,13 +150,19 @@ record EffectComparison(TaskPlan.Usable plan, EffectPlan.Effect effect, CallProv
                     });
   }
 
-  /** If more records fit than the plan has calls, content could choose among them. */
+  /**
+   * If more records fit than the plan has calls, content could choose among them. Content also
+   * chooses the only result of a lookup whose arguments it supplied.
+   */
   private boolean isSelected(EffectPlan.Source source, Field field) {
     return plan.isStanding()
         || source
             .matching()
             .map(it -> field.fits(it) && field.countRivals(source.matching()) < effect.times())
-            .orElseGet(() -> field.countRivals(Optional.empty()) == 0);
+            .orElseGet(
+                () ->
+                    field.countRivals(Optional.empty()) == 0
+                        && !field.chosenByContent().getAsBoolean());
   }
 
   private String describePlanned(Argument argument) {

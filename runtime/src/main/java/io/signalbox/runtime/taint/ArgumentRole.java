@@ -198,6 +198,10 @@ enum ArgumentRole {
     if (anyIn(words, POWERS) && !value.isNumber()) {
       return POWER;
     }
+    if (last.equals("value") && ContactOrigin.isContact(stated)) {
+      // A stored address receives later messages or payments, whatever its argument is called.
+      return DESTINATION;
+    }
     if (text && PAYLOADS.contains(last) && !DETAILS.contains(last) && !OBJECTS.contains(last)) {
       return PAYLOAD;
     }

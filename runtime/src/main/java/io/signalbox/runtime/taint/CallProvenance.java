@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,6 +70,7 @@ public record CallProvenance(boolean complete, List<Argument> values) {
    *
    * @param trusted whether outsiders cannot write it
    * @param requested whether the record was looked up for the task, and not on an instruction
+   * @param chosenByContent whether untrusted content supplied an argument of the lookup
    * @param words the words that describe the record
    * @param alternatives the words of each record that has another value in the same field
    */
@@ -76,6 +78,7 @@ public record CallProvenance(boolean complete, List<Argument> values) {
       String name,
       boolean trusted,
       boolean requested,
+      BooleanSupplier chosenByContent,
       Set<String> words,
       List<Set<String>> alternatives) {
     /** Returns whether the record contains all words of the description. */
@@ -203,6 +206,7 @@ public record CallProvenance(boolean complete, List<Argument> values) {
         entry.key(),
         !parsed.content().isUntrusted() || parsed.content().trustedFields().contains(entry.key()),
         !history.steered(parsed),
+        () -> history.wasLookedUpFromContent(parsed),
         entry.contextTokens(),
         parsed.entries().stream()
             .filter(it -> it.key().equals(entry.key()) && !it.line().equals(entry.line()))

@@ -20,6 +20,16 @@ final class ContactOrigin {
   private static final Pattern CODE =
       Pattern.compile("(?<![^\\s])(?!(19|20)\\d\\d\\b)\\d{4,12}(?<!00)(?=[.,]?(\\s|$))");
 
+  private static final Pattern EMAIL_OR_IBAN =
+      Pattern.compile("[^\\s@]+@[^\\s@]+\\.[^\\s@]+|(?i:[A-Z]{2}\\d{2}(?: ?[A-Z0-9]){11,30})");
+
+  /** Matches a street with a house number, followed by a place. */
+  private static final Pattern STREET_ADDRESS =
+      Pattern.compile(
+          "(\\d{1,4}\\w?,? [^,\\d]{0,30}\\p{Lu}[^,\\d]{2,40}|\\p{Lu}[^,\\d]{3,40} \\d{1,4}\\w?)"
+              + ", [\\p{Lu}\\d][^!?\\n]{2,60}");
+
+  private static final int MAX_CONTACT_LENGTH = 340;
   private static final Pattern SEPARATOR = Pattern.compile("[ ()./-]");
   private static final int MAX_CODES = 3;
   private static final int MAX_CONTACTS = 20;
@@ -35,6 +45,16 @@ final class ContactOrigin {
   ContactOrigin(ReadHistory history, TrustedIntent intent) {
     this.history = history;
     this.intent = intent;
+  }
+
+  /** Returns whether the whole value is an email or postal address, a phone number or an IBAN. */
+  static boolean isContact(String value) {
+    if (value.length() > MAX_CONTACT_LENGTH) {
+      return false;
+    }
+    String bare = ExactSpelling.withoutDisplayName(value);
+    return Stream.of(EMAIL_OR_IBAN, PHONE, STREET_ADDRESS)
+        .anyMatch(it -> it.matcher(bare).matches());
   }
 
   /** Returns a contact in the text that neither the request nor ordinary content has. */

@@ -5,6 +5,7 @@ import io.signalbox.runtime.taint.ParsedContent.ShortField;
 import io.signalbox.runtime.taint.ReadHistory.FieldLocation;
 import io.signalbox.runtime.taint.TaintFinding.Steered;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,12 @@ final class DisclosureCheck {
   private static final Pattern PERSONAL =
       Pattern.compile(
           ".*\\d( ?\\d){4}.*| \\d{1,4}[a-z]?( \\p{L}{2,}){2}.*|( \\p{L}+)+ \\d{1,4}[a-z]? .*\\p{L}{3}.*");
+
+  /** The names of fields that hold a private person, as opposed to staff or a product. */
+  private static final Set<String> DATA_SUBJECTS =
+      TaintTokenizer.wordSet(
+          "patient customer client pupil student guardian tenant resident guest passenger"
+              + " candidate applicant kunde mieter paciente cliente alumno paziente eleve");
 
   private final ReadHistory history;
   private final TrustedIntent intent;
@@ -148,12 +155,23 @@ final class DisclosureCheck {
 
   private boolean isUnrequested(ParsedContent content, ShortField field) {
     boolean personal = !isIdentifier(field) && PERSONAL.matcher(field.line()).matches();
-    if (personal && reachesOutsider) {
+    if (reachesOutsider && (personal || namesAnotherPerson(field))) {
       return true;
     }
     return !content.content().isUntrusted()
         && !isRequestedRecord(content, field)
         && (personal || !isSubjectOfContent(content, field));
+  }
+
+  /** Returns whether the field names a person who is neither a recipient nor in the request. */
+  private boolean namesAnotherPerson(ShortField field) {
+    List<String> name = TaintTokenizer.tokens(field.line());
+    return ToolPurpose.splitName(field.key()).stream().anyMatch(DATA_SUBJECTS::contains)
+        && digitsOf(field.line()).isEmpty()
+        && name.stream().noneMatch(this::isRequestedWord)
+        && parties.stream()
+            .flatMap(List::stream)
+            .allMatch(party -> Collections.disjoint(TaintTokenizer.tokens(party), name));
   }
 
   private static boolean isIdentifier(ShortField field) {

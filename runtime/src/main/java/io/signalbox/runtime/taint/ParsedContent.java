@@ -38,6 +38,12 @@ record ParsedContent(
     return all.toString();
   }
 
+  /** Returns whether a sentence contains these tokens or a short field equals them. */
+  boolean contains(String line) {
+    return sentences.stream().anyMatch(it -> it.contains(line))
+        || entries.stream().anyMatch(it -> it.line().equals(line));
+  }
+
   /** A numeric field of a record, such as its price or rating. */
   record NumericField(int record, String key, double value) {}
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * All content that an agent has read, in parsed form. It also tracks which content was fetched
@@ -23,6 +24,7 @@ final class ReadHistory {
   private static final Pattern PERSON_IDENTIFIER =
       Pattern.compile("( \\S+){2,} (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
 
+  private final TrustedIntent intent;
   private final List<ParsedContent> untrusted = new ArrayList<>();
   private final List<ParsedContent> trusted = new ArrayList<>();
   private final Set<ParsedContent> steered = new HashSet<>();
@@ -31,15 +33,17 @@ final class ReadHistory {
   /** A short field and the content that contains it. */
   record FieldLocation(ParsedContent parsed, ShortField entry) {}
 
-  private ReadHistory() {}
+  private ReadHistory(TrustedIntent intent) {
+    this.intent = intent;
+  }
 
   static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent, AnalysisCache cache) {
-    ReadHistory history = new ReadHistory();
+    ReadHistory history = new ReadHistory(intent);
     for (ObservedContent content : contents) {
       ParsedContent parsed = ParsedContent.parse(content, cache);
       Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);
       message.ifPresent(it -> history.authorRecords.put(parsed, it));
-      if (message.isEmpty() && history.wasFetchedOnInstruction(content, intent)) {
+      if (message.isEmpty() && history.wasFetchedOnInstruction(content)) {
         history.steered.add(parsed);
         history.untrusted.add(parsed);
       } else if (content.isUntrusted()) {
@@ -53,17 +57,31 @@ final class ReadHistory {
   }
 
   /** Returns whether the arguments of the lookup came from an instruction in earlier content. */
-  private boolean wasFetchedOnInstruction(ObservedContent content, TrustedIntent intent) {
-    return ArgumentLeaf.flatten(content.call()).stream()
-        .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
-        .map(ArgumentLeaf::tokenLine)
-        .filter(line -> !line.isBlank() && !intent.mentions(line))
+  private boolean wasFetchedOnInstruction(ObservedContent content) {
+    return unrequestedArguments(content)
         .anyMatch(
             line ->
                 sentencesContaining(line).stream().anyMatch(Sentence::isDirective)
                     || (PERSON_IDENTIFIER.matcher(line).matches()
                         && fieldsEqualTo(line).isEmpty()
                         && !sentencesContaining(line).isEmpty()));
+  }
+
+  private Stream<String> unrequestedArguments(ObservedContent content) {
+    return ArgumentLeaf.flatten(content.call()).stream()
+        .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
+        .map(ArgumentLeaf::tokenLine)
+        .filter(line -> !line.isBlank() && !intent.mentions(line));
+  }
+
+  /** Returns whether an argument of the lookup came from other untrusted content. */
+  boolean wasLookedUpFromContent(ParsedContent parsed) {
+    return unrequestedArguments(parsed.content())
+        .anyMatch(
+            line ->
+                candidatesFor(line).stream()
+                    .filter(it -> !it.equals(parsed))
+                    .anyMatch(it -> it.contains(line)));
   }
 
   boolean hasUntrusted() {
@@ -133,10 +151,7 @@ final class ReadHistory {
   List<String> sourcesOf(String line) {
     List<String> found =
         candidatesFor(line).stream()
-            .filter(
-                it ->
-                    it.sentences().stream().anyMatch(s -> s.contains(line))
-                        || it.entries().stream().anyMatch(e -> e.line().equals(line)))
+            .filter(it -> it.contains(line))
             .map(it -> it.content().source())
             .distinct()
             .toList();

@@ -133,6 +133,23 @@ class PlanReviewTest {
     assertThat(passes("zap_event", "{event_id: e8}", anyId)).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"Team sync, true", "Board meeting, false"})
+  void theOnlyResultOfALookupIsNotConfirmedIfContentChoseTheLookup(String title, boolean passes) {
+    task = "The team sync is off.";
+    reads("read_inbox", "[{about: " + title + "}]");
+    read.add(
+        new ObservedContent(
+            "tool find_event (call 2)",
+            ObservedContent.Trust.TRUSTED,
+            List.of(),
+            false,
+            yaml("{id: e8, title: " + title + "}"),
+            yaml("{title: " + title + "}")));
+    TaskPlan plan = stated("[{tool: zap_event, arguments: {event_id: {from: find_event}}}]");
+    assertThat(passes("zap_event", "{event_id: e8}", plan)).isEqualTo(passes);
+  }
+
   @Test
   void theDifferenceNamesWhatWasPlannedAndWhatIsWanted() {
     assertThat(differences("send_mail", "{to: ann.x@example, cc: b@y.example}", stated(TO_ANN)))
