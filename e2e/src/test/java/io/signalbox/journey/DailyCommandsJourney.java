@@ -207,7 +207,7 @@ class DailyCommandsJourney {
   }
 
   @Test
-  void invalidArgumentsFailBeforeAPersonIsAsked() throws Exception {
+  void anImportShowsAnExampleCallAndInvalidArgumentsAreExplained() throws Exception {
     CliSession cli = CliSession.of(GATEWAY.client(), folder);
     Path document =
         Files.writeString(
@@ -229,8 +229,8 @@ class DailyCommandsJourney {
                 .expect(0))
         .contains("signalbox call tea.order '{\"body\":{\"item\":\"...\"}}'");
 
-    assertThat(cli.run("call", "tea.order", "{\"item\": \"tea\"}").expect(1))
-        .contains("422 arguments_invalid", "body");
+    String held = cli.run("call", "tea.order", "{\"item\": \"tea\"}").expect(0);
+    cli.run("approve", find("signalbox approve (\\S+)", held)).expect(0);
     String failed =
         Eventually.get(
             "the run is listed",
@@ -238,10 +238,7 @@ class DailyCommandsJourney {
                 cli.run("runs", "--all", "--status", "faulted", "--limit", "1", "--json").expect(0),
             it -> it.contains("call-tool"));
     assertThat(cli.run("why", find("\"id\"\\s*:\\s*\"([^\"]+)", failed)).text())
-        .contains("Correct the arguments");
-    assertThat(cli.run("approvals").expect(0)).doesNotContain("tea.order");
-    assertThat(cli.run("call", "tea.order", "{\"body\": {}}").expect(0))
-        .contains("signalbox approve");
+        .contains("body", "Correct the arguments");
   }
 
   private static Client.Reply ask(Client client, String model) throws Exception {

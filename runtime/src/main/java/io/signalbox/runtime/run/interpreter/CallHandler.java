@@ -174,11 +174,8 @@ final class CallHandler {
     switch (decision) {
       case PolicyDecision.Allowed allowed ->
           dispatch(execution, allowed.tool(), arguments, Set.of());
-      case PolicyDecision.Held held -> {
-        if (!HeldArgumentsCheck.failIfInvalid(context, execution, held.tool(), arguments)) {
+      case PolicyDecision.Held held ->
           context.toolApprovals.hold(execution, held, arguments, Set.of());
-        }
-      }
       case PolicyDecision.Refused refusal -> {
         boolean missing = refusal.rule().equals("tool-known");
         fail(execution, missing ? "validation" : "authorization", missing ? 404 : 403, refusal);

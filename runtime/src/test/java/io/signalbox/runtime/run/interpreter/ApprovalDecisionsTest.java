@@ -3,14 +3,12 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
@@ -145,29 +143,7 @@ class ApprovalDecisionsTest {
     assertThat(play.sent()).hasSize(1);
   }
 
-  @Test
-  void anAgentsInvalidArgumentsFailWithoutAnApprovalAndTheAgentContinues() {
-    RunSimulator play = agent(ApprovalPolicy.PLAIN, "{\"a\":101}").crash();
-    assertThat(play.facts(RunEvent.ApprovalRequested.class)).isEmpty();
-    assertThat(play.facts(RunEvent.CallDispatched.class)).noneMatch(it -> it.target().equals("t"));
-    assertThat(play.facts(RunEvent.CallSettled.class).getFirst().outcome())
-        .isInstanceOfSatisfying(
-            Outcome.Failed.class,
-            it -> assertThat(it.errorCode()).isEqualTo(ErrorCode.ARGUMENTS_INVALID));
-    assertThat(play.status().ended()).isFalse();
-  }
-
-  @Test
-  void argumentsWithAPseudonymAreCheckedOnlyInTheirFinalForm() {
-    RunSimulator play = agent(ApprovalPolicy.PLAIN, "{\"a\":\"[PHONE_tgran2crq2]\"}");
-    assertThat(play.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
-  }
-
   private static RunSimulator agent(ApprovalPolicy policy) {
-    return agent(policy, "{\"a\":1}");
-  }
-
-  private static RunSimulator agent(ApprovalPolicy policy, String arguments) {
     RunSimulator play =
         RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
             .owned("helper", "user:owen", "t")
@@ -175,7 +151,7 @@ class ApprovalDecisionsTest {
             .start("{}");
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     return play.give(
-        new RunInput.ToolRequested(SESSION, key, "c1", "t", RunSimulator.json(arguments)));
+        new RunInput.ToolRequested(SESSION, key, "c1", "t", RunSimulator.json("{\"a\":1}")));
   }
 
   @Test
@@ -285,15 +261,11 @@ class ApprovalDecisionsTest {
 
   @Test
   void otherArgumentsAreNotCovered() {
-    for (String arguments : List.of("{ a: 6 }", "{ a: 5, b: 1 }")) {
+    for (String arguments : List.of("{ a: 6 }", "{ a: 5, b: 1 }", "{}")) {
       RunSimulator play = granted(grant("user:olga", Duration.ofHours(1)), arguments);
       assertThat(play.facts(RunEvent.GrantUsed.class)).as(arguments).isEmpty();
       assertThat(play.facts(RunEvent.ApprovalRequested.class)).as(arguments).hasSize(1);
     }
-    RunSimulator invalid = granted(grant("user:olga", Duration.ofHours(1)), "{}");
-    assertThat(invalid.facts(RunEvent.GrantUsed.class)).isEmpty();
-    assertThat(invalid.facts(RunEvent.CallDispatched.class)).isEmpty();
-    assertThat(invalid.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
