@@ -67,6 +67,7 @@ function Simulate() {
       {said && <div role="status">
         <p><StatusBadge {...EFFECTS[said.decision]} /></p>
         <p>{said.reason} Decided by <b>{said.rule}</b>{said.approvers?.length ? <>; approval is required from {formatApprovers(said.approvers)}</> : ''}.</p>
+        {said.grant && <p>The standing grant <b>{said.grant}</b> stands in for the approval.</p>}
         {said.shadow?.length ? <p className="quiet">Decisions in shadow mode: {said.shadow.join(', ')}</p> : null}
         <details><summary>Matching rules</summary><Value value={said.rules} /></details>
       </div>}

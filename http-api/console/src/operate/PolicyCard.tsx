@@ -29,7 +29,7 @@ export function PolicyCard({ policy }: { policy: Policy }) {
       <SaveWarnings saved={saved} />
       <Table label={`Rules of ${name}`} rows={rules} of={(rule) => rule.id ?? rules.indexOf(rule)} empty="This policy has no rules." columns={[
         { name: 'Rule', show: ({ id }) => id },
-        { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{tools.length > 0 && joinWords(tools)}{localTools.length > 0 && <p>Local: {joinWords(localTools)}</p>}</div> },
+        { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{tools.length > 0 && joinWords(tools)}{localTools.length > 0 && <p>Local:&nbsp;{joinWords(localTools)}</p>}</div> },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },

@@ -31,11 +31,13 @@ export function Delegate({ approval }: { approval: Approval }) {
 export function StandingGrant({ approval }: { approval: Approval }) {
   const given = (approval.arguments ?? {}) as Arguments
   const [free, setFree] = useState<string[]>([])
+  const [onlyRequester, setOnlyRequester] = useState(true)
+  const principal = approval.local && onlyRequester ? approval.requestedBy : undefined
   const [days, setDays] = useState('7')
   const [reason, setReason] = useState('')
   const grant = useMutation({
     mutationFn: () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
-      ...(approval.local ? { localTool: approval.tool! } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
+      ...(approval.local ? { localTool: approval.tool!, principal } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
       agent: agentOf(approval),
       arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
     } })),
@@ -43,9 +45,15 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   return (
     <ActionDialog button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
       <p className="quiet">
-        Matching calls by {agentOf(approval) ?? 'any caller'}{approval.local && ', in any folder,'} will not require approval until the grant expires. This request stays open.
+        Matching calls by {principal ?? agentOf(approval) ?? 'any caller'}{approval.local && ', in any folder,'} will not require approval until the grant expires. This request stays open.
       </p>
       <InvisibleCharacterWarning value={given} />
+      {approval.local && (
+        <label className={dialog.check}>
+          <input type="checkbox" checked={onlyRequester} onChange={() => setOnlyRequester(!onlyRequester)} />
+          <span>Only for {approval.requestedBy}</span>
+        </label>
+      )}
       <fieldset>
         <legend>Only with these arguments</legend>
         {Object.entries(given).map(([key, value]) => (

@@ -28,11 +28,12 @@ const LIST_REFRESH_DELAY_MS = 1_500
 
 export default function ApprovalsPage() {
   const questions = useSuspenseQuery({ ...myApprovals, refetchInterval: 10_000 }).data.items
-  const { id = questions[0]?.id } = useParams({ strict: false }) as { id?: string }
+  const chosen = (useParams({ strict: false }) as { id?: string }).id
+  const id = chosen ?? questions[0]?.id
   const now = useNow()
   return (
     <Page>
-      <div className={css.pair}>
+      <div className={css.pair} data-chosen={chosen ? true : undefined}>
         <nav aria-label="Pending approvals">
           <h1>Approvals</h1>
           {questions.length === 0 && <p className={css.none}>No pending approvals.</p>}

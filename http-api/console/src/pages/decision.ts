@@ -61,7 +61,7 @@ const sentence = (text: string): string => (/[.!?…]$/.test(text.trimEnd()) ? t
 export function summarizeArguments({ arguments: given, local }: Approval): string {
   const entries = Object.entries(given ?? {})
   const command = local ? entries.find(([key]) => COMMAND_ARGUMENTS.includes(key)) : undefined
-  if (command) return withVisibleCodes(brief(command[1], 120))
+  if (command) return withVisibleCodes(brief(command[1], 120)).replaceAll('\n', ' ↵ ')
   const scalars = entries.filter(([, value]) => typeof value !== 'object').slice(0, 3)
   return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(brief(value))}`).join(' '))
 }
