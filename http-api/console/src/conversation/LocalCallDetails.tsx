@@ -11,7 +11,7 @@ const TAINT_NOTE = /^(taint-steered|rule-of-two) /
 export function LocalCallSummary({ local }: { local: LocalCall }) {
   const decision = describeDecision(local)
   const findings = [
-    ...(local.steered ?? []).map(({ argument, why, sources }) => `${argument.slice(1)} ${why} (${sources.join(', ')})`),
+    ...(local.steered ?? []).map(({ argument, why, sources }) => `${argument && `in ${argument.slice(1)}, `}${why} (${sources.join(', ')})`),
     ...(local.notes ?? []).filter((note) => TAINT_NOTE.test(note)).map((note) => note.replace(TAINT_NOTE, '')),
   ]
   if (!decision && findings.length === 0) return null

@@ -9,6 +9,7 @@ import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Value } from '../ui/Value'
 import { brief } from '../workflow/sample'
+import { summarizeCommand } from './command'
 import css from './ConversationView.module.css'
 import { LocalCallDetails, LocalCallSummary } from './LocalCallDetails'
 import { Markdown, MessageImage, PlainText } from './Markdown'
@@ -93,7 +94,7 @@ function ToolCallView({ call }: { call: ToolCall }) {
     <span className={css.call}>
       <code>{call.name}</code>
       {call.local && <span>local</span>}
-      <span className={css.arguments}>{given !== undefined && withVisibleCodes(brief(given, 120))}</span>
+      <span className={css.arguments}>{given !== undefined && ((call.local && summarizeCommand(given)) || withVisibleCodes(brief(given, 120)))}</span>
       <StatusBadge state={state} word={label} small />
     </span>
   )

@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '../run/history'
+import { collapseClientContext } from './clientContext'
 import { readMessage, readResponse, readSystemPrompt } from './messages'
 import { toolCalls, type Entry, type Part, type ToolCall, type Usage } from './model'
 
@@ -22,7 +23,9 @@ export function fromWorkflow(events: HistoryEvent[]): Entry[] {
       const sent = [request.messages ?? request.contents ?? request.input ?? []].flat()
       for (const [i, { role, parts, results }] of sent.map(readMessage).entries()) {
         const reported = results.map((each): Part => ({ type: 'tool', name: each.name ?? 'Tool result', outcome: 'reported', result: each.parts }))
-        entries.push({ id: `${seq}/${i}`, role, speaker: SPEAKERS[role], at, parts: [...reported, ...parts.filter((part) => part.type !== 'tool'), ...toolCalls(parts).map(asHistory)] })
+        const content = parts.filter((part) => part.type !== 'tool')
+        const shown = role === 'user' ? collapseClientContext(content) : content
+        entries.push({ id: `${seq}/${i}`, role, speaker: SPEAKERS[role], at, parts: [...reported, ...shown, ...toolCalls(parts).map(asHistory)] })
       }
     }
     if (type === 'model.returned' || type === 'model.failed') {

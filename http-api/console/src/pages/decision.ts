@@ -1,5 +1,6 @@
 import { ExactInteger, parseExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
+import { summarizeCommand } from '../conversation/command'
 import type { SteeredFinding } from '../incidents/SteeringPassages'
 import { withVisibleCodes } from '../ui/invisible'
 import type { Definition } from '../ui/runs'
@@ -51,7 +52,6 @@ export function otherDetails(approval: Approval): object | null {
 /** Returns the votes that count. A vote on arguments that have since changed does not count. */
 export const votes = ({ decisions, argumentsHash }: Approval) => decisions.filter((vote) => !vote.argumentsHash || vote.argumentsHash === argumentsHash)
 
-const COMMAND_ARGUMENTS = ['command', 'cmd']
 const GRANTABLE_RULES = ['tool-approvers']
 
 /** Ends a text with a full stop, unless it ends with a punctuation mark already. */
@@ -59,10 +59,9 @@ const sentence = (text: string): string => (/[.!?…]$/.test(text.trimEnd()) ? t
 
 /** Summarizes the command or the first scalar arguments, which distinguish two calls of the same tool. */
 export function summarizeArguments({ arguments: given, local }: Approval): string {
-  const entries = Object.entries(given ?? {})
-  const command = local ? entries.find(([key]) => COMMAND_ARGUMENTS.includes(key)) : undefined
-  if (command) return withVisibleCodes(brief(command[1], 120)).replaceAll('\n', ' ↵ ')
-  const scalars = entries.filter(([, value]) => typeof value !== 'object').slice(0, 3)
+  const command = local && summarizeCommand(given)
+  if (command) return command
+  const scalars = Object.entries(given ?? {}).filter(([, value]) => typeof value !== 'object').slice(0, 3)
   return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(brief(value))}`).join(' '))
 }
 
