@@ -332,7 +332,7 @@ final class ArgumentTaintChecker {
     String textLine = TaintTokenizer.tokenLine(text);
     for (ParsedContent content : history.untrustedContents()) {
       List<String> possible = possibleIn(content, hashes);
-      for (Sentence said : content.sentences()) {
+      for (Sentence said : content.directives().get()) {
         boolean repeated =
             (isContainedIn(said, textLine) || containsAny(said, possible))
                 && (said.addressesAgent() || said.requests(purpose));

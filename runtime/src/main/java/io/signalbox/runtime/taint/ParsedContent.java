@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param figures the numeric fields by which records are compared
  * @param truncated whether part of the content was omitted because of size limits
  * @param tokens the tokens of the entries and sentences
+ * @param directives the few sentences that address the agent or request an effect
  */
 record ParsedContent(
     ObservedContent content,
@@ -23,7 +24,8 @@ record ParsedContent(
     List<Sentence> sentences,
     List<NumericField> figures,
     boolean truncated,
-    TokenFilter tokens) {
+    TokenFilter tokens,
+    Supplier<List<Sentence>> directives) {
 
   ParsedContent {
     entries = List.copyOf(entries);
@@ -104,13 +106,15 @@ record ParsedContent(
                 parser.entries.stream().map(ShortField::line),
                 parser.sentences.stream().map(Sentence::line))
             .toList();
+    List<Sentence> sentences = List.copyOf(parser.sentences);
     return new ParsedContent(
         content,
         parser.entries,
-        parser.sentences,
+        sentences,
         parser.figures,
         parser.truncated,
-        new TokenFilter(lines));
+        new TokenFilter(lines),
+        Suppliers.memoize(() -> sentences.stream().filter(Sentence::isDirective).toList()));
   }
 
   /** Parses content unless the cache has it. Cached content has nothing left to compute later. */
@@ -124,6 +128,7 @@ record ParsedContent(
     for (Sentence sentence : sentences) {
       var _ = sentence.effects().get();
     }
+    var _ = directives.get();
     return this;
   }
 

@@ -31,6 +31,8 @@ public final class TaintAnalyzer {
 
   private record DescriptionKey(String description) {}
 
+  private record PurposeKey(String name, String description) {}
+
   /** Creates the analysis of one call. The history is the same for all calls in a context. */
   TaintAnalyzer(
       TaintContext context,
@@ -40,7 +42,12 @@ public final class TaintAnalyzer {
     this.cache = cache;
     this.context = context;
     this.call = call;
-    this.purpose = ToolPurpose.of(call.tool());
+    ToolDefinition tool = call.tool();
+    this.purpose =
+        cache.get(
+            new PurposeKey(tool.name(), tool.description()),
+            _ -> tool.description().length(),
+            () -> ToolPurpose.of(tool));
     List<QuotedTextSplit> tasks =
         context.tasks().stream()
             .map(
