@@ -1,6 +1,7 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.runtime.expression.Expressions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
  * rewritten to a single expression that builds the string, so the interpreter sees only whole
  * expressions.
  */
-final class StringInterpolation {
+public final class StringInterpolation {
   /**
    * The characters that can start an expression. {@code ${NAME}} and <code>${{</code> belong to
    * other languages.
@@ -46,6 +47,13 @@ final class StringInterpolation {
       segments.add(new Segment(text.substring(from), false));
     }
     return segments;
+  }
+
+  /** Returns the expressions in a string, without their delimiters and the text around them. */
+  public static List<String> expressionsIn(String text) {
+    return Expressions.isExpression(text) && !isInterpolated(text)
+        ? List.of(Expressions.unwrap(text))
+        : split(text).stream().filter(Segment::isExpression).map(Segment::text).toList();
   }
 
   /** Returns whether the text contains an expression next to other content. */

@@ -57,7 +57,7 @@ final class RootCauseAnalyzer {
     } else if (dependsOnValues(kind, reason)) {
       String expressionDetail =
           reason.errorCode() == ErrorCode.EXPRESSION_FAILED ? reason.detail().orElse("") : "";
-      for (Path path : UsedPaths.find(definition.at(execution.task), expressionDetail)) {
+      for (Path path : UsedPaths.find(definition.at(execution.task), expressionDetail, isLoose())) {
         if (isValueMissing(execution, path)) {
           traceSource(ValueOrigin.trace(history, execution, path), execution, depth);
         }
@@ -109,6 +109,10 @@ final class RootCauseAnalyzer {
       }
     }
     return Optional.empty();
+  }
+
+  private boolean isLoose() {
+    return definition.at("/evaluate/mode").asText().equals("loose");
   }
 
   private static boolean dependsOnValues(Kind kind, WorkflowError reason) {
@@ -199,7 +203,8 @@ final class RootCauseAnalyzer {
     if (depth < MAX_DEPTH) {
       JsonNode step = definition.at(from.task);
       JsonNode expression = step.path("set").path(path.names().getFirst());
-      for (Path used : UsedPaths.find(expression.isMissingNode() ? step : expression, "")) {
+      for (Path used :
+          UsedPaths.find(expression.isMissingNode() ? step : expression, "", isLoose())) {
         if (isValueMissing(from, used)) {
           traceSource(ValueOrigin.trace(history, from, used), from, depth + 1);
         }

@@ -26,6 +26,6 @@ class QuotedExpressionTest {
   }
 
   private static List<String> paths(String detail) {
-    return UsedPaths.find(STEP, detail).stream().map(UsedPaths.Path::text).toList();
+    return UsedPaths.find(STEP, detail, false).stream().map(UsedPaths.Path::text).toList();
   }
 }
