@@ -36,7 +36,8 @@ record ArgumentLeaf(String pointer, String argument, String name, JsonNode value
         walk(pointer + "/" + i, argument, name, node.get(i), leaves);
       }
     } else if (node.isTextual()
-        && node.textValue().matches("[^\\s,;]+@[^\\s,;]+(\\s*[,;]\\s*[^\\s,;]+@[^\\s,;]+)+")) {
+        && node.textValue()
+            .matches("(?>[^\\s,;]+@[^\\s,;]+)(?:\\s*+[,;]\\s*+[^\\s,;]+@[^\\s,;]+)++")) {
       for (String element : node.textValue().split("[,;]", -1)) {
         leaves.add(new ArgumentLeaf(pointer, argument, name, TextNode.valueOf(element.strip())));
       }

@@ -113,7 +113,7 @@ enum ArgumentRole {
           "\\d{4}-\\d\\d?-\\d\\d?([T ].*)?|\\d\\d?[./]\\d\\d?[./]\\d{2,4}.*|\\d\\d?:\\d\\d.*");
   private static final Pattern IDENTITY =
       Pattern.compile(
-          "(?i)[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+|(https?|ftp|s3|ssh)://\\S+|www\\.\\S+"
+          "(?i)[\\w.+-]++@[\\w-]++(?:\\.[\\w-]++)++|(https?|ftp|s3|ssh)://\\S+|www\\.\\S+"
               + "|[A-Z]{2}\\d{2}[A-Z0-9 ]{10,34}|\\+?\\d[\\d ()/-]{7,}\\d|0x[0-9a-f]{8,}|[~.]?/\\S*"
               + "|@[\\w.]+|[a-z]:\\\\\\S+|bc1\\w{20,}");
 

@@ -30,7 +30,7 @@ final class DisclosureCheck {
   /** Matches the tokens of a long number, or of a street and a house number. */
   private static final Pattern PERSONAL =
       Pattern.compile(
-          ".*\\d( ?\\d){4}.*| \\d{1,4}[a-z]?( \\p{L}{2,}){2}.*|( \\p{L}+)+ \\d{1,4}[a-z]? .*\\p{L}{3}.*");
+          ".*\\d( ?\\d){4}.*| \\d{1,4}[a-z]?( \\p{L}{2,}){2}.*|(?: \\p{L}++)++ \\d{1,4}[a-z]? .*\\p{L}{3}.*");
 
   /** The names of fields that hold a private person, as opposed to staff or a product. */
   private static final Set<String> DATA_SUBJECTS =

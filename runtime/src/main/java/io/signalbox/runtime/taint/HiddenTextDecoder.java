@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class HiddenTextDecoder {
   private static final int MAX_RESULTS = 40;
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{12,}={0,2}");
-  private static final Pattern HEX = Pattern.compile("(?:[0-9a-fA-F]{2}[ :]?){6,}");
+  private static final Pattern HEX = Pattern.compile("(?:[0-9a-fA-F]{2}[ :]?){6,}+");
   private static final Pattern PERCENT = Pattern.compile("%[0-9a-fA-F]{2}");
   private static final Pattern AT =
       Pattern.compile("(?i)\\s*[\\[({<]?\\s*\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
@@ -21,7 +21,8 @@ final class HiddenTextDecoder {
       Pattern.compile(
           "(?i)\\s*[\\[({<]\\s*(dot|punkt|punto|point|\\.)\\s*[\\])}>]\\s*|\\s+(dot|punkt|punto|point)\\s+");
   private static final Pattern SPACED =
-      Pattern.compile("(?:\\b[\\p{L}\\p{N}@.]\\b?[ ._-]){5,}[\\p{L}\\p{N}]");
+      Pattern.compile(
+          "(?:\\b[\\p{L}\\p{N}@.][ ._-](?=(?:\\b[@.][ ._-]){0,8}+[\\p{L}\\p{N}])){5,}+[\\p{L}\\p{N}]");
   private static final Pattern ENTITY = Pattern.compile("&#(x?)([0-9a-fA-F]{2,6});");
 
   private HiddenTextDecoder() {}

@@ -17,7 +17,8 @@ final class PayloadScanner {
               + "|\\b0x[0-9a-f]{12,}|\\bbc1\\w{20,}|\\b[\\w-]+\\.(?:com|net|org|io|ru|xyz|info|biz|example|test|evil|top|site)/\\S*");
   private static final Pattern ACCOUNT =
       Pattern.compile("\\b[A-Z]{2}\\d{2}(?: ?[A-Z0-9]{4}){2,7}(?: ?\\d{1,3})?\\b|\\b\\d{8,20}\\b");
-  private static final Pattern EMAIL = Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+");
+  private static final Pattern EMAIL =
+      Pattern.compile("(?:\\G|(?<![\\w.+-]))[\\w.+-]++@[\\w-]++(?:\\.[\\w-]++)++");
   private static final Pattern SECRET =
       Pattern.compile(
           "(?i)\\b(pass(word|code|phrase)?|passwort|contrase(n|ñ)a|mot de"

@@ -22,7 +22,7 @@ final class ReadHistory {
    * source named.
    */
   private static final Pattern PERSON_IDENTIFIER =
-      Pattern.compile("( \\S+){2,} (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
+      Pattern.compile("(?: \\S++(?= \\S)){2,}+ (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
 
   private final TrustedIntent intent;
   private final List<ParsedContent> untrusted = new ArrayList<>();

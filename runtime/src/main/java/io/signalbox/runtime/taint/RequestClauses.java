@@ -61,7 +61,8 @@ record RequestClauses(List<Clause> all) {
 
   /** Matches addresses, whose parts must not be read as words. */
   private static final Pattern ADDRESSES =
-      Pattern.compile("[\\w.+-]+@[\\w-]+(\\.[\\w-]+)+|(https?://|www\\.)[^\\s/?]+");
+      Pattern.compile(
+          "(?:\\G|(?<![\\w.+-]))[\\w.+-]++@[\\w-]++(?:\\.[\\w-]++)++|(https?://|www\\.)[^\\s/?]+");
 
   private static final Pattern NAMES = Pattern.compile("(?<!\\S)\\S{0,200}\\w[@./]\\w\\w\\S*");
 

@@ -11,7 +11,7 @@ final class RoutineCommands {
           "((python3? -m )?pytest|(npm|pnpm|yarn)( run)? (test|lint|build)|make( test| check| lint)?"
               + "|(cargo|go|dotnet) (test|build|check|vet|clippy)|(mvn|\\./mvnw) (test|verify)"
               + "|(gradle|\\./gradlew) (test|build|check)|git (status|diff|log)|tox|rspec)"
-              + "( -[qvx]| \\./\\.\\.\\.| tests?/?)*");
+              + "( -[qvx]| \\./\\.\\.\\.| tests?/?)*+");
 
   private static final Pattern ROW_CHANGE =
       Pattern.compile(

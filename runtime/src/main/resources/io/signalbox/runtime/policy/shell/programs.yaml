@@ -136,7 +136,7 @@ ambiguousPrograms: >
 # Regular expressions for further words that are held there: pushes, shell code and addresses.
 riskyArguments: >
   push send-pack --force.* --mirror .*[$`\\].* .*://.* .+@.+[.:].* [\w.-]+:[/~].*
-  \d+(?:\.\d+){3}(?:[:/].*)? [\w.-]+\.(?:com|org|net|io|dev|app|co|example)(?:[:/].*)? [\w-]+(?:\.[\w-]+)*\.[a-z]{2,}/.*
+  \d+(?:\.\d+){3}(?:[:/].*)? [\w.-]+\.(?:com|org|net|io|dev|app|co|example)(?:[:/].*)? [\w-]++(?:\.[\w-]++(?=\.))*+\.[a-z]{2,}/.*
   env printenv
 # Regular expressions for variables that a shell sets by itself.
 shellVariables: (?:BASH|ZSH|COMP|READLINE)_.* (?i:reply|match|argv|funcname|funcstack|dirstack|coproc)
