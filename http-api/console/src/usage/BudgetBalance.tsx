@@ -9,11 +9,13 @@ import css from './Usage.module.css'
 
 const FIRST_ROWS = 5
 const NEARLY_USED = 0.8
+const REFRESH_MS = 15_000
 
 /** Shows what is left of a budget in its current period, for each value that it counts separately, or only for `counter`. */
 export function BudgetBalance({ name, counter }: { name: string; counter?: string }) {
   const [all, showAll] = useState(false)
-  const { data, error, dataUpdatedAt } = useQuery(read('/v1/budgets/{name}', { path: { name } }))
+  // Every call changes the balance, so the value that another page has loaded is never fresh.
+  const { data, error, dataUpdatedAt } = useQuery({ ...read('/v1/budgets/{name}', { path: { name } }), staleTime: 0, refetchInterval: REFRESH_MS })
   if (!data) return <span className="quiet">{error?.message ?? 'Loading …'}</span>
   const { limits, unpricedModels = [] } = data
   if (!limits) return <span className="quiet">No total is limited.</span>
