@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Searches from a position on until its time or its room is used up. It blocks. */
+/** Searches from a position until the time limit is reached or the page is full. It blocks. */
 final class IncidentPage {
   private static final Duration MAX_TIME = Duration.ofSeconds(2);
   private static final int MAX_ITEMS = 50;
