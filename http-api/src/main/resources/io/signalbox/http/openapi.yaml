@@ -1569,7 +1569,7 @@ paths:
               type: object
               additionalProperties: false
               required: [content]
-              properties: {content: {type: string, minLength: 1}, data: {}}
+              properties: {content: {type: string, minLength: 1}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}}
       responses:
         "200":
           description: The agent's reply.
@@ -1582,7 +1582,7 @@ paths:
                   reply:
                     type: object
                     description: The reply's `message`, its `data` if the agent has an output schema, and `metadata` with the provider and model.
-                    properties: {message: {type: string}, data: {}, metadata: {type: object}, toolCalls: {type: integer}}
+                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}}
                   session: {type: string}
                   run: {type: string}
         "202": {$ref: "#/components/responses/Pending"}
@@ -4166,6 +4166,19 @@ components:
         status: {$ref: "#/components/schemas/RunStatus"}
         approvalId: {type: string}
         waitingFor: {type: array, items: {$ref: "#/components/schemas/WaitingFor"}}
+    Attachments:
+      type: array
+      description: Images and files. Each has either `data` or `url`.
+      maxItems: 20
+      items:
+        type: object
+        additionalProperties: false
+        required: [mediaType]
+        properties:
+          name: {type: string}
+          mediaType: {type: string, examples: [image/png, application/pdf]}
+          data: {type: string, description: The bytes in standard Base64.}
+          url: {type: string, description: The address of the bytes. The gateway never downloads it.}
     AgentDefinition:
       type: object
       required: [model]

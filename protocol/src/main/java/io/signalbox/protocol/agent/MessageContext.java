@@ -1,6 +1,7 @@
 package io.signalbox.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param seed the message from which a session in a forked run continues
  * @param whenBusy overrides the agent's own setting
  * @param earlierCalls the agent's calls in earlier attempts of a task that is being retried
+ * @param attachments the message's images and files, as a JSON list of {@link Attachment}
  */
 public record MessageContext(
     @JsonProperty("floor") Optional<ConversationAccess> conversationAccess,
@@ -21,7 +23,8 @@ public record MessageContext(
     Optional<String> keepIn,
     Optional<MessageRef> seed,
     Optional<String> whenBusy,
-    Optional<List<EarlierCall>> earlierCalls) {
+    Optional<List<EarlierCall>> earlierCalls,
+    Optional<JsonNode> attachments) {
   public static final MessageContext NONE =
       new MessageContext(
           Optional.empty(),
@@ -29,7 +32,14 @@ public record MessageContext(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
+
+  /** Returns a copy with other attachments. */
+  public MessageContext withAttachments(JsonNode others) {
+    return new MessageContext(
+        conversationAccess, hop, keepIn, seed, whenBusy, earlierCalls, Optional.of(others));
+  }
 
   /**
    * The conversation that the agent reads and replies to.

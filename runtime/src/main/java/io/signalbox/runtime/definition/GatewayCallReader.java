@@ -37,6 +37,7 @@ final class GatewayCallReader {
             "message",
             "session",
             "data",
+            "attachments",
             "whenBusy",
             "reply",
             "finish",
@@ -52,7 +53,7 @@ final class GatewayCallReader {
           compilation.validator.optionalText(with.at("conversation"));
           Stream.of("reply", "finish")
               .forEach(it -> checkType(with.at(it), JsonNode::isObject, "a JSON Schema"));
-          Stream.of("handoffs", "members", "hears", "mentions")
+          Stream.of("handoffs", "members", "hears", "mentions", "attachments")
               .forEach(it -> checkType(with.at(it), JsonNode::isArray, "a list"));
           checkType(
               with.at("whenBusy"),

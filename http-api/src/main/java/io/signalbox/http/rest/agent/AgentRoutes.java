@@ -20,6 +20,7 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.agent.AgentModelOptions;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -263,10 +264,15 @@ public final class AgentRoutes {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String content = fields.requiredText("content");
     Optional<JsonNode> data = fields.any("data");
+    Optional<JsonNode> attachments = fields.any(Attachment.FIELD);
+    attachments
+        .flatMap(Attachment::findError)
+        .ifPresent(it -> fields.addError(Attachment.FIELD, it));
     fields.validate();
     ObjectNode input = Json.object().put("agent", agent).put("message", content);
     input.put("session", NamespaceScopeGuard.sessionName(call, agent, session));
     input.set("data", data.orElseGet(Json::object));
+    attachments.ifPresent(it -> input.set(Attachment.FIELD, it));
     return agents
         .find(call, agent)
         .thenCompose(

@@ -9,6 +9,7 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -91,6 +92,26 @@ public final class AgentMessageBuilder {
         run.tenant(), call.target(), text(call.arguments(), "session").orElse(run.id() + "-" + id));
   }
 
+  /**
+   * Returns the arguments with the attachments of the run's input, if the run is a crew or a direct
+   * message. Their definitions cannot name the attachments, because stored runs refer to these
+   * definitions by digest.
+   */
+  static JsonNode withInputAttachments(RunStartInfo startInfo, JsonNode with) {
+    String namespace = startInfo.workflow().namespace();
+    JsonNode attachments = startInfo.input().path(Attachment.FIELD);
+    boolean inherits =
+        namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
+            || (namespace.equals(InternalTools.CREWS)
+                && Attachment.findError(attachments).isEmpty());
+    return inherits
+            && !attachments.isEmpty()
+            && with instanceof ObjectNode given
+            && !given.has(Attachment.FIELD)
+        ? Json.object().<ObjectNode>setAll(given).set(Attachment.FIELD, attachments)
+        : with;
+  }
+
   /** Returns the arguments with the session name resolved for this run. */
   static JsonNode withResolvedSession(RunId run, RunState state, JsonNode with) {
     return text(with, "session")
@@ -134,7 +155,8 @@ public final class AgentMessageBuilder {
         ConversationProgress.forkPoint(run, state, session),
         text(with, "whenBusy"),
         Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))
-            .filter(it -> !it.isEmpty()));
+            .filter(it -> !it.isEmpty()),
+        Optional.ofNullable(with.get(Attachment.FIELD)).filter(it -> !it.isNull()));
   }
 
   private static List<ToolDefinition> tools(

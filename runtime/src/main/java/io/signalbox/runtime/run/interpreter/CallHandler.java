@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -134,7 +135,15 @@ final class CallHandler {
     }
   }
 
-  private void beginAgentCall(TaskExecution execution, JsonNode with) {
+  private void beginAgentCall(TaskExecution execution, JsonNode given) {
+    JsonNode with = AgentMessageBuilder.withInputAttachments(context.state().startInfo(), given);
+    Optional.ofNullable(with.get(Attachment.FIELD))
+        .filter(it -> !it.isNull())
+        .flatMap(Attachment::findError)
+        .ifPresent(
+            it -> {
+              throw new IllegalArgumentException("The argument attachments " + it + ".");
+            });
     String name = with.path("agent").asText();
     if (with.has("conversation")
         && !with.get("conversation").asText().matches(ConversationId.NAME_PATTERN)) {

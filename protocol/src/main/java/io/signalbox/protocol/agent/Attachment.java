@@ -1,0 +1,156 @@
+package io.signalbox.protocol.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * An image or a file in a message to an agent, in its reply or in a tool's result. Each of these
+ * holds its attachments as JSON in the field {@value #FIELD}, so that large ones travel and are
+ * journalled as blob references. Read them only from values whose blobs are loaded.
+ *
+ * @param mediaType such as {@code image/png}, in lower case and without parameters
+ * @param data the bytes in standard Base64; an attachment has either this or {@code url}
+ * @param url the address of the bytes, which the gateway never downloads
+ */
+public record Attachment(
+    Optional<String> name, String mediaType, Optional<String> data, Optional<String> url) {
+  public static final String FIELD = "attachments";
+
+  /** The maximum number of attachments of one message or reply. */
+  public static final int MAX_COUNT = 20;
+
+  private static final int MAX_NAME_LENGTH = 255;
+  private static final int MAX_URL_LENGTH = 8_192;
+  private static final String UNKNOWN_TYPE = "application/octet-stream";
+  private static final Set<String> FIELDS = Set.of("name", "mediaType", "data", "url");
+  private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w.+-]{1,64}/[\\w.+*-]{1,127}");
+  private static final Pattern URL = Pattern.compile("(?i)[a-z][a-z0-9+.-]*:\\S+");
+
+  /** Replaces a malformed media type and shortens a long name, because peers send both. */
+  public Attachment {
+    String type = essence(mediaType);
+    mediaType = MEDIA_TYPE.matcher(type).matches() ? type : UNKNOWN_TYPE;
+    name =
+        name.filter(it -> !it.isBlank())
+            .map(it -> it.substring(0, Math.min(it.length(), MAX_NAME_LENGTH)));
+  }
+
+  /** Creates an attachment that holds its bytes. */
+  public static Attachment inline(Optional<String> name, String mediaType, String base64) {
+    return new Attachment(name, mediaType, Optional.of(base64), Optional.empty());
+  }
+
+  /** Creates an attachment that refers to its bytes. */
+  public static Attachment linked(Optional<String> name, String mediaType, String url) {
+    return new Attachment(name, mediaType, Optional.empty(), Optional.of(url));
+  }
+
+  /** Returns the attachments in a list. Entries of any other form are skipped. */
+  public static List<Attachment> listOf(JsonNode list) {
+    return list.isArray() ? list.valueStream().flatMap(it -> of(it).stream()).toList() : List.of();
+  }
+
+  /** Returns the attachment that the value represents, if it has exactly that form. */
+  public static Optional<Attachment> of(JsonNode value) {
+    return findEntryError(value).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            new Attachment(
+                Optional.ofNullable(value.path("name").textValue()),
+                value.path("mediaType").asText(),
+                Optional.ofNullable(value.path("data").textValue()),
+                Optional.ofNullable(value.path("url").textValue())));
+  }
+
+  /** Returns the JSON list for the field {@value #FIELD}. */
+  public static ArrayNode toJson(List<Attachment> attachments) {
+    ArrayNode list = Json.MAPPER.createArrayNode();
+    attachments.forEach(it -> list.add(it.toJson()));
+    return list;
+  }
+
+  /** Returns this attachment as an entry of such a list. */
+  public ObjectNode toJson() {
+    ObjectNode value = Json.object();
+    name.ifPresent(it -> value.put("name", it));
+    value.put("mediaType", mediaType);
+    data.ifPresent(it -> value.put("data", it));
+    url.ifPresent(it -> value.put("url", it));
+    return value;
+  }
+
+  /** Returns what is wrong with a caller's list, worded to follow the name of its field. */
+  public static Optional<String> findError(JsonNode list) {
+    if (!list.isArray() || list.size() > MAX_COUNT) {
+      return Optional.of("must be a list of at most " + MAX_COUNT + " attachments");
+    }
+    for (int i = 0; i < list.size(); i++) {
+      Optional<String> error = findEntryError(list.get(i));
+      if (error.isPresent()) {
+        return Optional.of("has an invalid entry at index " + i + ": " + error.get());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> findEntryError(JsonNode value) {
+    if (!value.isObject()
+        || !value
+            .propertyStream()
+            .allMatch(it -> FIELDS.contains(it.getKey()) && it.getValue().isTextual())) {
+      return Optional.of("it must be an object with the texts mediaType, name, and data or url");
+    }
+    if (!MEDIA_TYPE.matcher(essence(value.path("mediaType").asText())).matches()) {
+      return Optional.of("mediaType must be a media type, such as image/png");
+    }
+    if (value.has("data") == value.has("url")) {
+      return Optional.of("it must have either data or url");
+    }
+    if (value.has("data")) {
+      return Optional.of("data must be standard Base64 with padding and without line breaks")
+          .filter(_ -> !isBase64(value.path("data").asText()));
+    }
+    String url = value.path("url").asText();
+    return Optional.of("url must be an absolute URL of at most " + MAX_URL_LENGTH + " characters")
+        .filter(_ -> url.length() > MAX_URL_LENGTH || !URL.matcher(url).matches());
+  }
+
+  private static boolean isBase64(String text) {
+    int end = text.length() - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
+    for (int i = 0; i < end; i++) {
+      char it = text.charAt(i);
+      if (it > 'z' || !(Character.isLetterOrDigit(it) || it == '+' || it == '/')) {
+        return false;
+      }
+    }
+    return text.length() % 4 == 0;
+  }
+
+  private static String essence(String mediaType) {
+    int parameters = mediaType.indexOf(';');
+    return (parameters < 0 ? mediaType : mediaType.substring(0, parameters))
+        .strip()
+        .toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns a description without the content, such as {@code a.png (image/png, 912 bytes)}. */
+  public String label() {
+    return name.orElse("a file")
+        + " ("
+        + mediaType
+        + data.map(it -> ", " + byteCount(it) + " bytes").orElse("")
+        + url.map(it -> ", " + it).orElse("")
+        + ")";
+  }
+
+  private static long byteCount(String base64) {
+    return base64.length() / 4 * 3L - (base64.endsWith("==") ? 2 : base64.endsWith("=") ? 1 : 0);
+  }
+}
