@@ -1,0 +1,128 @@
+package io.signalbox.protocol.recording;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import java.util.List;
+import java.util.Optional;
+
+/** One model call or tool call of a {@link Recording}. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "model", value = RecordedStep.ModelStep.class),
+  @JsonSubTypes.Type(name = "tool", value = RecordedStep.ToolStep.class),
+})
+public sealed interface RecordedStep {
+  /** Returns the gateway's agent that made the call, if one did. */
+  Optional<String> agent();
+
+  /** Returns how the call ended. It is absent if the call had not ended. */
+  Optional<Outcome> outcome();
+
+  /** Returns how a replay answered the call. It is absent outside a replay and for a live call. */
+  Optional<ReplayMatch> match();
+
+  long latencyMs();
+
+  /**
+   * A model call. The calls of the gateway's own agents are in the Chat Completions format, and
+   * their requests hold only the message that the agent was working on.
+   *
+   * @param outcome a success holds the response body in the same API
+   */
+  record ModelStep(
+      ModelApi api,
+      String model,
+      Optional<String> agent,
+      Request request,
+      Optional<Outcome> outcome,
+      Usage usage,
+      long latencyMs,
+      Optional<ReplayMatch> match)
+      implements RecordedStep {
+    /** Returns the response body, if the model answered. */
+    public Optional<JsonNode> response() {
+      return outcome.orElse(null) instanceof Outcome.Succeeded it
+          ? Optional.of(it.result())
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * A request as its difference from an earlier one. {@link Recording#request} restores it.
+   *
+   * @param base the index of the earlier model step
+   * @param shared the number of that request's first messages with which this one begins
+   * @param messages the messages after those
+   * @param fields the body without its messages; absent if it equals that of the earlier request
+   */
+  record Request(
+      Optional<Integer> base, int shared, List<JsonNode> messages, Optional<JsonNode> fields) {
+    public Request {
+      messages = List.copyOf(messages);
+    }
+  }
+
+  /**
+   * A call of a tool. A workflow's other calls have names such as {@code call:http}, {@code
+   * call:approval}, {@code run:shell} and {@code emit:TYPE}.
+   *
+   * @param arguments as the agent asked for them
+   * @param effect false only for a tool that is known to read
+   * @param local whether the agent executed the call in its own process
+   * @param refusedBy the rule that denied the call without asking a person
+   * @param askedBy the index of the model step whose reply asked for the call
+   */
+  record ToolStep(
+      String tool,
+      Optional<String> agent,
+      JsonNode arguments,
+      boolean effect,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local,
+      Optional<String> refusedBy,
+      Optional<Approval> approval,
+      Optional<Outcome> outcome,
+      Optional<Integer> askedBy,
+      long latencyMs,
+      Optional<ReplayMatch> match)
+      implements RecordedStep {
+    /** Returns whether a policy or the tool's definition required a person's approval. */
+    public boolean needsApproval() {
+      return approval.filter(Approval::followsFromPolicy).isPresent();
+    }
+  }
+
+  /**
+   * The approval that a call needed.
+   *
+   * @param decision {@code approved}, {@code rejected}, {@code expired}, {@code granted} for a
+   *     standing grant, or {@code open} if it was never decided
+   * @param rules the rules that required it
+   * @param edited the arguments with which the approver replaced the agent's
+   */
+  record Approval(String decision, List<String> rules, Optional<JsonNode> edited) {
+    /** The rule of an approval that a guardrail required. */
+    public static final String GUARDRAIL = "guardrail";
+
+    /** The rule of an approval that only a restart of the agent required. */
+    public static final String RESTART = "job-changed-effect";
+
+    public Approval {
+      rules = List.copyOf(rules);
+    }
+
+    /** Returns whether a replay under the same policies needs this approval too. */
+    public boolean followsFromPolicy() {
+      return rules.stream().anyMatch(it -> !it.equals(GUARDRAIL) && !it.equals(RESTART));
+    }
+
+    /** Returns whether the call was let through. */
+    public boolean allowsCall() {
+      return decision.equals("approved") || decision.equals("granted");
+    }
+  }
+}

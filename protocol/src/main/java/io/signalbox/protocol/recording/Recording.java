@@ -1,0 +1,167 @@
+package io.signalbox.protocol.recording;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Everything that a job, a thread, a session or a run asked of models and tools, with the answers.
+ * A replay needs nothing else. Its JSON form is portable, and grows linearly with the conversation.
+ *
+ * @param input {@code {task}} for a job, {@code {agent, messages: [{message, data}]}} for a session
+ *     or a message to an agent, and {@code {namespace, name, input}} for any other run
+ * @param steps in the order in which they began; a step refers to another by its index
+ * @param result the output of a run, or else the text of the last reply
+ */
+public record Recording(
+    int version,
+    Source source,
+    JsonNode input,
+    List<Tool> tools,
+    List<RecordedStep> steps,
+    Optional<JsonNode> result,
+    long durationMs) {
+  /** The version of the JSON form that this release writes and reads. */
+  public static final int VERSION = 1;
+
+  /** The most steps that a recording can have. */
+  public static final int MAX_STEPS = 10_000;
+
+  public Recording {
+    tools = List.copyOf(tools);
+    steps = List.copyOf(steps);
+    if (version != VERSION) {
+      throw new IllegalArgumentException("its version is " + version + ", not " + VERSION);
+    }
+    if (steps.size() > MAX_STEPS) {
+      throw new IllegalArgumentException("it has more than " + MAX_STEPS + " steps");
+    }
+    for (int i = 0; i < steps.size(); i++) {
+      requireValidLinks(steps, i);
+    }
+  }
+
+  /**
+   * The origin of a recording.
+   *
+   * @param kind {@code job}, {@code thread}, {@code session} or {@code run}
+   * @param id the job's name, the thread's or the run's id, or {@code AGENT/SESSION}
+   * @param runs together with {@code threads}, the ids whose erasure must reach every copy
+   */
+  public record Source(String kind, String id, List<String> runs, List<String> threads) {
+    public Source {
+      runs = List.copyOf(runs);
+      threads = List.copyOf(threads);
+    }
+  }
+
+  /**
+   * The interface of a gateway tool.
+   *
+   * @param raw whether its results are in the format of the Model Context Protocol
+   */
+  public record Tool(
+      String name,
+      String description,
+      JsonNode parameters,
+      ToolRisk risk,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean raw) {}
+
+  /** Reads the JSON form, and refuses one that is incomplete or inconsistent. */
+  public static Recording parse(JsonNode json) {
+    try {
+      return RecordingParser.parse(json);
+    } catch (IllegalArgumentException e) {
+      throw RefusalException.invalid("The recording is not valid: " + e.getMessage() + ".");
+    }
+  }
+
+  private static void requireValidLinks(List<RecordedStep> steps, int index) {
+    Optional<Integer> link =
+        switch (steps.get(index)) {
+          case RecordedStep.ModelStep it -> it.request().base();
+          case RecordedStep.ToolStep it -> it.askedBy();
+        };
+    int length = 0;
+    if (link.isPresent()) {
+      if (link.get() < 0
+          || link.get() >= index
+          || !(steps.get(link.get()) instanceof RecordedStep.ModelStep base)) {
+        throw new IllegalArgumentException("step " + index + " refers to no earlier model step");
+      }
+      length = base.request().shared() + base.request().messages().size();
+    }
+    if (steps.get(index) instanceof RecordedStep.ModelStep it
+        && (it.request().shared() < 0
+            || it.request().shared() > length
+            || !it.request().fields().map(JsonNode::isObject).orElse(link.isPresent()))) {
+      throw new IllegalArgumentException("the request of step " + index + " is incomplete");
+    }
+  }
+
+  /** Returns a copy with other tools. */
+  public Recording withTools(List<Tool> others) {
+    return new Recording(version, source, input, others, steps, result, durationMs);
+  }
+
+  public Stream<RecordedStep.ModelStep> modelSteps() {
+    return steps.stream()
+        .filter(RecordedStep.ModelStep.class::isInstance)
+        .map(RecordedStep.ModelStep.class::cast);
+  }
+
+  public Stream<RecordedStep.ToolStep> toolSteps() {
+    return steps.stream()
+        .filter(RecordedStep.ToolStep.class::isInstance)
+        .map(RecordedStep.ToolStep.class::cast);
+  }
+
+  /** Returns the names of the called tools that ran in the agent's own process. */
+  public List<String> localTools() {
+    return toolSteps()
+        .filter(RecordedStep.ToolStep::local)
+        .map(RecordedStep.ToolStep::tool)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the usage of all model steps. */
+  public Usage usage() {
+    return modelSteps().map(RecordedStep.ModelStep::usage).reduce(Usage.NONE, Usage::plus);
+  }
+
+  /**
+   * Returns the whole request body of the model step with this index. The body shares its values
+   * with the recording, so only its top level may be changed.
+   */
+  public ObjectNode request(int index) {
+    RecordedStep.ModelStep step = (RecordedStep.ModelStep) steps.get(index);
+    Deque<JsonNode> messages = new ArrayDeque<>();
+    Optional<JsonNode> fields = Optional.empty();
+    int needed = Integer.MAX_VALUE;
+    Optional<Integer> next = Optional.of(index);
+    while (next.isPresent() && (needed > 0 || fields.isEmpty())) {
+      RecordedStep.Request part = ((RecordedStep.ModelStep) steps.get(next.get())).request();
+      int own = Math.clamp((long) needed - part.shared(), 0, part.messages().size());
+      part.messages().subList(0, own).reversed().forEach(messages::addFirst);
+      needed = Math.min(needed, part.shared());
+      fields = fields.or(part::fields);
+      next = part.base();
+    }
+    ObjectNode body = Json.object().setAll((ObjectNode) fields.orElseThrow());
+    if (!messages.isEmpty()) {
+      body.putArray(step.api().messagesField()).addAll(messages);
+    }
+    return body;
+  }
+}
