@@ -61,7 +61,7 @@ record PathPrefixFilter(Optional<String> configured) {
     // The prefix occurs twice if a client appends a link from a response to its base URL.
     String path = withoutPrefix(withoutPrefix(original, prefix), prefix);
     // RFC 9728 puts the path of a resource, including the prefix, after the well-known name.
-    if (path.equals(McpOriginPolicy.METADATA_PATH + prefix + "/mcp")) {
+    if (path.replaceFirst("/$", "").equals(McpOriginPolicy.METADATA_PATH + prefix + "/mcp")) {
       path = McpOriginPolicy.METADATA_PATH + "/mcp";
     }
     return path.equals(original) ? request : request.withUri(uri.path(path));

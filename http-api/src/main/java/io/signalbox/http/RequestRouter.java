@@ -83,11 +83,19 @@ final class RequestRouter {
       }
       rest = rest.tail();
     }
-    // A2A clients treat the address as a base URL and post to it with a trailing slash.
-    if (!current.isEmpty() || segments.isEmpty() || !segments.getFirst().equals("a2a")) {
+    if (!current.isEmpty() || segments.isEmpty() || !allowsTrailingSlash(segments)) {
       segments.add(current);
     }
     return segments;
+  }
+
+  /** Clients of A2A and MCP are often given their address with a trailing slash, or add one. */
+  private static boolean allowsTrailingSlash(List<String> segments) {
+    return switch (segments.getFirst()) {
+      case "a2a", "mcp", ".well-known" -> true;
+      case "jobs" -> segments.getLast().equals("mcp");
+      default -> false;
+    };
   }
 
   private static Optional<Map<String, String>> matchPattern(

@@ -249,6 +249,10 @@ public enum ErrorCode {
       Category.CALLS,
       "An MCP server changed a tool after it was accepted, or a tool was changed while its call waited.",
       "Review the change, accept it if an MCP server made it, and request the call again."),
+  REMOTE_TASK_CLOSED(
+      Category.CALLS,
+      "A remote A2A agent refused a message, because the task that it names has ended or no longer exists.",
+      "Send the message without `taskId` to start a new task."),
   EGRESS_DENIED(
       Category.CALLS,
       "The egress rules do not allow the destination address.",

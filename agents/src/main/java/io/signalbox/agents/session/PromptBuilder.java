@@ -17,6 +17,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Builds the prompt for a model call. External content, such as data and tool results, is enclosed
@@ -72,6 +73,12 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
                     it.outcome() instanceof Outcome.Succeeded ok
                         ? ok.result()
                         : Json.tree(SessionText.describe(it.outcome()))));
+    // The proxy for a remote agent continues the remote conversation with these.
+    state.answered().stream()
+        .flatMap(it -> it.outcome() instanceof Outcome.Succeeded ok ? Stream.of(ok.result().path("metadata")) : Stream.empty())
+        .filter(it -> it.path("provider").asText().equals("a2a"))
+        .forEach(it -> inputs.set("previous", it));
+    exchange.settled().forEach(it -> inputs.put("code", it.outcome() instanceof Outcome.Failed failed ? failed.errorCode().asField().orElse("") : ""));
     return inputs;
   }
 

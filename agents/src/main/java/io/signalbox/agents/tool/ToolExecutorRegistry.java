@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.call.HttpCallExecutor;
 import io.signalbox.agents.tool.call.OpenApiCallExecutor;
 import io.signalbox.agents.tool.http.HttpToolExecutor;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.PreparedHttpCall.Redirects;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpToolExecutor;
 import io.signalbox.agents.tool.openapi.OpenApiDocumentLoader;
@@ -71,7 +72,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.secretStore = new SecretStore(settings.secrets(), clock);
     this.credentials = new ConfiguredCredentials(settings);
     var authorizations = new AuthorizationResolver(new OAuthTokenCache(settings.tokens()));
-    this.http = new HttpCallExecutor(transport, secretStore, authorizations);
+    this.http = new HttpCallExecutor(transport, secretStore, authorizations, Redirects.NONE);
     this.openapi =
         new OpenApiCallExecutor(
             transport, secretStore, authorizations, new OpenApiDocumentLoader(settings.openapi()));
@@ -81,7 +82,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.process = new ProcessExecutor(settings.processes(), clock);
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;
-    this.a2a = new A2aExecutor(http, settings.credentials(), clock);
+    this.a2a = new A2aExecutor(new HttpCallExecutor(transport, secretStore, authorizations, Redirects.RPC), settings.credentials(), clock);
     this.sqlTool = new SqlToolExecutor(datasources, clock, settings.http().maxResponseBytes());
   }
 

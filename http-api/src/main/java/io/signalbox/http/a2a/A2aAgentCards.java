@@ -44,8 +44,11 @@ final class A2aAgentCards {
     Stream.of("defaultInputModes", "defaultOutputModes")
         .forEach(it -> card.putArray(it).add("text/plain").add("application/json"));
     singleSkill
-        .filter(A2aSkill::acceptsWholeMessage)
+        .filter(A2aSkill::acceptsFiles)
         .ifPresent(_ -> card.withArrayProperty("defaultInputModes").add("*/*"));
+    singleSkill
+        .filter(A2aSkill::returnsAttachments)
+        .ifPresent(_ -> card.withArrayProperty("defaultOutputModes").add("*/*"));
     card.putArray("skills").addAll(skills.stream().map(A2aSkill::toJson).toList());
     ObjectNode bearer = card.withObject("/securitySchemes/bearer");
     bearer.putObject("httpAuthSecurityScheme").put("scheme", "Bearer");

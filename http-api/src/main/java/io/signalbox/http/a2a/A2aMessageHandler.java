@@ -8,6 +8,7 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aFiles;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -101,6 +102,10 @@ record A2aMessageHandler(
                 () ->
                     A2aException.Kind.UNSUPPORTED_OPERATION.withMessage(
                         "The task is " + run.status().text() + " and is not waiting for input."));
+    if (message.path("parts").valueStream().anyMatch(A2aFiles::isFile)) {
+      throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
+          "An answer to a question or an approval may have text and data, but no files.");
+    }
     ObjectNode data = A2a.data(message.path("parts"));
     String text = A2a.text(message.path("parts"));
     String answerText = text.isEmpty() ? data.path("reason").asText(data.toString()) : text;

@@ -12,6 +12,8 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aFiles;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -91,8 +93,16 @@ record A2aSkill(CatalogResource resource) {
    * Returns whether this is a workflow without an input schema, which receives the whole message
    * including files.
    */
-  boolean acceptsWholeMessage() {
+  private boolean acceptsWholeMessage() {
     return !isAgent() && !isCrew() && resource.body().at("/input/schema").isMissingNode();
+  }
+
+  boolean acceptsFiles() {
+    return returnsAttachments() || acceptsWholeMessage();
+  }
+
+  boolean returnsAttachments() {
+    return isAgent() || isCrew();
   }
 
   String id() {
@@ -124,14 +134,17 @@ record A2aSkill(CatalogResource resource) {
   RunStarter.StartRequest toStartRequest(
       ApiCall call, JsonNode message, String context, Map<String, String> labels) {
     JsonNode parts = message.path("parts");
-
-    if (!acceptsWholeMessage()
-        && parts.valueStream().anyMatch(it -> !it.has("text") && !it.has("data"))) {
+    if (!acceptsFiles() && parts.valueStream().anyMatch(A2aFiles::isFile)) {
       throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
           "This skill accepts text and data, but no files.");
     }
     ObjectNode input =
         isAgent() || isCrew() ? Json.object().set("data", A2a.data(parts)) : A2a.data(parts);
+    if (isAgent() || isCrew()) {
+      Optional.of(attachments(parts))
+          .filter(it -> !it.isEmpty())
+          .ifPresent(it -> input.set(Attachment.FIELD, Attachment.toJson(it)));
+    }
     if (isAgent() || acceptsWholeMessage()) {
       input
           .<ObjectNode>set(MESSAGE, message)
@@ -164,5 +177,17 @@ record A2aSkill(CatalogResource resource) {
         labels,
         Optional.empty(),
         false);
+  }
+
+  private static List<Attachment> attachments(JsonNode parts) {
+    List<JsonNode> files = parts.valueStream().filter(A2aFiles::isFile).toList();
+    List<Attachment> valid = files.stream().flatMap(it -> A2aFiles.toAttachment(it).stream()).toList();
+    if (valid.size() < files.size() || files.size() > Attachment.MAX_COUNT) {
+      throw A2aException.invalid(
+          "A message may have at most "
+              + Attachment.MAX_COUNT
+              + " files, and each needs bytes in Base64 or an absolute URL.");
+    }
+    return valid;
   }
 }

@@ -10,6 +10,8 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aFiles;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand;
@@ -149,7 +151,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
 
   /**
    * Converts an output to parts. The output may already consist of parts, and that of an agent or
-   * crew has text and data.
+   * crew has text, data and attachments.
    */
   private static JsonNode toParts(JsonNode output) {
     if (output.path("parts") instanceof ArrayNode existing && isValidParts(existing)) {
@@ -159,12 +161,13 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
     Stream.of(output, output.path("message"))
         .filter(JsonNode::isTextual)
         .forEach(it -> parts.addObject().set("text", it));
-    JsonNode data =
-        output.has("message") && (output.has("usage") || output.has("ended"))
-            ? output.path("data")
-            : output;
+    boolean isReply = output.has("message") && (output.has("usage") || output.has("ended"));
+    JsonNode data = isReply ? output.path("data") : output;
     if (parts.isEmpty() || !data.isEmpty()) {
       parts.addObject().set("data", data.isNull() || data.isMissingNode() ? Json.object() : data);
+    }
+    if (isReply) {
+      Attachment.listOf(output.path(Attachment.FIELD)).forEach(it -> parts.add(A2aFiles.toPart(it)));
     }
     return parts;
   }

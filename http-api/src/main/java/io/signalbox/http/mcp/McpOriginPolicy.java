@@ -96,7 +96,7 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
       HttpRequest request, ApiResponse.JsonResponse response) {
     String scheme = response.headers().getOrDefault("WWW-Authenticate", "");
     return response.status() == 401
-            && request.getUri().path().equals("/mcp")
+            && request.getUri().path().matches("/mcp/?")
             && scheme.startsWith("Bearer")
         ? response.withHeader(
             "WWW-Authenticate", scheme + ", resource_metadata=\"" + metadataUrl(request) + "\"")

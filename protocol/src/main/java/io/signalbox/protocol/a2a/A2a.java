@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.RunStatus;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +41,18 @@ public final class A2a {
     return Set.of(WORKING, STATE + "SUBMITTED").contains(task.at("/status/state").asText());
   }
 
+  /** Returns whether a task waits for the client to answer a question or to authenticate. */
+  public static boolean isInterrupted(JsonNode task) {
+    return Set.of(STATE + "INPUT_REQUIRED", STATE + "AUTH_REQUIRED")
+        .contains(task.at("/status/state").asText());
+  }
+
+  /** Returns whether a task has ended and therefore accepts no further message. */
+  public static boolean isTerminal(JsonNode task) {
+    return Stream.of("COMPLETED", "FAILED", "CANCELED", "REJECTED")
+        .anyMatch(it -> task.at("/status/state").asText().equals(STATE + it));
+  }
+
   /** Creates a message with one text part. The {@code role} is {@code USER} or {@code AGENT}. */
   public static ObjectNode message(String role, String id, String text) {
     ObjectNode message = Json.object().put("messageId", id).put("role", "ROLE_" + role);
@@ -55,19 +69,25 @@ public final class A2a {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Merges the members of all data parts into one object. */
+  /**
+   * Merges the members of all data parts into one object. If one part overwrites a member of
+   * another, the member {@code dataParts} lists the data of all parts, so that none is lost.
+   */
   public static ObjectNode data(JsonNode parts) {
+    List<JsonNode> values =
+        parts.valueStream().filter(it -> it.has("data")).map(it -> it.get("data")).toList();
     ObjectNode merged = Json.object();
-    parts
-        .valueStream()
-        .filter(it -> it.has("data"))
-        .map(it -> it.get("data"))
-        .forEach(
-            it ->
-                merged.setAll(
-                    it instanceof ObjectNode object
-                        ? object
-                        : Json.object().<ObjectNode>set("value", it)));
+    boolean overwritten = false;
+    for (JsonNode value : values) {
+      JsonNode members = value.isObject() ? value : Json.object().set("value", value);
+      for (Map.Entry<String, JsonNode> member : members.properties()) {
+        JsonNode earlier = merged.replace(member.getKey(), member.getValue());
+        overwritten |= earlier != null && !earlier.equals(member.getValue());
+      }
+    }
+    if (overwritten) {
+      merged.putArray("dataParts").addAll(values);
+    }
     return merged;
   }
 

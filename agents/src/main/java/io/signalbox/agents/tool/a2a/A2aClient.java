@@ -11,6 +11,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
 import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.a2a.A2aLegacyTranslator;
 import io.signalbox.protocol.model.ChatFormat;
@@ -18,11 +19,8 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A client for one remote agent. Callers use A2A 1.0, and the client translates if the agent uses
@@ -34,6 +32,9 @@ import java.util.stream.Stream;
 record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean legacy) {
   private static final Set<Integer> VERSION_MISMATCH_CODES = Set.of(-32601, -32009);
 
+  /** The path of the agent card before version 0.3. */
+  private static final String OLD_CARD = "/.well-known/agent.json";
+
   /**
    * Error codes after which the agent may have acted: internal error and invalid agent response.
    */
@@ -44,58 +45,87 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
    * to the card's own origin.
    */
   A2aClient resolveFromCard() throws CallException {
-    JsonNode card = send(options.deepCopy().put("method", "GET"));
-    Optional<JsonNode> currentInterface =
-        jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding")
-            .filter(it -> it.path("protocolVersion").asText().startsWith("1"))
-            .findFirst();
-    String address =
-        currentInterface
-            .or(
-                () ->
-                    jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding")
-                        .findFirst())
-            .or(() -> jsonRpcInterfaces(card.path("additionalInterfaces"), "transport").findFirst())
-            .orElse(card)
-            .path("url")
-            .asText();
-    if (address.isEmpty()) {
-      throw CallException.invalid("The agent card contains no address for JSON-RPC.");
-    }
-    if ((options.has("headers") || options.path("endpoint").has("authentication"))
-        && !origin(address).equals(origin(options.at("/endpoint/uri").asText()))) {
+    String cardUrl = options.at("/endpoint/uri").asText();
+    A2aCardAddress address = A2aCardAddress.read(fetchCard(cardUrl), cardUrl);
+    String origin = A2aCardAddress.comparableOrigin(address.url());
+    if (hasCredential() && !origin.equals(A2aCardAddress.comparableOrigin(cardUrl))) {
       throw CallException.failed(
           "authorization",
           403,
           "The agent card points to "
-              + origin(address)
+              + origin
               + ", which the credential is not for. Credentials are sent only to the card's own"
               + " origin.");
     }
-    ObjectNode resolved = options.deepCopy();
-    resolved.withObjectProperty("endpoint").put("uri", address);
-    return new A2aClient(http, call, resolved, currentInterface.isEmpty());
+    return new A2aClient(http, call, withUrl(address.url()), address.legacy());
   }
 
-  private static Stream<JsonNode> jsonRpcInterfaces(JsonNode interfaces, String field) {
-    return interfaces.valueStream().filter(it -> it.path(field).asText().equals("JSONRPC"));
+  private boolean hasCredential() {
+    return options.has("headers") || options.path("endpoint").has("authentication");
   }
 
-  private static String origin(String address) {
-    return address.replaceFirst("(?s)(://[^/?#]*).*", "$1").toLowerCase(Locale.ROOT);
+  private ObjectNode withUrl(String url) {
+    ObjectNode changed = options.deepCopy();
+    changed.withObjectProperty("endpoint").put("uri", url);
+    return changed;
+  }
+
+  private JsonNode fetchCard(String url) throws CallException {
+    try {
+      return get(url);
+    } catch (CallException e) {
+      if (e.outcome() instanceof Outcome.Failed failed
+          && failed.status() == 404
+          && url.endsWith(A2a.CARD)) {
+        try {
+          return get(url.replace(A2a.CARD, OLD_CARD));
+        } catch (CallException _) {
+          throw e;
+        }
+      }
+      throw e;
+    }
+  }
+
+  /** A request without a credential may be redirected to another origin. */
+  private JsonNode get(String url) throws CallException {
+    return send(withUrl(url).put("method", "GET").put("redirect", !hasCredential()));
+  }
+
+  /** Returns the result, or each event of a stream. */
+  List<JsonNode> invoke(String method, JsonNode params) throws CallException {
+    return results(method, exchange(method, params));
   }
 
   /**
-   * Returns the result, or each event of a stream. If the agent does not support the method in one
-   * protocol version, the request is repeated in the other.
+   * Returns the JSON-RPC responses, of which there is at least one, with their results in version
+   * 1.0. If the agent does not support the method in one protocol version, the request is repeated
+   * in the other.
    */
-  List<JsonNode> invoke(String method, JsonNode params) throws CallException {
+  List<JsonNode> exchange(String method, JsonNode params) throws CallException {
     List<JsonNode> replies = post(method, params, legacy);
-    boolean versionMismatch =
-        VERSION_MISMATCH_CODES.contains(replies.getFirst().at("/error/code").asInt());
+    boolean versionMismatch = VERSION_MISMATCH_CODES.contains(errorCode(replies));
+    return (versionMismatch ? post(method, params, !legacy) : replies)
+        .stream()
+            .map(
+                it ->
+                    legacy == versionMismatch || !it.hasNonNull("result")
+                        ? it
+                        : Json.object()
+                            .<JsonNode>set("result", A2aLegacyTranslator.readResult(method, it.get("result"))))
+            .toList();
+  }
+
+  /** Returns the error code of the first response, or 0 if it is no error. */
+  static int errorCode(List<JsonNode> replies) {
+    return replies.getFirst().at("/error/code").asInt();
+  }
+
+  /** Returns the results of the responses, and throws if one of them is an error. */
+  List<JsonNode> results(String method, List<JsonNode> replies) throws CallException {
     List<JsonNode> results = new ArrayList<>();
-    for (JsonNode reply : versionMismatch ? post(method, params, !legacy) : replies) {
-      if (!reply.has("result")) {
+    for (JsonNode reply : replies) {
+      if (!reply.has("result") || (reply.get("result").isNull() && reply.hasNonNull("error"))) {
         boolean declined =
             results.isEmpty()
                 && reply.has("error")
@@ -110,10 +140,7 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
                 .classify(
                     declined ? new CallEnding.Declined(error) : new CallEnding.ServerError(error)));
       }
-      results.add(
-          legacy == versionMismatch
-              ? reply.get("result")
-              : A2aLegacyTranslator.readResult(method, reply.get("result")));
+      results.add(reply.get("result"));
     }
     return results;
   }

@@ -13,12 +13,11 @@ import io.signalbox.agents.tool.support.ToolOutcomes;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.a2a.A2aFiles;
 import io.signalbox.protocol.a2a.A2aLegacyTranslator;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +31,6 @@ import java.util.stream.Stream;
 public record A2aExecutor(
     ToolExecutor http, Map<String, ToolCredential> credentials, InstantSource clock)
     implements ToolExecutor {
-  private static final String SEND = "SendMessage";
-  private static final ExponentialBackoff POLL_BACKOFF =
-      new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(2));
-
-  /** The part of the lease that is reserved for delivering the outcome to the run. */
-  private static final Duration LEASE_MARGIN = Duration.ofSeconds(5);
-
   @Override
   public Outcome send(Perform request) throws CallException {
     return ToolOutcomes.succeeded(
@@ -67,7 +59,7 @@ public record A2aExecutor(
     A2aClient direct = new A2aClient(http, request, options.retain("endpoint", "secrets"), true);
     A2aClient peer = card ? direct.resolveFromCard() : direct;
     List<JsonNode> results =
-        (method.equals(SEND) ? List.of(sendAndAwait(peer, params)) : peer.invoke(method, params))
+        (method.equals(A2aTaskFollower.SEND) ? List.of(new A2aTaskFollower(peer, clock).send(params)) : peer.invoke(method, params))
             .stream().map(it -> A2aLegacyTranslator.writeResult(method, it)).toList();
     return method.equals("SendStreamingMessage") || method.equals("SubscribeToTask")
         ? Json.tree(results)
@@ -97,69 +89,39 @@ public record A2aExecutor(
               credential.header(),
               credential.valueFor(HttpRequestEncoder.uri(card, Json.object())));
     }
+    ObjectNode message = toMessage(request);
+    var follower =
+        new A2aTaskFollower(new A2aClient(http, request, options, false).resolveFromCard(), clock);
+    return A2aToolResults.of(
+        message.path("parts").isEmpty()
+            ? follower.follow(message.path("taskId").asText())
+            : follower.send(Json.object().set("message", message)));
+  }
+
+  /** Returns the message for the arguments. It has no parts if they only name a task. */
+  private static ObjectNode toMessage(Perform request) throws CallException {
     JsonNode arguments = request.arguments();
-    ObjectNode message =
-        A2a.message(
-            "USER", IdempotencyMarker.of(request).text(), arguments.path("message").asText());
+    String text = arguments.path("message").asText();
+    ObjectNode message = A2a.message("USER", IdempotencyMarker.of(request).text(), text);
     Stream.of("taskId", "contextId")
         .filter(it -> !arguments.path(it).asText("").isEmpty())
         .forEach(it -> message.set(it, arguments.get(it)));
+    ArrayNode parts = message.withArrayProperty("parts");
     if (!arguments.path("data").isEmpty()) {
-      message.withArrayProperty("parts").addObject().set("data", arguments.get("data"));
+      parts.addObject().set("data", arguments.get("data"));
     }
-    return simplify(
-        sendAndAwait(
-            new A2aClient(http, request, options, false).resolveFromCard(),
-            Json.object().set("message", message)));
-  }
-
-  private JsonNode sendAndAwait(A2aClient peer, ObjectNode params) throws CallException {
-    boolean waits = !params.at("/configuration/returnImmediately").asBoolean();
-    (params.path("configuration") instanceof ObjectNode given
-            ? given
-            : params.putObject("configuration"))
-        .put("returnImmediately", true);
-    JsonNode result = peer.invoke(SEND, params).getFirst();
-    for (int poll = 1; waits && A2a.isInProgress(result.path("task")); poll++) {
-      JsonNode id = result.at("/task/id");
-      if (clock.instant().plus(LEASE_MARGIN).isAfter(peer.call().leaseUntil())) {
-        throw CallException.unknown("The remote agent did not finish task " + id + " in time.");
+    if (arguments.hasNonNull(Attachment.FIELD)) {
+      Optional<String> error = Attachment.findError(arguments.get(Attachment.FIELD));
+      if (error.isPresent()) {
+        throw CallException.invalid("The argument attachments " + error.get() + ".")
+            .withCode(ErrorCode.ARGUMENTS_INVALID);
       }
-      Blocking.pause(POLL_BACKOFF.after(poll));
-      try {
-        result =
-            Json.object()
-                .set("task", peer.invoke("GetTask", Json.object().set("id", id)).getFirst());
-      } catch (CallException _) {
-        // The message was delivered, and a failed poll reveals nothing about the task, so polling
-        // continues.
-      }
+      Attachment.listOf(arguments.get(Attachment.FIELD)).forEach(it -> parts.add(A2aFiles.toPart(it)));
     }
-    return result;
-  }
-
-  /** Flattens the result into a form that a model can read easily. */
-  private static JsonNode simplify(JsonNode result) {
-    JsonNode task = result.path("task");
-    ArrayNode parts = Json.MAPPER.createArrayNode();
-    Stream.concat(
-            task.path("artifacts").valueStream(),
-            Stream.of(task.at("/status/message"), result.path("message")))
-        .forEach(it -> it.path("parts").forEach(parts::add));
-    ObjectNode simplified =
-        Json.object()
-            .put(
-                "state",
-                A2aLegacyTranslator.toLegacyEnum(task.at("/status/state").asText("completed")))
-            .put("message", A2a.text(parts))
-            .put("taskId", task.path("id").textValue())
-            .put(
-                "contextId",
-                task.path("contextId").asText(result.at("/message/contextId").textValue()));
-    parts
-        .valueStream()
-        .filter(it -> it.has("url") || it.has("raw"))
-        .forEach(it -> simplified.withArrayProperty("files").add(it));
-    return simplified.removeNulls().set("data", A2a.data(parts));
+    // Some agents reject an empty text part.
+    if (text.isEmpty() && (parts.size() > 1 || message.has("taskId"))) {
+      parts.remove(0);
+    }
+    return message;
   }
 }

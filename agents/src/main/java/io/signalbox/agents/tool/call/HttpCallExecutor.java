@@ -29,11 +29,19 @@ public final class HttpCallExecutor implements ToolExecutor {
   private final OutboundHttpTransport transport;
   private final SecretStore secretStore;
   private final AuthorizationResolver authorizations;
+  private final PreparedHttpCall.Redirects defaultRedirects;
 
+  /**
+   * Creates the executor.
+   *
+   * @param defaultRedirects the redirects that are followed unless a call asks for all
+   */
   public HttpCallExecutor(
       OutboundHttpTransport transport,
       SecretStore secretStore,
-      AuthorizationResolver authorizations) {
+      AuthorizationResolver authorizations,
+      PreparedHttpCall.Redirects defaultRedirects) {
+    this.defaultRedirects = defaultRedirects;
     this.transport = transport;
     this.secretStore = secretStore;
     this.authorizations = authorizations;
@@ -69,7 +77,7 @@ public final class HttpCallExecutor implements ToolExecutor {
         http, buildCall(request, arguments, masker), authorization, masker::mask);
   }
 
-  private static PreparedHttpCall buildCall(
+  private PreparedHttpCall buildCall(
       Perform request, JsonNode arguments, SecretMasker masker) throws CallException {
     var endpoint = arguments.path("endpoint");
     var method = HttpRequestEncoder.method(arguments.path("method"));
@@ -93,7 +101,7 @@ public final class HttpCallExecutor implements ToolExecutor {
         body,
         PreparedHttpCall.Output.parse(arguments.path("output")),
         masker.containsMarker(bodyArgument),
-        arguments.path("redirect").asBoolean(false),
+        arguments.path("redirect").asBoolean(false) ? PreparedHttpCall.Redirects.ALL : defaultRedirects,
         OutcomeClassifier.of(!HttpRequestEncoder.isSafe(method), request));
   }
 

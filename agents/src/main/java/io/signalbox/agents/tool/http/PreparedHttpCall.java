@@ -18,7 +18,7 @@ import org.apache.pekko.util.ByteString;
  *     results and sent only to the call's own origin
  * @param secretBody whether the body contains a secret and is therefore sent only to the call's own
  *     origin
- * @param redirect whether to follow redirects; otherwise a 3xx status is a failure
+ * @param redirects the redirects to follow; any other 3xx status is a failure
  * @param classifier what the call may have changed on the server once it is sent
  */
 public record PreparedHttpCall(
@@ -29,8 +29,16 @@ public record PreparedHttpCall(
     Optional<ByteString> body,
     Output output,
     boolean secretBody,
-    boolean redirect,
+    Redirects redirects,
     OutcomeClassifier classifier) {
+  /** The redirects that a call follows. */
+  public enum Redirects {
+    NONE,
+    /** Those that {@link RpcRedirects} allows. */
+    RPC,
+    ALL
+  }
+
   /** The part of the response that the caller wants. */
   public enum Output {
     CONTENT,
@@ -51,6 +59,25 @@ public record PreparedHttpCall(
   public PreparedHttpCall {
     headers = Map.copyOf(headers);
     secretHeaders = Set.copyOf(secretHeaders);
+  }
+
+  /** Creates a call that follows either all redirects or none. */
+  public PreparedHttpCall(
+      String method,
+      URI uri,
+      Map<String, List<String>> headers,
+      Set<String> secretHeaders,
+      Optional<ByteString> body,
+      Output output,
+      boolean secretBody,
+      boolean redirect,
+      OutcomeClassifier classifier) {
+    this(method, uri, headers, secretHeaders, body, output, secretBody, redirect ? Redirects.ALL : Redirects.NONE, classifier);
+  }
+
+  /** Returns whether the call follows all redirects. */
+  boolean redirect() {
+    return redirects == Redirects.ALL;
   }
 
   OutboundRequest toRequest() {

@@ -1,6 +1,8 @@
 package io.signalbox.agents.tool.http;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.agents.tool.outcome.CallEnding;
+import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.net.URI;
@@ -41,7 +43,11 @@ public final class RedirectFollower {
                 && request.classifier().writes()
                 && turnsIntoGet(request, exchange.response());
         var next =
-            call.redirect() ? nextRequest(call, exchange) : Optional.<OutboundRequest>empty();
+            switch (call.redirects()) {
+              case NONE -> Optional.<OutboundRequest>empty();
+              case RPC -> nextRpcRequest(exchange, hops < http.maxRedirects());
+              case ALL -> nextRequest(call, exchange);
+            };
         if (next.isEmpty()) {
           return exchange;
         }
@@ -133,6 +139,33 @@ public final class RedirectFollower {
     return Optional.of(
         new OutboundRequest(
             request.method(), target, headers, request.body(), request.classifier()));
+  }
+
+  private static Optional<OutboundRequest> nextRpcRequest(LastExchange exchange, boolean mayFollow)
+      throws CallException {
+    var request = exchange.request();
+    int status = exchange.response().status();
+    var location = RpcRedirects.location(request.uri(), status, exchange.response().headers());
+    if (location.isEmpty()) {
+      return Optional.empty();
+    }
+    var target = RpcRedirects.target(request.method(), request.uri(), status, location.get());
+    if (target.isPresent() && mayFollow) {
+      return Optional.of(
+          new OutboundRequest(
+              request.method(), target.get(), request.headers(), request.body(), request.classifier()));
+    }
+    var error =
+        CallException.error(
+            "communication",
+            status,
+            "%s %s answered %d: %s"
+                .formatted(request.method(), request.uri().getPath(), status, RpcRedirects.describe(location.get())));
+    throw new CallException(
+        request
+            .classifier()
+            .classify(
+                HttpStatusClassifier.classify(request.method(), status, "", error, NullNode.getInstance())));
   }
 
   private static URI resolve(URI from, String location) throws CallException {

@@ -143,7 +143,13 @@ final class McpConnection implements AutoCloseable {
               .block(timeout);
       return result == null ? Json.object() : result;
     } catch (RuntimeException e) {
-      if (McpErrorMapper.isServerResponse(e)) {
+      Optional<McpHttpException> doubtful =
+          McpErrorMapper.findCause(e, McpHttpException.class)
+              .filter(McpHttpException::maySessionBeExpired);
+      if (doubtful.isPresent() && (method.equals("ping") || isSessionLost())) {
+        throw doubtful.get().asSessionExpired();
+      }
+      if (McpErrorMapper.isServerResponse(e) || McpErrorMapper.isSessionExpired(e)) {
         throw e;
       }
       Optional<McpProcessExitedException> ended =
@@ -157,6 +163,16 @@ final class McpConnection implements AutoCloseable {
       if (inFlight.decrementAndGet() == 0 && broken) {
         closeInBackground();
       }
+    }
+  }
+
+  /** A server that rejects even a ping no longer knows the session. */
+  private boolean isSessionLost() {
+    try {
+      request("ping", Json.object(), settings.connectTimeout());
+      return false;
+    } catch (RuntimeException e) {
+      return McpErrorMapper.isSessionExpired(e);
     }
   }
 

@@ -11,6 +11,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.net.ConnectException;
 import java.util.Locale;
@@ -118,14 +119,7 @@ final class McpErrorMapper {
         "MCP server '%s' answered %s".formatted(connectionKey.server(), rejection.getMessage());
     return switch (rejection.status()) {
       case 401 ->
-          failed(
-              "authentication",
-              401,
-              (connectionKey.reach().secretReferences().isEmpty()
-                      ? "MCP server '%s' requires a credential, but its definition names no secret."
-                          + " Add one under `authentication`. The server answered %s"
-                      : "MCP server '%s' rejected the gateway's credential: %s")
-                  .formatted(connectionKey.server(), rejection.getMessage()));
+          failed("authentication", 401, describeUnauthorized(connectionKey, rejection));
       case 403 -> failed("authorization", 403, detail);
       case 408, 425, 429, 503 ->
           new Failed("communication", rejection.status(), detail, rejection.retryAfter());
@@ -134,6 +128,23 @@ final class McpErrorMapper {
               ? failed("validation", rejection.status(), detail)
               : new Failed("communication", 502, detail, rejection.retryAfter());
     };
+  }
+
+  private static String describeUnauthorized(
+      McpConnectionKey connectionKey, McpHttpException rejection) {
+    boolean sentCredential =
+        rejection.sent().authorized()
+            || (connectionKey.reach() instanceof McpTransportConfig.Http http
+                && !http.secrets().isEmpty());
+    String cause =
+        sentCredential
+            ? "rejected the gateway's credential:"
+            : connectionKey.reach().secretReferences().isEmpty()
+                ? "requires a credential, but its definition names no secret. Add one under"
+                    + " `authentication`. The server answered"
+                : "requires a credential, but the gateway sent none, because it answers no digest"
+                    + " challenge of an MCP server. Use another scheme. The server answered";
+    return "MCP server '%s' %s %s".formatted(connectionKey.server(), cause, rejection.getMessage());
   }
 
   private static Failed failed(String kind, int status, String detail) {

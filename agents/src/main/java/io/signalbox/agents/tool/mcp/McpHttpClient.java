@@ -2,6 +2,11 @@ package io.signalbox.agents.tool.mcp;
 
 import io.signalbox.agents.tool.http.RetryAfterHeader;
 import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.agents.tool.http.RpcRedirects;
+import java.io.IOException;
+import java.net.URI;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
@@ -25,12 +30,20 @@ import javax.net.ssl.SSLParameters;
 /**
  * An HTTP client that fails with {@link McpHttpException} when a server rejects a message. The SDK
  * would keep only the status of such a response and would treat some statuses as the end of the
- * session.
+ * session. The client serves one connection and follows the redirects that {@link RpcRedirects}
+ * allows.
  */
 final class McpHttpClient extends HttpClient {
   private static final long MAX_ERROR_BODY_BYTES = 1 << 20;
+  private static final int MAX_REDIRECTS = 3;
 
   private final HttpClient delegate;
+
+  /**
+   * Whether a request has named a session. The SDK drops the session's id if the server rejects its
+   * event stream, so the header of a later request does not tell.
+   */
+  private volatile boolean inSession;
 
   McpHttpClient(HttpClient delegate) {
     this.delegate = delegate;
@@ -39,43 +52,73 @@ final class McpHttpClient extends HttpClient {
   @Override
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler) {
-    return delegate.sendAsync(
-        OutboundProxy.authorize(request), failOnErrorStatus(request, handler));
+    if (request.headers().firstValue("Mcp-Session-Id").isPresent()) {
+      inSession = true;
+    }
+    return sendAndFollow(request, handler, MAX_REDIRECTS);
   }
 
+  /** The client speaks HTTP/1.1, which has no push promises. */
   @Override
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, BodyHandler<T> handler, PushPromiseHandler<T> pushes) {
-    return delegate.sendAsync(
-        OutboundProxy.authorize(request), failOnErrorStatus(request, handler), pushes);
+    return sendAsync(request, handler);
   }
 
   @Override
   public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
-      throws java.io.IOException, InterruptedException {
-    return delegate.send(OutboundProxy.authorize(request), failOnErrorStatus(request, handler));
+      throws IOException, InterruptedException {
+    try {
+      return sendAsync(request, handler).get();
+    } catch (ExecutionException e) {
+      throw new IOException(e);
+    }
   }
 
-  private static <T> BodyHandler<T> failOnErrorStatus(HttpRequest request, BodyHandler<T> handler) {
-    boolean isMessage = request.method().equals("POST");
-    boolean inSession = request.headers().firstValue("Mcp-Session-Id").isPresent();
-    return response ->
-        isMessage && response.statusCode() / 100 != 2
-            ? failingSubscriber(response, inSession)
-            : handler.apply(response);
+  private <T> CompletableFuture<HttpResponse<T>> sendAndFollow(
+      HttpRequest request, BodyHandler<T> handler, int redirectsLeft) {
+    AtomicReference<Optional<URI>> next = new AtomicReference<>(Optional.empty());
+    BodyHandler<T> checking =
+        response -> {
+          int status = response.statusCode();
+          Optional<URI> location = RpcRedirects.location(request.uri(), status, response.headers());
+          next.set(
+              location
+                  .filter(_ -> redirectsLeft > 0)
+                  .flatMap(it -> RpcRedirects.target(request.method(), request.uri(), status, it)));
+          return next.get().isPresent() || (request.method().equals("POST") && status / 100 != 2)
+              ? failingSubscriber(request, response, location)
+              : handler.apply(response);
+        };
+    return delegate
+        .sendAsync(OutboundProxy.authorize(request), checking)
+        .exceptionallyCompose(
+            failure ->
+                next.get()
+                    .map(it -> HttpRequest.newBuilder(request, (_, _) -> true).uri(it).build())
+                    .map(it -> sendAndFollow(it, handler, redirectsLeft - 1))
+                    .orElseGet(() -> CompletableFuture.failedFuture(failure)));
   }
 
-  private static <T> BodySubscriber<T> failingSubscriber(ResponseInfo response, boolean inSession) {
+  private <T> BodySubscriber<T> failingSubscriber(
+      HttpRequest request, ResponseInfo response, Optional<URI> location) {
     Optional<Duration> retryAfter =
         response
             .headers()
             .firstValue("Retry-After")
             .flatMap(it -> RetryAfterHeader.parse(it, Instant.now()));
+    var sent =
+        new McpHttpException.SentMessage(
+            inSession, request.headers().firstValue("Authorization").isPresent());
     return BodySubscribers.mapping(
         BodySubscribers.limiting(
             BodySubscribers.ofString(StandardCharsets.UTF_8), MAX_ERROR_BODY_BYTES),
         body -> {
-          throw new McpHttpException(response.statusCode(), inSession, retryAfter, body);
+          throw new McpHttpException(
+              response.statusCode(),
+              sent,
+              retryAfter,
+              location.map(RpcRedirects::describe).orElse(body));
         });
   }
 

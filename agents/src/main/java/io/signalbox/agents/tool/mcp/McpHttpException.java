@@ -17,16 +17,20 @@ final class McpHttpException extends RuntimeException {
 
   private final int status;
   private final String serverMessage;
-  private final boolean inSession;
+  private final transient SentMessage sent;
   private final transient Optional<Duration> retryAfter;
   private final transient JsonNode body;
 
   /**
-   * Parses the server's response.
+   * The facts about the rejected message.
    *
-   * @param inSession whether the message had a session id
+   * @param inSession whether it belonged to a session
+   * @param authorized whether it had an Authorization header
    */
-  McpHttpException(int status, boolean inSession, Optional<Duration> retryAfter, String body) {
+  record SentMessage(boolean inSession, boolean authorized) {}
+
+  /** Parses the server's response. */
+  McpHttpException(int status, SentMessage sent, Optional<Duration> retryAfter, String body) {
     super(
         "HTTP " + status + (serverMessage(body).isEmpty() ? "" : ": " + serverMessage(body)),
         null,
@@ -34,7 +38,7 @@ final class McpHttpException extends RuntimeException {
         false);
     this.serverMessage = serverMessage(body);
     this.status = status;
-    this.inSession = inSession;
+    this.sent = sent;
     this.retryAfter = retryAfter;
     this.body = parseJson(body);
   }
@@ -57,13 +61,27 @@ final class McpHttpException extends RuntimeException {
     return Optional.of(body.path("error")).filter(it -> it.path("code").isInt());
   }
 
+  SentMessage sent() {
+    return sent;
+  }
+
   /**
-   * Returns whether the server rejected the session and not the request. The status is then 404, or
-   * 400 for some servers, and the body has no error for the request itself.
+   * Returns whether the server rejected the session and not the request. The specification
+   * prescribes 404 for this. Some servers use 400, with no error for the request itself.
    */
   boolean isSessionExpired() {
-    boolean concernsRequest = error().isPresent() && !body.path("id").isNull() && body.has("id");
-    return inSession && (status == 404 || status == 400) && !concernsRequest;
+    boolean concernsRequest = error().isPresent() && body.hasNonNull("id");
+    return sent.inSession() && (status == 404 || (status == 400 && !concernsRequest));
+  }
+
+  /** Returns whether the response may concern either the session or the request. */
+  boolean maySessionBeExpired() {
+    return sent.inSession() && status == 400 && !isSessionExpired();
+  }
+
+  /** Returns the exception for a response that has turned out to concern the session. */
+  McpHttpException asSessionExpired() {
+    return new McpHttpException(status, sent, retryAfter, serverMessage);
   }
 
   private static String serverMessage(String body) {

@@ -62,14 +62,14 @@ public final class McpQueryService {
     threads.execute(
         () -> {
           try {
-            request.replyTo().tell(execute(request));
+            request.replyTo().tell(execute(request, true));
           } finally {
             permits.release();
           }
         });
   }
 
-  private Answer execute(McpDirectRequest request) {
+  private Answer execute(McpDirectRequest request, boolean mayReconnect) {
     McpConnectionKey connectionKey =
         new McpConnectionKey(
             request.tenant(), request.server().name(), request.server().reach(), request.session());
@@ -82,6 +82,9 @@ public final class McpQueryService {
       } catch (RuntimeException e) {
         if (!McpErrorMapper.isServerResponse(e)) {
           connection.markBroken();
+        }
+        if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
+          return execute(request, false);
         }
         return new Answer.Failure(
             McpErrorMapper.code(e),

@@ -143,7 +143,7 @@ public final class McpServerMonitor {
           && due.filter(n -> Instant.now().isBefore(n.dueAt())).isEmpty()) {
         checksInFlight.add(name);
         context.pipeToSelf(
-            CompletableFuture.supplyAsync(() -> check(it), threads),
+            CompletableFuture.supplyAsync(() -> check(it, true), threads),
             (result, failure) ->
                 failure == null
                     ? result
@@ -195,8 +195,12 @@ public final class McpServerMonitor {
     return new ExponentialBackoff(settings.minBackoff(), settings.maxBackoff()).after(failures);
   }
 
-  /** Checks one server. It blocks, so it runs on a virtual thread. */
-  private Message.CheckCompleted check(McpServerStatus it) {
+  /**
+   * Checks one server. It blocks, so it runs on a virtual thread.
+   *
+   * @param mayReconnect whether to open a new session if the server has lost the current one
+   */
+  private Message.CheckCompleted check(McpServerStatus it, boolean mayReconnect) {
     McpConnectionKey connectionKey =
         new McpConnectionKey(
             it.tenant(), it.server().name(), it.server().reach(), Optional.empty());
@@ -212,6 +216,9 @@ public final class McpServerMonitor {
             it, Optional.of(connection.listCatalog()), Optional.empty());
       } catch (RuntimeException e) {
         connection.markBroken();
+        if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
+          return check(it, false);
+        }
         return new Message.CheckCompleted(
             it,
             Optional.empty(),

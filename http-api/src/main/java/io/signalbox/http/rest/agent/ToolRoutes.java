@@ -244,11 +244,11 @@ public final class ToolRoutes {
       properties
           .putObject("taskId")
           .put("type", "string")
-          .put("description", "Of a task whose question this answers");
+          .put("description", "Only to continue a task whose state is input-required or auth-required. With an empty message, the call returns the current state of that task.");
       properties
           .putObject("contextId")
           .put("type", "string")
-          .put("description", "Of an earlier result, to go on in its conversation");
+          .put("description", "The contextId of an earlier result. Send it with every follow-up, so that the agent remembers that conversation.");
     }
     return schema;
   }
