@@ -165,7 +165,7 @@ def test_a_workflow_answers_a_question_and_cannot_answer_it_twice(admin, remote)
     assert task["status"]["state"] == "input-required"
     ids = {"taskId": task["id"], "contextId": task["contextId"]}
     assert send("CAD", **ids)["output"]["status"]["state"] == "completed"
-    assert send("EUR", **ids)["error"]["code"] == "remote-task-closed"
+    assert send("EUR", **ids)["error"]["code"] == "remote_task_closed"
 
 
 def test_a_restarted_agent_ends_the_call_and_the_session_goes_on(gateway, admin, remote, tool, say):

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -138,6 +143,61 @@ class A2aJourney {
       client.waiting(client.start("loses", ""), "outcome");
       assertThat(peer.received("/")).hasSize(1);
     }
+  }
+
+  @Test
+  void aSessionContinuesItsRemoteContextAndTheTaskThatWaits() throws Exception {
+    String task = "{id: %s, contextId: c, status: {state: TASK_STATE_%s, message: {parts: [{text: %s}]}}}";
+    String sent = "{result: {task: " + task + "}}";
+    Queue<String> replies =
+        new ConcurrentLinkedQueue<>(
+            List.of(
+                sent.formatted("t1", "INPUT_REQUIRED", "Which"),
+                sent.formatted("t1", "COMPLETED", "Converted"),
+                sent.formatted("t2", "INPUT_REQUIRED", "Which"),
+                "{error: {code: -32001}}",
+                sent.formatted("t3", "AUTH_REQUIRED", "Authenticate"),
+                "{error: {code: -32004}}",
+                "{result: " + task.formatted("t3", "COMPLETED", "Paid") + "}",
+                "{result: " + task.formatted("t3", "COMPLETED", "Paid") + "}"));
+    try (RecordingService peer = RecordingService.open()) {
+      proxy("rates", peer, _ -> replies.remove());
+
+      List<String> said = new ArrayList<>();
+      for (String text : List.of("Convert 10 USD.", "CAD", "Pay it.", "EUR", "I signed in.")) {
+        said.add(crews.reply("rates", "s", text));
+      }
+
+      assertThat(said).containsExactly("Which", "Converted", "Which", "Authenticate", "Paid");
+      List<String> ids = new ArrayList<>();
+      for (RecordingService.Received it : peer.received("/rpc")) {
+        JsonNode message = Client.yaml(it.body()).at("/params/message");
+        ids.add(message.isMissingNode() ? "get" : message.path("contextId").asText() + "/" + message.path("taskId").asText());
+      }
+      assertThat(ids).containsExactly("/", "c/t1", "c/", "c/t2", "c/", "c/t3", "get", "get");
+    }
+  }
+
+  /** Defines an agent that passes its messages to a stand-in, which responds in YAML. */
+  private void proxy(String name, RecordingService peer, Function<String, String> respond)
+      throws Exception {
+    String card =
+        Client.yaml("supportedInterfaces: [{url: /rpc, protocolBinding: JSONRPC, protocolVersion: '1.0'}]").toString();
+    peer.on("/.well-known/agent-card.json", _ -> RecordingService.Said.json(200, card))
+        .on("/rpc", it -> RecordingService.Said.json(200, Client.yaml(respond.apply(it.body())).toString()));
+    crews.put("tools/" + name, "{kind: a2a, description: Remote, risk: write, config: {url: '%s'}}".formatted(peer.url()));
+    crews.put("agents/" + name, "{model: a2a/%s, tools: [%s]}".formatted(name, name));
+  }
+
+  @Test
+  void theMcpEndpointsAcceptATrailingSlash() throws Exception {
+    String initialize =
+        "{jsonrpc: '2.0', id: 1, method: initialize, params: {protocolVersion: '2025-06-18', capabilities: {}, clientInfo: {name: c, version: '1'}}}";
+    for (String path : List.of("/mcp/", "/jobs/slash/mcp/")) {
+      client.post(path, initialize, "Accept", "application/json, text/event-stream").expect(200);
+    }
+    client.get("/.well-known/oauth-protected-resource/mcp/").expect(200);
+    client.get("/v1/tools/").expect(404);
   }
 
   @Test

@@ -38,6 +38,7 @@ class McpHttpTest {
 
   private final AtomicInteger sessions = new AtomicInteger();
   private final AtomicInteger calls = new AtomicInteger();
+  private volatile boolean rejectsPings;
 
   /** How a call of the tool is answered; {@code ID} in it stands for the request's id. */
   private Outcome call(ToolRisk risk, Reply answer) {
@@ -100,6 +101,7 @@ class McpHttpTest {
         String body = reply.body().utf8String().replace("ID", id);
         yield new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
       }
+      case "ping" -> rejectsPings ? Reply.json(400, ERROR.formatted(id, -32000, "No session")) : result(id, result);
       default -> Reply.json(202, "");
     };
   }
@@ -180,6 +182,43 @@ class McpHttpTest {
   }
 
   @Test
+  void aCredentialThatWasNotSentIsNotSaidToBeRejected() {
+    assertThat(failed(call(ToolRisk.WRITE, Reply.json(401, "{}"))).detail())
+        .contains("requires a credential")
+        .doesNotContain("rejected");
+  }
+
+  @Test
+  void aRejectedWriteIsSentAgainOnlyIfTheServerAlsoRejectsAPing() {
+    IntFunction<Reply> answers = n -> n == 1 ? error(400, -32000, "No session") : result("ID", Json.object());
+    failed(call(ToolRisk.WRITE, answers));
+    assertThat(calls.getAndSet(0)).isEqualTo(1);
+
+    rejectsPings = true;
+    assertThat(call(ToolRisk.WRITE, answers)).isInstanceOf(Outcome.Succeeded.class);
+    assertThat(calls).hasValue(2);
+  }
+
+  @Test
+  void aCallFollowsOnlyARedirectWithinItsOriginThatKeepsTheMethod() {
+    Reply moved = Reply.json(307, "").with("Location", "/mcp/");
+    assertThat(call(ToolRisk.WRITE, n -> n == 1 ? moved : result("ID", Json.object())))
+        .isInstanceOf(Outcome.Succeeded.class);
+    assertThat(failed(call(ToolRisk.WRITE, moved)).detail()).as("a loop").contains("/mcp/");
+
+    calls.set(0);
+    assertThat(call(ToolRisk.WRITE, Reply.json(303, "").with("Location", "/mcp/")))
+        .isInstanceOf(Outcome.Unknown.class);
+    assertThat(calls).hasValue(1);
+
+    try (StubHttpService other = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
+      Reply away = Reply.json(307, "").with("Location", other.url() + "/mcp");
+      assertThat(failed(call(ToolRisk.WRITE, away)).detail()).contains(other.url() + "/mcp");
+      assertThat(other.received()).isEmpty();
+    }
+  }
+
+  @Test
   void whoIsTooBusySaysWhenToComeBack() {
     Outcome.Failed no =
         failed(call(ToolRisk.WRITE, Reply.json(429, "{}").with("Retry-After", "7")));
@@ -208,6 +247,7 @@ class McpHttpTest {
     for (Reply forgotten :
         new Reply[] {
           Reply.json(404, ERROR.formatted("null", -32001, "Session not found")),
+          Reply.json(404, ERROR.formatted("\"server-error\"", -32600, "Session not found")),
           Reply.json(400, ERROR.formatted("null", -32000, "No valid session")),
           Reply.of(404, "text/plain", "")
         }) {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.agents.tool.a2a;
+
+import org.jspecify.annotations.NullMarked;
