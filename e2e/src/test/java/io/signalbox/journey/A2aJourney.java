@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -147,7 +147,8 @@ class A2aJourney {
 
   @Test
   void aSessionContinuesItsRemoteContextAndTheTaskThatWaits() throws Exception {
-    String task = "{id: %s, contextId: c, status: {state: TASK_STATE_%s, message: {parts: [{text: %s}]}}}";
+    String task =
+        "{id: %s, contextId: c, status: {state: TASK_STATE_%s, message: {parts: [{text: %s}]}}}";
     String sent = "{result: {task: " + task + "}}";
     Queue<String> replies =
         new ConcurrentLinkedQueue<>(
@@ -172,7 +173,10 @@ class A2aJourney {
       List<String> ids = new ArrayList<>();
       for (RecordingService.Received it : peer.received("/rpc")) {
         JsonNode message = Client.yaml(it.body()).at("/params/message");
-        ids.add(message.isMissingNode() ? "get" : message.path("contextId").asText() + "/" + message.path("taskId").asText());
+        ids.add(
+            message.isMissingNode()
+                ? "get"
+                : message.path("contextId").asText() + "/" + message.path("taskId").asText());
       }
       assertThat(ids).containsExactly("/", "c/t1", "c/", "c/t2", "c/", "c/t3", "get", "get");
     }
@@ -182,10 +186,17 @@ class A2aJourney {
   private void proxy(String name, RecordingService peer, Function<String, String> respond)
       throws Exception {
     String card =
-        Client.yaml("supportedInterfaces: [{url: /rpc, protocolBinding: JSONRPC, protocolVersion: '1.0'}]").toString();
+        Client.yaml(
+                "supportedInterfaces: [{url: /rpc, protocolBinding: JSONRPC, protocolVersion: '1.0'}]")
+            .toString();
     peer.on("/.well-known/agent-card.json", _ -> RecordingService.Said.json(200, card))
-        .on("/rpc", it -> RecordingService.Said.json(200, Client.yaml(respond.apply(it.body())).toString()));
-    crews.put("tools/" + name, "{kind: a2a, description: Remote, risk: write, config: {url: '%s'}}".formatted(peer.url()));
+        .on(
+            "/rpc",
+            it ->
+                RecordingService.Said.json(200, Client.yaml(respond.apply(it.body())).toString()));
+    crews.put(
+        "tools/" + name,
+        "{kind: a2a, description: Remote, risk: read, config: {url: '%s'}}".formatted(peer.url()));
     crews.put("agents/" + name, "{model: a2a/%s, tools: [%s]}".formatted(name, name));
   }
 

@@ -75,10 +75,22 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
                         : Json.tree(SessionText.describe(it.outcome()))));
     // The proxy for a remote agent continues the remote conversation with these.
     state.answered().stream()
-        .flatMap(it -> it.outcome() instanceof Outcome.Succeeded ok ? Stream.of(ok.result().path("metadata")) : Stream.empty())
+        .flatMap(
+            it ->
+                it.outcome() instanceof Outcome.Succeeded ok
+                    ? Stream.of(ok.result().path("metadata"))
+                    : Stream.empty())
         .filter(it -> it.path("provider").asText().equals("a2a"))
         .forEach(it -> inputs.set("previous", it));
-    exchange.settled().forEach(it -> inputs.put("code", it.outcome() instanceof Outcome.Failed failed ? failed.errorCode().asField().orElse("") : ""));
+    exchange
+        .settled()
+        .forEach(
+            it ->
+                inputs.put(
+                    "code",
+                    it.outcome() instanceof Outcome.Failed failed
+                        ? failed.errorCode().asField().orElse("")
+                        : ""));
     return inputs;
   }
 

@@ -82,7 +82,11 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.process = new ProcessExecutor(settings.processes(), clock);
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;
-    this.a2a = new A2aExecutor(new HttpCallExecutor(transport, secretStore, authorizations, Redirects.RPC), settings.credentials(), clock);
+    this.a2a =
+        new A2aExecutor(
+            new HttpCallExecutor(transport, secretStore, authorizations, Redirects.RPC),
+            settings.credentials(),
+            clock);
     this.sqlTool = new SqlToolExecutor(datasources, clock, settings.http().maxResponseBytes());
   }
 

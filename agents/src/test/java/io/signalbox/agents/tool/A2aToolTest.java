@@ -6,9 +6,9 @@ import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.StubHttpService.Received;
 import io.signalbox.agents.tool.StubHttpService.Reply;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
@@ -36,7 +36,8 @@ class A2aToolTest {
   private final StubHttpService peer = StubHttpService.of(this::answer);
   private final ToolExecutionHarness tools =
       ToolExecutionHarness.with(
-          "credentials.peer {origin = \"%s\", header = X-Key, value = opens-the-peer}".formatted(peer.url()));
+          "credentials.peer {origin = \"%s\", header = X-Key, value = opens-the-peer}"
+              .formatted(peer.url()));
   private String cardPath = CARD;
 
   @AfterEach
@@ -48,7 +49,8 @@ class A2aToolTest {
   private synchronized Reply answer(Received request) {
     if (request.method().equals("GET")) {
       return request.path().equals(cardPath)
-          ? body("{'supportedInterfaces': [{'url': '/rpc', 'protocolBinding': 'JSONRPC', 'protocolVersion': '1.0'}]}")
+          ? body(
+              "{'supportedInterfaces': [{'url': '/rpc', 'protocolBinding': 'JSONRPC', 'protocolVersion': '1.0'}]}")
           : Reply.json(404, "{}");
     }
     return replies.size() > 1 ? replies.removeFirst() : replies.getFirst();
@@ -63,7 +65,8 @@ class A2aToolTest {
   }
 
   private static String task(String state, String more) {
-    return "{'id': 't', 'contextId': 'c', 'status': {'state': 'TASK_STATE_%s'}%s}".formatted(state, more);
+    return "{'id': 't', 'contextId': 'c', 'status': {'state': 'TASK_STATE_%s'}%s}"
+        .formatted(state, more);
   }
 
   private static Reply sent(String task) {
@@ -117,7 +120,8 @@ class A2aToolTest {
               {'artifactId': 'a', 'parts': [{'text': '50.'}]}]""");
 
     assertThat(result.path("message").asText()).isEqualTo("It is 1250.\nOffers");
-    assertThat(result.path("data")).isEqualTo(expected("{'offer': 2, 'dataParts': [{'offer': 1}, {'offer': 2}]}"));
+    assertThat(result.path("data"))
+        .isEqualTo(expected("{'offer': 2, 'dataParts': [{'offer': 1}, {'offer': 2}]}"));
   }
 
   @Test
@@ -142,7 +146,10 @@ class A2aToolTest {
 
   @Test
   void anAnswerThatIsOnlyInTheHistoryIsTheResult() {
-    assertThat(completedWith("'history': [{'role': 'ROLE_AGENT', 'parts': [{'text': 'Done.'}]}]").path("message").asText())
+    assertThat(
+            completedWith("'history': [{'role': 'ROLE_AGENT', 'parts': [{'text': 'Done.'}]}]")
+                .path("message")
+                .asText())
         .isEqualTo("Done.");
   }
 
@@ -167,9 +174,19 @@ class A2aToolTest {
     String outdated = waiting.formatted("old", ToolExecutionHarness.KEY);
     Reply completed = polled(task("COMPLETED", ""));
 
-    assertThat(result(write(ANSWER, sent(outdated), polled(outdated), completed)).path("state").asText())
+    assertThat(
+            result(write(ANSWER, sent(outdated), polled(outdated), completed))
+                .path("state")
+                .asText())
         .isEqualTo("completed");
-    assertThat(result(write(ANSWER, sent(waiting.formatted("new", ToolExecutionHarness.KEY)), completed)).path("state").asText())
+    assertThat(
+            result(
+                    write(
+                        ANSWER,
+                        sent(waiting.formatted("new", ToolExecutionHarness.KEY)),
+                        completed))
+                .path("state")
+                .asText())
         .isEqualTo("input-required");
   }
 
@@ -179,33 +196,48 @@ class A2aToolTest {
 
     assertThat(write("{'message': 'go'}", working, NOT_FOUND)).isInstanceOf(Outcome.Unknown.class);
     assertThat(messages()).hasSize(1);
-    assertThat(failure(call(order(ToolRisk.READ, "{'message': 'go'}"), working, NOT_FOUND)).detail())
+    assertThat(
+            failure(call(order(ToolRisk.READ, "{'message': 'go'}"), working, NOT_FOUND)).detail())
         .contains("no longer knows it");
-    result(write("{'message': 'go'}", working, NOT_FOUND, Reply.json(503, "{}"), polled(task("COMPLETED", ""))));
+    result(
+        write(
+            "{'message': 'go'}",
+            working,
+            NOT_FOUND,
+            Reply.json(503, "{}"),
+            polled(task("COMPLETED", ""))));
   }
 
   @Test
   void aMessageToATaskThatIsGoneOrHasEndedFailsWithItsOwnCode() {
-    assertThat(failure(write(ANSWER, NOT_FOUND)).errorCode()).isEqualTo(ErrorCode.REMOTE_TASK_CLOSED);
+    assertThat(failure(write(ANSWER, NOT_FOUND)).errorCode())
+        .isEqualTo(ErrorCode.REMOTE_TASK_CLOSED);
     for (int code : new int[] {-32004, -32600, -32602}) {
       assertThat(failure(write(ANSWER, error(code), polled(task("COMPLETED", "")))).errorCode())
           .isEqualTo(ErrorCode.REMOTE_TASK_CLOSED);
     }
-    assertThat(failure(write(ANSWER, error(-32602), polled(task("INPUT_REQUIRED", "")))).errorCode())
+    assertThat(
+            failure(write(ANSWER, error(-32602), polled(task("INPUT_REQUIRED", "")))).errorCode())
         .isNotEqualTo(ErrorCode.REMOTE_TASK_CLOSED);
   }
 
   @Test
   void aRepeatedAnswerMayHaveEndedItsTaskItself() {
     Perform first = order(ToolRisk.WRITE, ANSWER);
-    Perform again = Json.MAPPER.convertValue(Json.MAPPER.<ObjectNode>valueToTree(first).put("doubted", true), Perform.class);
+    Perform again =
+        Json.MAPPER.convertValue(
+            Json.MAPPER.<ObjectNode>valueToTree(first).put("doubted", true), Perform.class);
 
-    assertThat(call(again, error(-32004), polled(task("COMPLETED", "")))).isInstanceOf(Outcome.Unknown.class);
+    assertThat(call(again, error(-32004), polled(task("COMPLETED", ""))))
+        .isInstanceOf(Outcome.Unknown.class);
   }
 
   @Test
   void anEmptyMessageFetchesItsTask() {
-    assertThat(result(write("{'message': '', 'taskId': 't'}", polled(task("AUTH_REQUIRED", "")))).path("state").asText())
+    assertThat(
+            result(write("{'message': '', 'taskId': 't'}", polled(task("AUTH_REQUIRED", ""))))
+                .path("state")
+                .asText())
         .isEqualTo("auth-required");
     assertThat(messages()).isEmpty();
   }

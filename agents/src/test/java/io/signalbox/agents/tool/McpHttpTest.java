@@ -101,7 +101,10 @@ class McpHttpTest {
         String body = reply.body().utf8String().replace("ID", id);
         yield new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
       }
-      case "ping" -> rejectsPings ? Reply.json(400, ERROR.formatted(id, -32000, "No session")) : result(id, result);
+      case "ping" ->
+          rejectsPings
+              ? Reply.json(400, ERROR.formatted(id, -32000, "No session"))
+              : result(id, result);
       default -> Reply.json(202, "");
     };
   }
@@ -190,7 +193,8 @@ class McpHttpTest {
 
   @Test
   void aRejectedWriteIsSentAgainOnlyIfTheServerAlsoRejectsAPing() {
-    IntFunction<Reply> answers = n -> n == 1 ? error(400, -32000, "No session") : result("ID", Json.object());
+    IntFunction<Reply> answers =
+        n -> n == 1 ? error(400, -32000, "No session") : result("ID", Json.object());
     failed(call(ToolRisk.WRITE, answers));
     assertThat(calls.getAndSet(0)).isEqualTo(1);
 

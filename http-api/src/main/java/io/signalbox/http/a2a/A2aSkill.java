@@ -181,7 +181,8 @@ record A2aSkill(CatalogResource resource) {
 
   private static List<Attachment> attachments(JsonNode parts) {
     List<JsonNode> files = parts.valueStream().filter(A2aFiles::isFile).toList();
-    List<Attachment> valid = files.stream().flatMap(it -> A2aFiles.toAttachment(it).stream()).toList();
+    List<Attachment> valid =
+        files.stream().flatMap(it -> A2aFiles.toAttachment(it).stream()).toList();
     if (valid.size() < files.size() || files.size() > Attachment.MAX_COUNT) {
       throw A2aException.invalid(
           "A message may have at most "

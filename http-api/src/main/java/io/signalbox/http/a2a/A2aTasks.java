@@ -167,7 +167,8 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
       parts.addObject().set("data", data.isNull() || data.isMissingNode() ? Json.object() : data);
     }
     if (isReply) {
-      Attachment.listOf(output.path(Attachment.FIELD)).forEach(it -> parts.add(A2aFiles.toPart(it)));
+      Attachment.listOf(output.path(Attachment.FIELD))
+          .forEach(it -> parts.add(A2aFiles.toPart(it)));
     }
     return parts;
   }

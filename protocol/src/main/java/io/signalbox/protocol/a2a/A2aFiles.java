@@ -64,7 +64,8 @@ public final class A2aFiles {
     try {
       return Optional.of(
           Base64.getDecoder()
-              .decode(base64.replace('-', '+').replace('_', '/').replace("\r", "").replace("\n", "")));
+              .decode(
+                  base64.replace('-', '+').replace('_', '/').replace("\r", "").replace("\n", "")));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -38,7 +38,11 @@ final class A2aProxyModel implements ModelClient {
     boolean onlyFetched = sent.equals(fetchArguments(request));
     boolean closed =
         sent.has(TASK)
-            && request.scriptInputs().path("code").asText().equals(ErrorCode.REMOTE_TASK_CLOSED.asField().orElseThrow());
+            && request
+                .scriptInputs()
+                .path("code")
+                .asText()
+                .equals(ErrorCode.REMOTE_TASK_CLOSED.asField().orElseThrow());
     if (closed) {
       // The remote agent refused the message and has not acted. A task that waited for
       // authentication goes on by itself, so its result may be ready.
@@ -69,7 +73,8 @@ final class A2aProxyModel implements ModelClient {
 
   private static JsonNode lastArguments(ModelRequest request) {
     return request.messages().reversed().stream()
-        .flatMap(it -> it instanceof PromptMessage.Agent agent ? agent.calls().stream() : Stream.empty())
+        .flatMap(
+            it -> it instanceof PromptMessage.Agent agent ? agent.calls().stream() : Stream.empty())
         .map(ModelAnswer.Call::arguments)
         .findFirst()
         .orElseGet(Json::object);
@@ -94,7 +99,7 @@ final class A2aProxyModel implements ModelClient {
         && accepts(request, "data")) {
       arguments.set("data", data);
     }
-    //ATTACH
+    // ATTACH
     return call(request, arguments);
   }
 
@@ -110,7 +115,10 @@ final class A2aProxyModel implements ModelClient {
 
   private static ModelAnswer call(ModelRequest request, ObjectNode arguments) {
     return new ModelAnswer.ToolCalls(
-        "", List.of(new ModelAnswer.Call("", request.model(), arguments)), metadata(request), NO_TOKENS);
+        "",
+        List.of(new ModelAnswer.Call("", request.model(), arguments)),
+        metadata(request),
+        NO_TOKENS);
   }
 
   private static ModelAnswer reply(ModelRequest request, JsonNode result, boolean isNewTask) {
@@ -134,6 +142,9 @@ final class A2aProxyModel implements ModelClient {
   }
 
   private static ObjectNode metadata(ModelRequest request) {
-    return Json.object().put("provider", "a2a").put("model", request.model()).put("scripted", false);
+    return Json.object()
+        .put("provider", "a2a")
+        .put("model", request.model())
+        .put("scripted", false);
   }
 }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * @param legacy whether the agent uses a version before 1.0 at this address
  */
 record A2aCardAddress(String url, boolean legacy) {
-  private static final Pattern WILDCARD = Pattern.compile("https?://(0\\.0\\.0\\.0|\\[::])(:\\d+)?");
+  private static final Pattern WILDCARD =
+      Pattern.compile("https?://(0\\.0\\.0\\.0|\\[::])(:\\d+)?");
   private static final Pattern LOOPBACK =
       Pattern.compile("https?://(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
 
@@ -28,7 +29,10 @@ record A2aCardAddress(String url, boolean legacy) {
             .findFirst();
     String url =
         current
-            .or(() -> jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding").findFirst())
+            .or(
+                () ->
+                    jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding")
+                        .findFirst())
             .or(() -> jsonRpcInterfaces(card.path("additionalInterfaces"), "transport").findFirst())
             .orElse(card)
             .path("url")
@@ -51,7 +55,9 @@ record A2aCardAddress(String url, boolean legacy) {
 
   /** Returns the scheme and the authority in lower case, without the scheme's default port. */
   static String comparableOrigin(String url) {
-    return origin(url).replaceFirst("^(https://.*):443$", "$1").replaceFirst("^(http://.*):80$", "$1");
+    return origin(url)
+        .replaceFirst("^(https://.*):443$", "$1")
+        .replaceFirst("^(http://.*):80$", "$1");
   }
 
   private static String origin(String url) {

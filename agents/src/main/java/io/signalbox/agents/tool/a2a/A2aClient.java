@@ -112,7 +112,8 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
                     legacy == versionMismatch || !it.hasNonNull("result")
                         ? it
                         : Json.object()
-                            .<JsonNode>set("result", A2aLegacyTranslator.readResult(method, it.get("result"))))
+                            .<JsonNode>set(
+                                "result", A2aLegacyTranslator.readResult(method, it.get("result"))))
             .toList();
   }
 

@@ -59,7 +59,9 @@ public record A2aExecutor(
     A2aClient direct = new A2aClient(http, request, options.retain("endpoint", "secrets"), true);
     A2aClient peer = card ? direct.resolveFromCard() : direct;
     List<JsonNode> results =
-        (method.equals(A2aTaskFollower.SEND) ? List.of(new A2aTaskFollower(peer, clock).send(params)) : peer.invoke(method, params))
+        (method.equals(A2aTaskFollower.SEND)
+                ? List.of(new A2aTaskFollower(peer, clock).send(params))
+                : peer.invoke(method, params))
             .stream().map(it -> A2aLegacyTranslator.writeResult(method, it)).toList();
     return method.equals("SendStreamingMessage") || method.equals("SubscribeToTask")
         ? Json.tree(results)
@@ -116,7 +118,8 @@ public record A2aExecutor(
         throw CallException.invalid("The argument attachments " + error.get() + ".")
             .withCode(ErrorCode.ARGUMENTS_INVALID);
       }
-      Attachment.listOf(arguments.get(Attachment.FIELD)).forEach(it -> parts.add(A2aFiles.toPart(it)));
+      Attachment.listOf(arguments.get(Attachment.FIELD))
+          .forEach(it -> parts.add(A2aFiles.toPart(it)));
     }
     // Some agents reject an empty text part.
     if (text.isEmpty() && (parts.size() > 1 || message.has("taskId"))) {

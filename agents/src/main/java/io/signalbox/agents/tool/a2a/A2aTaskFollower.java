@@ -91,7 +91,10 @@ record A2aTaskFollower(A2aClient peer, InstantSource clock) {
       return task.isEmpty()
           ? Optional.of("no longer exists")
           : task.filter(A2a::isTerminal)
-              .map(it -> "is already " + A2aLegacyTranslator.toLegacyEnum(it.at("/status/state").asText()));
+              .map(
+                  it ->
+                      "is already "
+                          + A2aLegacyTranslator.toLegacyEnum(it.at("/status/state").asText()));
     } catch (CallException _) {
       return Optional.empty();
     }
@@ -140,7 +143,9 @@ record A2aTaskFollower(A2aClient peer, InstantSource clock) {
     String lastFailure = "";
     int missing = 0;
     int refused = 0;
-    for (int poll = 1; A2a.isInProgress(task) || outdatedStatus.equals(task.get("status")); poll++) {
+    for (int poll = 1;
+        A2a.isInProgress(task) || outdatedStatus.equals(task.get("status"));
+        poll++) {
       if (clock.instant().plus(LEASE_MARGIN).isAfter(peer.call().leaseUntil())) {
         if (!A2a.isInProgress(task)) {
           break;
@@ -161,10 +166,17 @@ record A2aTaskFollower(A2aClient peer, InstantSource clock) {
         lastFailure = " The last request for it failed: " + detail(e);
       }
       if (missing == MAX_MISSING_POLLS) {
-        throw lost("The remote agent accepted task '" + id + "' but no longer knows it. It may have been restarted.");
+        throw lost(
+            "The remote agent accepted task '"
+                + id
+                + "' but no longer knows it. It may have been restarted.");
       }
       if (refused == MAX_REFUSED_POLLS) {
-        throw lost("The remote agent accepted task '" + id + "' but refuses to report its state." + lastFailure);
+        throw lost(
+            "The remote agent accepted task '"
+                + id
+                + "' but refuses to report its state."
+                + lastFailure);
       }
     }
     return Json.object().set("task", task);
@@ -184,7 +196,9 @@ record A2aTaskFollower(A2aClient peer, InstantSource clock) {
 
   private CallException lost(String detail) {
     return new CallException(
-        classifier().classify(new CallEnding.NoResponse(CallException.error("communication", 502, detail))));
+        classifier()
+            .classify(
+                new CallEnding.NoResponse(CallException.error("communication", 502, detail))));
   }
 
   private OutcomeClassifier classifier() {

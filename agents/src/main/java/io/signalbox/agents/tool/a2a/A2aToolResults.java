@@ -32,10 +32,14 @@ final class A2aToolResults {
     ArrayNode parts = parts(response);
     ObjectNode result =
         Json.object()
-            .put("state", A2aLegacyTranslator.toLegacyEnum(task.at("/status/state").asText("completed")))
+            .put(
+                "state",
+                A2aLegacyTranslator.toLegacyEnum(task.at("/status/state").asText("completed")))
             .put("message", A2a.text(parts))
             .put("taskId", task.path("id").textValue())
-            .put("contextId", task.path("contextId").asText(response.at("/message/contextId").textValue()));
+            .put(
+                "contextId",
+                task.path("contextId").asText(response.at("/message/contextId").textValue()));
     for (JsonNode part : parts) {
       if (A2aFiles.isFile(part)) {
         result.withArrayProperty("files").add(part);
@@ -111,7 +115,9 @@ final class A2aToolResults {
     }
     if (first.has("text")) {
       return Json.object()
-          .put("text", chunks.stream().map(it -> it.get("text").asText()).collect(Collectors.joining()));
+          .put(
+              "text",
+              chunks.stream().map(it -> it.get("text").asText()).collect(Collectors.joining()));
     }
     var bytes = new ByteArrayOutputStream();
     for (JsonNode chunk : chunks) {
@@ -120,7 +126,9 @@ final class A2aToolResults {
         // The chunks are not Base64 each, so the agent may have split the encoded text.
         return first
             .deepCopy()
-            .put("raw", chunks.stream().map(it -> it.get("raw").asText()).collect(Collectors.joining()));
+            .put(
+                "raw",
+                chunks.stream().map(it -> it.get("raw").asText()).collect(Collectors.joining()));
       }
       bytes.writeBytes(decoded.get());
     }

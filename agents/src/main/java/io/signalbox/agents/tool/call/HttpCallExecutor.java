@@ -77,8 +77,8 @@ public final class HttpCallExecutor implements ToolExecutor {
         http, buildCall(request, arguments, masker), authorization, masker::mask);
   }
 
-  private PreparedHttpCall buildCall(
-      Perform request, JsonNode arguments, SecretMasker masker) throws CallException {
+  private PreparedHttpCall buildCall(Perform request, JsonNode arguments, SecretMasker masker)
+      throws CallException {
     var endpoint = arguments.path("endpoint");
     var method = HttpRequestEncoder.method(arguments.path("method"));
     var headers = HttpRequestEncoder.headers(masker.resolve(arguments.path("headers")));
@@ -101,7 +101,9 @@ public final class HttpCallExecutor implements ToolExecutor {
         body,
         PreparedHttpCall.Output.parse(arguments.path("output")),
         masker.containsMarker(bodyArgument),
-        arguments.path("redirect").asBoolean(false) ? PreparedHttpCall.Redirects.ALL : defaultRedirects,
+        arguments.path("redirect").asBoolean(false)
+            ? PreparedHttpCall.Redirects.ALL
+            : defaultRedirects,
         OutcomeClassifier.of(!HttpRequestEncoder.isSafe(method), request));
   }
 

@@ -72,7 +72,16 @@ public record PreparedHttpCall(
       boolean secretBody,
       boolean redirect,
       OutcomeClassifier classifier) {
-    this(method, uri, headers, secretHeaders, body, output, secretBody, redirect ? Redirects.ALL : Redirects.NONE, classifier);
+    this(
+        method,
+        uri,
+        headers,
+        secretHeaders,
+        body,
+        output,
+        secretBody,
+        redirect ? Redirects.ALL : Redirects.NONE,
+        classifier);
   }
 
   /** Returns whether the call follows all redirects. */

@@ -153,19 +153,28 @@ public final class RedirectFollower {
     if (target.isPresent() && mayFollow) {
       return Optional.of(
           new OutboundRequest(
-              request.method(), target.get(), request.headers(), request.body(), request.classifier()));
+              request.method(),
+              target.get(),
+              request.headers(),
+              request.body(),
+              request.classifier()));
     }
     var error =
         CallException.error(
             "communication",
             status,
             "%s %s answered %d: %s"
-                .formatted(request.method(), request.uri().getPath(), status, RpcRedirects.describe(location.get())));
+                .formatted(
+                    request.method(),
+                    request.uri().getPath(),
+                    status,
+                    RpcRedirects.describe(location.get())));
     throw new CallException(
         request
             .classifier()
             .classify(
-                HttpStatusClassifier.classify(request.method(), status, "", error, NullNode.getInstance())));
+                HttpStatusClassifier.classify(
+                    request.method(), status, "", error, NullNode.getInstance())));
   }
 
   private static URI resolve(URI from, String location) throws CallException {

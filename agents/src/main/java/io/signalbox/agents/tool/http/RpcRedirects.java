@@ -38,7 +38,9 @@ public final class RpcRedirects {
         from.getRawAuthority().equalsIgnoreCase(location.getRawAuthority())
             && (location.getRawPath().equals(from.getRawPath() + "/")
                 || from.getRawPath().equals(location.getRawPath() + "/"));
-    return from.getScheme().equals("https") && location.getScheme().equals("http") && onlySlashDiffers
+    return from.getScheme().equals("https")
+            && location.getScheme().equals("http")
+            && onlySlashDiffers
         ? Optional.of(URI.create("https" + location.toString().substring("http".length())))
         : Optional.empty();
   }

@@ -118,8 +118,7 @@ final class McpErrorMapper {
     String detail =
         "MCP server '%s' answered %s".formatted(connectionKey.server(), rejection.getMessage());
     return switch (rejection.status()) {
-      case 401 ->
-          failed("authentication", 401, describeUnauthorized(connectionKey, rejection));
+      case 401 -> failed("authentication", 401, describeUnauthorized(connectionKey, rejection));
       case 403 -> failed("authorization", 403, detail);
       case 408, 425, 429, 503 ->
           new Failed("communication", rejection.status(), detail, rejection.retryAfter());

@@ -1,15 +1,13 @@
 package io.signalbox.agents.tool.mcp;
 
 import io.signalbox.agents.tool.http.RetryAfterHeader;
-import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.agents.tool.http.RpcRedirects;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
-import java.net.URI;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -23,7 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 

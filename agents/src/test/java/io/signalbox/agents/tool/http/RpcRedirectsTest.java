@@ -22,7 +22,10 @@ class RpcRedirectsTest {
   void aRequestNeverLeavesItsOrigin(String method, int status, String location, String target) {
     URI from = URI.create("https://a.example/mcp");
 
-    assertThat(RpcRedirects.target(method, from, status, URI.create(location)).map(URI::toString).orElse(""))
+    assertThat(
+            RpcRedirects.target(method, from, status, URI.create(location))
+                .map(URI::toString)
+                .orElse(""))
         .isEqualTo(target);
   }
 }

@@ -244,11 +244,15 @@ public final class ToolRoutes {
       properties
           .putObject("taskId")
           .put("type", "string")
-          .put("description", "Only to continue a task whose state is input-required or auth-required. With an empty message, the call returns the current state of that task.");
+          .put(
+              "description",
+              "Only to continue a task whose state is input-required or auth-required. With an empty message, the call returns the current state of that task.");
       properties
           .putObject("contextId")
           .put("type", "string")
-          .put("description", "The contextId of an earlier result. Send it with every follow-up, so that the agent remembers that conversation.");
+          .put(
+              "description",
+              "The contextId of an earlier result. Send it with every follow-up, so that the agent remembers that conversation.");
     }
     return schema;
   }
