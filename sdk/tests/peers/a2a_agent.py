@@ -32,7 +32,9 @@ else:
 def csv(content):
     if CURRENT:
         return types.Part(raw=content, filename="offers.csv", media_type="text/csv")
-    return types.Part(types.FilePart(file=types.FileWithBytes(bytes=base64.b64encode(content).decode(), name="offers.csv", mime_type="text/csv")))
+    return types.Part(
+        types.FilePart(file=types.FileWithBytes(bytes=base64.b64encode(content).decode(), name="offers.csv", mime_type="text/csv"))
+    )
 
 
 class Agent(AgentExecutor):
@@ -54,7 +56,9 @@ class Agent(AgentExecutor):
                 await asyncio.sleep(0.1)
 
         if said == "convert" or said == "unsure":
-            return await updates.requires_input(updates.new_agent_message([text("Into which currency?")]), **({} if CURRENT else {"final": True}))
+            return await updates.requires_input(
+                updates.new_agent_message([text("Into which currency?")]), **({} if CURRENT else {"final": True})
+            )
         if said == "secure":
             return await updates.requires_auth(updates.new_agent_message([text("Sign in first.")]), **({} if CURRENT else {"final": True}))
         if answers:
@@ -84,7 +88,9 @@ def build(origin):
     url = origin + "/rpc/"
     common = {"name": "peer", "description": "A peer", "version": "1", "capabilities": {"streaming": True}}
     if CURRENT:
-        card = types.AgentCard(supported_interfaces=[types.AgentInterface(url=url, protocol_binding="JSONRPC", protocol_version="1.0")], **common)
+        card = types.AgentCard(
+            supported_interfaces=[types.AgentInterface(url=url, protocol_binding="JSONRPC", protocol_version="1.0")], **common
+        )
         handler = DefaultRequestHandler(Agent(), InMemoryTaskStore(), card)
         return Starlette(routes=[*create_agent_card_routes(card), *create_jsonrpc_routes(handler, "/rpc")])
     card = types.AgentCard(url=url, default_input_modes=["*/*"], default_output_modes=["*/*"], skills=[], **common)

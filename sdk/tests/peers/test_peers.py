@@ -124,7 +124,9 @@ def call(admin, tool, **arguments):
 
 
 def awaits_outcome(gateway, run):
-    eventually(lambda: gateway.ask("GET", f"/v1/runs/{run['id']}"), lambda it: any(w["kind"] == "outcome" for w in it.get("waitingFor", [])))
+    eventually(
+        lambda: gateway.ask("GET", f"/v1/runs/{run['id']}"), lambda it: any(w["kind"] == "outcome" for w in it.get("waitingFor", []))
+    )
 
 
 def test_a_session_is_one_remote_context_and_answers_its_questions(say):

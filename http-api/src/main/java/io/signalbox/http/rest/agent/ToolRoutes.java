@@ -237,6 +237,7 @@ public final class ToolRoutes {
   private static JsonNode defaultParameters(String kind) {
     ObjectNode schema = Json.object().put("type", "object");
     if (kind.equals("a2a")) {
+      // Taint tracking treats a description that reads like an order as untrusted content.
       schema.putArray("required").add("message");
       ObjectNode properties = schema.putObject("properties");
       properties.putObject("message").put("type", "string");
@@ -246,13 +247,13 @@ public final class ToolRoutes {
           .put("type", "string")
           .put(
               "description",
-              "Only to continue a task whose state is input-required or auth-required. With an empty message, the call returns the current state of that task.");
+              "The taskId of an earlier result whose state is input-required or auth-required. With an empty message, the result is the current state of that task.");
       properties
           .putObject("contextId")
           .put("type", "string")
           .put(
               "description",
-              "The contextId of an earlier result. Send it with every follow-up, so that the agent remembers that conversation.");
+              "The contextId of an earlier result, which keeps a follow-up in the same conversation.");
     }
     return schema;
   }
