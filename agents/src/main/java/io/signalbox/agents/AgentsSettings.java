@@ -2,6 +2,8 @@ package io.signalbox.agents;
 
 import com.typesafe.config.Config;
 import io.signalbox.agents.builtin.LocalEmbedder;
+import io.signalbox.agents.encoder.EncoderLoader;
+import io.signalbox.agents.encoder.EncoderSettings;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
 import io.signalbox.agents.model.call.TokenEstimateSettings;
 import io.signalbox.agents.model.provider.ModelsSettings;
@@ -25,7 +27,8 @@ public record AgentsSettings(
     QuotaTimeouts quota,
     TokenEstimateSettings estimate,
     GuardrailSettings guardrails,
-    TextEmbeddingModel embeddings) {
+    TextEmbeddingModel embeddings,
+    EncoderLoader encoders) {
   /**
    * Reads {@code signalbox.agents} from the root configuration.
    *
@@ -44,7 +47,8 @@ public record AgentsSettings(
         GuardrailSettings.from(section.getConfig("guardrails")),
         section.getString("embeddings.model").isEmpty()
             ? new LocalEmbedder(Installation.current())
-            : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()));
+            : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()),
+        new EncoderLoader(EncoderSettings.from(section), tools.egress(), Installation.current()));
   }
 
   /** Returns these settings for a node whose catalog provides stored secrets and providers. */
@@ -57,6 +61,7 @@ public record AgentsSettings(
         quota,
         estimate,
         guardrails,
-        embeddings);
+        embeddings,
+        encoders);
   }
 }

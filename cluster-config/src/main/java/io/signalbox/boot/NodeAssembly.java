@@ -143,7 +143,9 @@ final class NodeAssembly implements AutoCloseable {
             blobs,
             settings.runtime().memories(),
             MemoryCallGuard.guarding(
-                settings.agents().embeddings(), () -> Blocking.await(memoryCalls)),
+                agentSettings.encoders().embedder().orElse(agentSettings.embeddings()),
+                () -> Blocking.await(memoryCalls)),
+            agentSettings.encoders().reranker(),
             new StoredProviderPrices(agentSettings.models(), stored).pricing(),
             (tenant, url) -> Blocking.await(memoryCalls).fetch(tenant, () -> fetcher.apply(url)),
             AgentsModule.pushNotifier(settings.agents()),

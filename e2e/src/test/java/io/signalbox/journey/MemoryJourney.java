@@ -334,6 +334,7 @@ class MemoryJourney {
               new Database(pool, Runnable::run),
               ContentKeyStore.of(config),
               AgentsSettings.from(config, Optional.empty()).embeddings(),
+              Optional.empty(),
               new EmbeddingCallLogger(
                   new PostgresThreadStore(
                       new Database(pool, Runnable::run), ContentKeyStore.of(config)),

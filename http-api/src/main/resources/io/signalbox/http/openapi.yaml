@@ -4410,6 +4410,14 @@ components:
         expires: {type: string, format: date-time}
         contradicts: {type: array, items: {type: object, required: [id, text, trust], properties: {id: {type: integer}, text: {type: string}, trust: {enum: [trusted, untrusted]}}}}
         score: {type: number}
+        duplicates:
+          type: object
+          description: The number of other memories with an equal text that a search merged into this hit, and up to five of them.
+          required: [count, items]
+          properties:
+            count: {type: integer}
+            items: {type: array, items: {type: object, required: [scope, id], properties: {scope: {type: string}, id: {type: integer}, by: {type: string}}}}
+        provisional: {type: boolean, description: "Present if the order may be worse than usual, because memories wait for a new embedding model or the reranker gave no scores in time."}
     KnowledgeSources:
       type: object
       properties:

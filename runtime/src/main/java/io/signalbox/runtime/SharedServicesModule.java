@@ -5,6 +5,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.memory.TextReranker;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
@@ -25,6 +26,7 @@ import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -54,6 +56,7 @@ public final class SharedServicesModule {
       BlobStore blobs,
       MemorySettings settings,
       TextEmbeddingModel embeddings,
+      Optional<TextReranker> reranker,
       CallLog.Pricing pricing,
       BiFunction<String, URI, byte[]> fetcher,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
@@ -71,6 +74,7 @@ public final class SharedServicesModule {
             database,
             keys,
             embeddings,
+            reranker,
             new EmbeddingCallLogger(threads, pricing, embeddings.model()),
             settings);
     KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);

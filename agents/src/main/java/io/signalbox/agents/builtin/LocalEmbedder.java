@@ -1,5 +1,6 @@
 package io.signalbox.agents.builtin;
 
+import io.signalbox.agents.encoder.InferenceThreads;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
 import io.signalbox.protocol.ErrorCode;
@@ -9,23 +10,12 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.platform.Installation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 /**
  * Computes embeddings with the bundled model. It caches no text, so erased data leaves no copy
  * here.
  */
 public final class LocalEmbedder implements TextEmbeddingModel {
-  /**
-   * Platform threads run the model, because native code would pin the carrier of a virtual thread,
-   * which the journal needs.
-   */
-  private static final Executor THREADS =
-      Executors.newFixedThreadPool(
-          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-          Thread.ofPlatform().daemon().name("signalbox-meaning-", 0).factory());
-
   private final MiniLmEmbedder model;
 
   public LocalEmbedder(Installation installation) {
@@ -42,7 +32,10 @@ public final class LocalEmbedder implements TextEmbeddingModel {
     // Texts are submitted one at a time, so that a query waits for one chunk of a long document and
     // not for all of them.
     return texts.stream()
-        .map(text -> Blocking.await(CompletableFuture.supplyAsync(() -> embed(text), THREADS)))
+        .map(
+            text ->
+                Blocking.await(
+                    CompletableFuture.supplyAsync(() -> embed(text), InferenceThreads.POOL)))
         .toList();
   }
 

@@ -113,6 +113,7 @@ public final class MemoryBenchmark implements Benchmark {
               ContentKeyStore.of(
                   ConfigFactory.parseMap(Map.of(EntityKeyExchange.KEY_FILE, master.toString()))),
               new RandomEmbeddingModel(),
+              Optional.empty(),
               (_, _) -> {},
               MemorySettings.from(
                   ConfigFactory.defaultReference().getConfig("signalbox.runtime.memories")));

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.memory;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.signalbox.protocol.RefusalException;
 import java.time.Duration;
@@ -30,6 +31,9 @@ public interface MemoryService {
   /**
    * A stored note. {@code contradicts} lists the newest other memories on the same subject that
    * have not been superseded.
+   *
+   * @param duplicates the equal memories that a search merged into this hit
+   * @param provisional whether the search lacked some embeddings or the reranker's scores
    */
   record Memory(
       String scope,
@@ -38,11 +42,23 @@ public interface MemoryService {
       Optional<Long> supersededBy,
       Optional<Instant> expires,
       List<Contradiction> contradicts,
-      Optional<Double> score) {
+      Optional<Double> score,
+      Optional<Duplicates> duplicates,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean provisional) {
     public Memory {
       contradicts = List.copyOf(contradicts);
     }
   }
+
+  /** The number of other memories that equal a hit, and the first few of them. */
+  record Duplicates(int count, List<Duplicate> items) {
+    public Duplicates {
+      items = List.copyOf(items);
+    }
+  }
+
+  /** A memory that equals a hit. Its author is left out if the hit is trusted and it is not. */
+  record Duplicate(String scope, long id, Optional<String> by) {}
 
   /** Another memory on the same subject. */
   record Contradiction(long id, String text, String trust) {}
@@ -53,7 +69,10 @@ public interface MemoryService {
   /** Stores the notes atomically and returns their ids. */
   List<Long> add(MemoryScope scope, List<NewMemory> notes);
 
-  /** Returns the matching memories, best first. Superseded memories are excluded. */
+  /**
+   * Returns the matching memories, best first. Superseded memories are excluded, and equal ones are
+   * merged.
+   */
   List<Memory> search(List<MemoryScope> scopes, Query query);
 
   /** Returns the memories with ids below {@code before}, newest first. */

@@ -239,7 +239,9 @@ record MemoryScopeRows(
               supersededBy.isPresent() || row.getString(5) == null
                   ? List.of()
                   : findContradictions(row.getString(5), decodeNote(row.getBytes(2))),
-              Optional.empty());
+              Optional.empty(),
+              Optional.empty(),
+              false);
         },
         id,
         value);
@@ -286,11 +288,17 @@ record MemoryScopeRows(
     }
   }
 
+  /** Replaces a vector. The scope's size follows, because models differ in their dimensions. */
   void updateVector(long memory, byte[] vector, String model) throws SQLException {
     Sql.update(
         connection,
-        "update memory set vector = ?, model = ?, changed = ? where scope = ? and id = ? and note"
-            + " is not null",
+        """
+        with grown as (update memory m set vector = ?, model = ?, changed = ? from memory was
+          where m.scope = ? and m.id = ? and m.note is not null and (was.scope, was.id) = (m.scope, m.id)
+          returning m.scope, octet_length(m.vector) - octet_length(was.vector) as bytes)
+        update memory_scope s set bytes = greatest(0, s.bytes + grown.bytes) from grown
+        where s.id = grown.scope and grown.bytes <> 0
+        """,
         encrypt(vector),
         model,
         changes,

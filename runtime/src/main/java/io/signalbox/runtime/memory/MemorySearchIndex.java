@@ -6,12 +6,12 @@ import io.signalbox.protocol.memory.MemoryService;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +25,25 @@ final class MemorySearchIndex {
   private static final float NEXT_WEIGHT = 0.2f;
   private static final float EPISODE_WEIGHT = 2f;
   private static final float IMPORTANCE_WEIGHT = 0.4f;
+
+  /** The fraction of an occurrence that a compound or an inflection of a term counts as. */
+  private static final float VARIANT_FREQUENCY = 0.5f;
+
+  /** The similarity that a memory without a vector is assumed to gain with its term score. */
+  private static final float SIMILARITY_PER_TERM_SCORE = 0.5f;
+
   private static final float BM25_K1 = 1.2f;
   private static final float BM25_B = 0.4f;
   private static final float MONTH_SECONDS = 30 * 86_400f;
   private final List<Slot> slots = new ArrayList<>();
   private final VectorBlocks vectors = new VectorBlocks();
   private final Map<String, Term> terms = new HashMap<>();
+  private final TermVariants variants = new TermVariants();
   private final Map<String, Episode> episodes = new HashMap<>();
+  private final BitSet trusted = new BitSet();
+
+  /** The live slots whose stored vector is from another model. */
+  private final BitSet withoutVector = new BitSet();
 
   // These are arrays by slot instead of fields of Slot, because a search reads them all and would
   // otherwise follow a reference for each.
@@ -41,14 +53,20 @@ final class MemorySearchIndex {
   private float[] scales = new float[0];
   private float[] weights = new float[0];
   private long[] times = new long[0];
+  private long[] fingerprints = new long[0];
 
   private int[] episodeLengths = new int[0];
   private int episodeCount;
   private int liveCount;
   private long totalLength;
 
-  /** A memory and its score. */
-  record Hit(long id, float score) {}
+  /**
+   * Equal memories and their best score.
+   *
+   * @param ids the first few of them, trusted ones first and then by score
+   * @param previous the memory before the first one in its episode, or the first one itself
+   */
+  record Hit(List<Long> ids, int count, long previous, float score) {}
 
   /** An index slot. It has no episode if its memory was removed. */
   private record Slot(long id, @Nullable Episode episode, List<Term> terms) {}
@@ -83,6 +101,11 @@ final class MemorySearchIndex {
     return slots.size() > 2 * liveCount + 1_000;
   }
 
+  /** Returns whether some memories wait to be embedded by the current model. */
+  boolean lacksVectors() {
+    return !withoutVector.isEmpty();
+  }
+
   /**
    * Adds a memory, in ascending order of id. For an existing memory, only the vector is updated.
    */
@@ -91,6 +114,7 @@ final class MemorySearchIndex {
     if (existing >= 0) {
       scales[existing] = QuantizedVectors.inverseNorm(vector);
       vectors.set(existing, vector);
+      withoutVector.set(existing, vector.length == 0);
       return;
     }
     int slot = slots.size();
@@ -99,7 +123,9 @@ final class MemorySearchIndex {
     for (String stem : stems) {
       Term term = terms.computeIfAbsent(stem, Term::new);
       if (term.size == 0 || term.slots[term.size - 1] != slot) {
-        term.memories++;
+        if (term.memories++ == 0) {
+          variants.add(stem);
+        }
         own.add(term);
       }
       if (term.size == term.slots.length) {
@@ -124,6 +150,9 @@ final class MemorySearchIndex {
     weights[slot] =
         (float) (IMPORTANCE_WEIGHT * (note.importance() - MemoryNote.DEFAULT_IMPORTANCE));
     times[slot] = note.at().getEpochSecond();
+    fingerprints[slot] = EqualMemories.fingerprint(note);
+    trusted.set(slot, note.trust().equals(MemoryNote.TRUSTED));
+    withoutVector.set(slot, vector.length == 0);
     vectors.set(slot, vector);
     episode.last = slot;
     episode.memories++;
@@ -139,6 +168,7 @@ final class MemorySearchIndex {
     scales = Arrays.copyOf(scales, size);
     weights = Arrays.copyOf(weights, size);
     times = Arrays.copyOf(times, size);
+    fingerprints = Arrays.copyOf(fingerprints, size);
     episodeLengths = Arrays.copyOf(episodeLengths, size);
   }
 
@@ -152,6 +182,8 @@ final class MemorySearchIndex {
     Slot it = slots.set(slot, new Slot(id, null, List.of()));
     weights[slot] = Float.NEGATIVE_INFINITY;
     previousSlot[slot] = slot;
+    fingerprints[slot] = 0;
+    withoutVector.clear(slot);
     vectors.set(slot, new byte[0]);
     for (Term term : it.terms) {
       int from = Arrays.binarySearch(term.slots, 0, term.size, slot);
@@ -166,6 +198,7 @@ final class MemorySearchIndex {
       term.size -= to - from;
       if (--term.memories == 0) {
         terms.remove(term.text);
+        variants.remove(term.text);
       }
     }
     if (--episode.memories == 0) {
@@ -185,83 +218,109 @@ final class MemorySearchIndex {
     int count = slots.size();
     float[] own = new float[count];
     float[] episodeScores = new float[episodeCount];
-    scoreByTerms(
-        MemoryTextAnalyzer.stems(query.text()).stream().distinct().toList(), own, episodeScores);
-    int[] products = vectors.dotProducts(vector, count);
-    float scale = QuantizedVectors.inverseNorm(vector);
-    float[] nextScores = new float[count];
+    scoreByTerms(query.text(), own, episodeScores);
+    addSimilarities(vector, own);
+    // Each element holds the score of the next memory first, and then the total.
+    float[] scores = new float[count];
     for (int i = 0; i < count; i++) {
-      own[i] += products[i] * scale * scales[i];
-      nextScores[i] = own[i];
-      nextScores[previousSlot[i]] = own[i];
+      scores[i] = own[i];
+      scores[previousSlot[i]] = own[i];
     }
-    PriorityQueue<Hit> best = new PriorityQueue<>(Comparator.comparingDouble(Hit::score));
-    float minScore = Float.NEGATIVE_INFINITY;
-    for (int i = count - 1; i >= 0; i--) {
-      float score =
+    for (int i = 0; i < count; i++) {
+      scores[i] =
           own[i]
               + PREVIOUS_WEIGHT * own[previousSlot[i]]
-              + NEXT_WEIGHT * nextScores[i]
+              + NEXT_WEIGHT * scores[i]
               + episodeScores[episodeOf[i]]
               + weights[i]
               + (float) query.recency()
                   * MONTH_SECONDS
                   / (MONTH_SECONDS + Math.max(0, now.getEpochSecond() - times[i]));
-      if (score > minScore) {
-        best.add(new Hit(slots.get(i).id, score));
-        if (best.size() > query.limit()) {
-          minScore = best.remove().score();
-        }
-      }
     }
-    return best.stream().sorted(Comparator.comparingDouble(Hit::score).reversed()).toList();
+    return EqualMemories.bestGroups(scores, fingerprints, query.limit()).stream()
+        .map(group -> toHit(group, scores[group.getFirst()]))
+        .toList();
+  }
+
+  private Hit toHit(List<Integer> group, float score) {
+    List<Integer> named =
+        group.stream()
+            .sorted(Comparator.comparing(it -> !trusted.get(it)))
+            .limit(SearchCandidate.MAX_COPIES)
+            .toList();
+    return new Hit(
+        named.stream().map(it -> slots.get(it).id).toList(),
+        group.size(),
+        slots.get(previousSlot[named.getFirst()]).id,
+        score);
+  }
+
+  /**
+   * Adds the cosines to the term scores. A memory without a vector gets an estimate, because it
+   * would otherwise rank below every embedded memory, however unrelated.
+   */
+  private void addSimilarities(byte[] vector, float[] own) {
+    int[] products = vectors.dotProducts(vector, own.length);
+    float scale = QuantizedVectors.inverseNorm(vector);
+    float sum = 0;
+    for (int i = 0; i < own.length; i++) {
+      float cosine = products[i] * scale * scales[i];
+      own[i] += cosine;
+      sum += cosine;
+    }
+    float mean = sum / Math.max(1, liveCount - withoutVector.cardinality());
+    withoutVector.stream().forEach(i -> own[i] += mean + SIMILARITY_PER_TERM_SCORE * own[i]);
   }
 
   /**
    * Computes term scores as fractions of the query's maximum, so that scores from different scopes
    * are comparable.
    */
-  private void scoreByTerms(List<String> query, float[] own, float[] episodeScores) {
+  private void scoreByTerms(String text, float[] own, float[] episodeScores) {
+    TextLanguage language = TextLanguage.of(text);
+    List<String> query = MemoryTextAnalyzer.queryStems(text, language);
     float maxTermScore = 0;
     for (String stem : query) {
       Term term = terms.get(stem);
       maxTermScore += inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount);
     }
     float maxEpisodeScore = 0;
-    int[] episodeFrequencies = new int[episodeCount];
-    int[] found = new int[episodeCount];
+    TermFrequencies inSlots = new TermFrequencies(own.length);
+    TermFrequencies inEpisodes = new TermFrequencies(episodeCount);
     for (String stem : query) {
-      Term term = terms.getOrDefault(stem, new Term(stem));
-      float weight =
-          TERM_WEIGHT * inverseDocumentFrequency(term.memories, liveCount) / maxTermScore;
-      int count = 0;
-      for (int from = 0, to = 0; from < term.size; from = to) {
-        while (to < term.size && term.slots[to] == term.slots[from]) {
-          to++;
-        }
-        int slot = term.slots[from];
-        own[slot] +=
-            weight
-                * termFrequencyWeight(to - from, (float) lengths[slot] * liveCount / totalLength);
-        if (episodeFrequencies[episodeOf[slot]] == 0) {
-          found[count++] = episodeOf[slot];
-        }
-        episodeFrequencies[episodeOf[slot]] += to - from;
+      countOccurrences(stem, 1, inSlots);
+      // English has a stemmer, and writes its compounds as separate words.
+      if (language.kind() != TextLanguage.Kind.ENGLISH) {
+        variants.find(stem).forEach(it -> countOccurrences(it, VARIANT_FREQUENCY, inSlots));
       }
-      float idf = inverseDocumentFrequency(Math.max(1, count), episodeCount);
+      Term exact = terms.get(stem);
+      int matching = exact == null ? inSlots.size() : exact.memories;
+      float weight = TERM_WEIGHT * inverseDocumentFrequency(matching, liveCount) / maxTermScore;
+      inSlots.drain(
+          (slot, times) -> {
+            own[slot] +=
+                weight
+                    * termFrequencyWeight(times, (float) lengths[slot] * liveCount / totalLength);
+            inEpisodes.add(episodeOf[slot], times);
+          });
+      float idf = inverseDocumentFrequency(Math.max(1, inEpisodes.size()), episodeCount);
       maxEpisodeScore += idf;
-      for (int i = 0; i < count; i++) {
-        int it = found[i];
-        episodeScores[it] +=
-            idf
-                * termFrequencyWeight(
-                    episodeFrequencies[it],
-                    (float) episodeLengths[it] * episodeCount / totalLength);
-        episodeFrequencies[it] = 0;
-      }
+      inEpisodes.drain(
+          (it, times) ->
+              episodeScores[it] +=
+                  idf
+                      * termFrequencyWeight(
+                          times, (float) episodeLengths[it] * episodeCount / totalLength));
     }
     for (int i = 0; i < episodeScores.length && maxEpisodeScore > 0; i++) {
       episodeScores[i] *= EPISODE_WEIGHT / maxEpisodeScore;
+    }
+  }
+
+  private void countOccurrences(String stem, float each, TermFrequencies inSlots) {
+    Term term = terms.get(stem);
+    for (int i = 0; term != null && i < term.size; i++) {
+      inSlots.add(term.slots[i], each);
     }
   }
 
@@ -269,7 +328,7 @@ final class MemorySearchIndex {
     return (float) Math.log1p((Math.max(0, total - matching) + 0.5) / (matching + 0.5));
   }
 
-  private static float termFrequencyWeight(int times, float relativeLength) {
+  private static float termFrequencyWeight(float times, float relativeLength) {
     return times / (times + BM25_K1 * (1 - BM25_B + BM25_B * relativeLength));
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.memory;
 
-import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -10,23 +9,22 @@ import io.signalbox.protocol.memory.MemoryService.Memory;
 import io.signalbox.protocol.memory.MemoryService.NewMemory;
 import io.signalbox.protocol.memory.MemoryService.Query;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.memory.TextReranker;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,18 +37,17 @@ public final class PostgresMemoryStore implements MemoryService {
   private static final int MAX_EMBEDDED_CHARACTERS = 2_000;
 
   private static final int INDEX_OVERHEAD_BYTES = 8_192;
-  private static final Duration POSTPONE_FOR = Duration.ofSeconds(30);
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
   private final BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls;
   private final MemorySettings settings;
   private final Map<MemoryScope, CachedIndex> indexes;
-  private volatile boolean reembeddingComplete;
+  private final Optional<CandidateReranker> reranker;
+  private final ReembeddingSchedule reembedding = new ReembeddingSchedule(InstantSource.system());
 
-  /** The scopes whose re-embedding was refused. They wait so that other scopes get their turn. */
-  private final Cache<MemoryScope, Boolean> postponed =
-      CacheBuilder.newBuilder().expireAfterWrite(POSTPONE_FOR).maximumSize(10_000).build();
+  /** The candidates from one scope, and whether some of its memories have no current vector. */
+  private record ScopeResult(List<SearchCandidate> candidates, boolean lacksVectors) {}
 
   /** The cached index of a scope. A scope that was deleted and recreated has a different id. */
   private static final class CachedIndex {
@@ -65,12 +62,14 @@ public final class PostgresMemoryStore implements MemoryService {
       Database database,
       ContentKeyStore keys,
       TextEmbeddingModel embeddingModel,
+      Optional<TextReranker> reranker,
       BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls,
       MemorySettings settings) {
     this.embeddingCalls = embeddingCalls;
     this.database = database;
     this.keys = keys;
     this.embeddingModel = embeddingModel;
+    this.reranker = reranker.map(CandidateReranker::new);
     this.settings = settings;
     this.indexes =
         CacheBuilder.newBuilder()
@@ -147,14 +146,22 @@ public final class PostgresMemoryStore implements MemoryService {
       return List.of();
     }
     byte[] vector = embed(scopes.getFirst(), Stream.of(query.text())).getFirst();
-    return scopes.stream()
-        .flatMap(it -> search(it, query, vector).stream())
-        .sorted(Comparator.comparing((Memory it) -> it.score().orElseThrow()).reversed())
+    int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
+    Query pool = new Query(query.text(), poolSize, query.recency());
+    List<ScopeResult> found =
+        scopes.stream().distinct().map(it -> search(it, pool, vector)).toList();
+    List<SearchCandidate> ranked =
+        SearchCandidate.merge(found.stream().flatMap(it -> it.candidates().stream()).toList());
+    Optional<List<SearchCandidate>> reranked =
+        reranker.map(it -> it.rerank(query.text(), ranked)).orElse(Optional.of(ranked));
+    boolean provisional = reranked.isEmpty() || found.stream().anyMatch(ScopeResult::lacksVectors);
+    return reranked.orElse(ranked).stream()
         .limit(query.limit())
+        .map(it -> it.toHit(provisional))
         .toList();
   }
 
-  private List<Memory> search(MemoryScope scope, Query query, byte[] vector) {
+  private ScopeResult search(MemoryScope scope, Query query, byte[] vector) {
     CachedIndex cached = indexes.computeIfAbsent(scope, _ -> new CachedIndex());
     // Lock before taking a connection, so that a waiting thread does not hold one.
     synchronized (cached) {
@@ -162,28 +169,17 @@ public final class PostgresMemoryStore implements MemoryService {
           connection -> {
             Optional<MemoryScopeRows> rows = updateIndex(connection, scope, cached);
             if (rows.isEmpty()) {
-              return List.of();
+              return new ScopeResult(List.of(), false);
             }
-            Map<Long, Double> scores =
-                cached.index.search(query, vector, Instant.now()).stream()
-                    .collect(
-                        Collectors.toMap(
-                            MemorySearchIndex.Hit::id, it -> Math.round(it.score() * 1e4) / 1e4));
-            return rows
-                .get()
-                .read("id = any (?)", connection.createArrayOf("bigint", scores.keySet().toArray()))
-                .stream()
-                .map(
-                    it ->
-                        new Memory(
-                            it.scope(),
-                            it.id(),
-                            it.note(),
-                            it.supersededBy(),
-                            it.expires(),
-                            it.contradicts(),
-                            Optional.ofNullable(scores.get(it.id()))))
-                .toList();
+            if (cached.index.lacksVectors()) {
+              reembedding.request(scope);
+            }
+            return new ScopeResult(
+                SearchCandidate.read(
+                    rows.get(),
+                    cached.index.search(query, vector, Instant.now()),
+                    reranker.isPresent() && !scope.isKnowledge()),
+                cached.index.lacksVectors());
           });
     }
   }
@@ -299,14 +295,9 @@ public final class PostgresMemoryStore implements MemoryService {
             }
           });
     }
-    if (!reembeddingComplete) {
-      List<MemoryScope> outdated = findScopes("model <> ?", embeddingModel.model());
-      outdated.stream()
-          .filter(it -> postponed.getIfPresent(it) == null)
-          .limit(5)
-          .forEach(this::reembedOrPostpone);
-      reembeddingComplete = outdated.isEmpty();
-    }
+    reembedding
+        .next(() -> findScopes("model <> ?", embeddingModel.model()))
+        .forEach(this::reembedOrPostpone);
   }
 
   private List<MemoryScope> findScopes(String condition, Object value) {
@@ -325,13 +316,16 @@ public final class PostgresMemoryStore implements MemoryService {
     try {
       reembedBatch(scope);
     } catch (RefusalException e) {
-      postponed.put(scope, true);
+      reembedding.postpone(scope);
       throw e;
     }
   }
 
   private void reembedBatch(MemoryScope scope) {
     List<Memory> batch = read(scope, "model <> ? limit 256", embeddingModel.model());
+    if (batch.isEmpty()) {
+      return;
+    }
     List<byte[]> vectors =
         embed(scope, batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
     database.callOrRefuse(

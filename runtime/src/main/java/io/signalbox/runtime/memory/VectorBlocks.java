@@ -51,7 +51,8 @@ final class VectorBlocks {
         accumulate(
             sums,
             block[d],
-            count,
+            // A column ends early while the later slots have no vector.
+            Math.min(count, block[d].length),
             paddedQuery[4 * d],
             paddedQuery[4 * d + 1],
             paddedQuery[4 * d + 2],

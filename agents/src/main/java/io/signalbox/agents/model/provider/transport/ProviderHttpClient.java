@@ -145,6 +145,12 @@ public final class ProviderHttpClient {
     return open("POST", target, headers, json, until);
   }
 
+  /** Like {@link #open}, for a GET request. */
+  public ProviderExchange get(URI target, Map<String, String> headers, long until)
+      throws IOException, CallException {
+    return open("GET", target, headers, new byte[0], until);
+  }
+
   /** Sends a request and reads its whole response within the timeout. A GET has no body. */
   public TextResponse send(
       String method, URI target, Map<String, String> headers, String body, Duration timeout)

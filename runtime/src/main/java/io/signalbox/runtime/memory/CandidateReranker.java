@@ -1,0 +1,127 @@
+package io.signalbox.runtime.memory;
+
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.TextReranker;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Reorders the best candidates of a search with a reranker. The candidates that it reads exchange
+ * their places and scores, and all others keep theirs. A model for English therefore never moves a
+ * text in another language.
+ */
+record CandidateReranker(TextReranker model) {
+  /** The weight of the model's logit against the search's own score. */
+  private static final double MODEL_WEIGHT = 0.2;
+
+  /** Neighbours have similar scores, so one episode would otherwise supply every candidate. */
+  private static final int PER_EPISODE = 4;
+
+  private static final int MAX_QUERY_CHARACTERS = 500;
+  private static final int MAX_TEXT_CHARACTERS = 2_000;
+  private static final int MAX_PREVIOUS_CHARACTERS = 400;
+
+  /** Returns the number of a search's hits from which the candidates are chosen. */
+  int poolSize() {
+    return 5 * model.candidates();
+  }
+
+  /** Returns the candidates in their new order, or nothing if the model did not score them. */
+  Optional<List<SearchCandidate>> rerank(String query, List<SearchCandidate> ranked) {
+    List<Integer> places = readable(query, ranked, choose(ranked));
+    if (places.size() < 2) {
+      return Optional.of(ranked);
+    }
+    List<SearchCandidate> chosen = places.stream().map(ranked::get).toList();
+    return model
+        .score(
+            start(query, MAX_QUERY_CHARACTERS),
+            chosen.stream().map(CandidateReranker::textOf).toList())
+        .map(
+            logits -> {
+              List<Integer> order =
+                  IntStream.range(0, chosen.size())
+                      .boxed()
+                      .sorted(
+                          Comparator.comparingDouble(
+                              i -> -(chosen.get(i).score() + MODEL_WEIGHT * logits[i])))
+                      .toList();
+              List<SearchCandidate> result = new ArrayList<>(ranked);
+              for (int i = 0; i < places.size(); i++) {
+                result.set(
+                    places.get(i), chosen.get(order.get(i)).withScore(chosen.get(i).score()));
+              }
+              return result;
+            });
+  }
+
+  /** Chooses the best of each episode first, and fills the remaining places in order. */
+  private List<Integer> choose(List<SearchCandidate> ranked) {
+    Map<List<String>, Integer> taken = new HashMap<>();
+    List<Integer> preferred = new ArrayList<>();
+    List<Integer> others = new ArrayList<>();
+    for (int i = 0; i < Math.min(ranked.size(), poolSize()); i++) {
+      String scope = ranked.get(i).shown().scope();
+      Optional<String> episode = ranked.get(i).shown().note().episode();
+      boolean isFull =
+          episode.isPresent()
+              && taken.merge(List.of(scope, episode.get()), 1, Integer::sum) > PER_EPISODE;
+      (isFull ? others : preferred).add(i);
+    }
+    preferred.addAll(others);
+    return preferred.stream().limit(model.candidates()).sorted().toList();
+  }
+
+  private List<Integer> readable(String query, List<SearchCandidate> ranked, List<Integer> places) {
+    if (!model.isEnglishOnly()) {
+      return places;
+    }
+    TextLanguage.Kind asked = TextLanguage.of(query).kind();
+    List<TextLanguage.Kind> kinds =
+        places.stream()
+            .map(it -> TextLanguage.of(ranked.get(it).shown().note().text()).kind())
+            .toList();
+    long english = kinds.stream().filter(it -> it == TextLanguage.Kind.ENGLISH).count();
+    // A text without any sign of its language is taken to be like most of the others.
+    boolean mostlyEnglish =
+        2 * english >= kinds.size()
+            || (asked == TextLanguage.Kind.ENGLISH && !kinds.contains(TextLanguage.Kind.OTHER));
+    if (!isEnglish(asked, mostlyEnglish)) {
+      return List.of();
+    }
+    return IntStream.range(0, places.size())
+        .filter(i -> isEnglish(kinds.get(i), mostlyEnglish))
+        .mapToObj(places::get)
+        .toList();
+  }
+
+  private static boolean isEnglish(TextLanguage.Kind kind, boolean mostlyEnglish) {
+    return kind == TextLanguage.Kind.ENGLISH
+        || (kind == TextLanguage.Kind.UNKNOWN && mostlyEnglish);
+  }
+
+  /** A reply often makes sense only after the message that it answers. A passage stands alone. */
+  private static String textOf(SearchCandidate candidate) {
+    MemoryNote note = candidate.shown().note();
+    String text = start(MemoryTextAnalyzer.searchableText(note), MAX_TEXT_CHARACTERS);
+    if (note.source().has("document")) {
+      return text;
+    }
+    return MemoryTextAnalyzer.day(note)
+        + ". "
+        + candidate
+            .previous()
+            .map(it -> start(MemoryTextAnalyzer.searchableText(it), MAX_PREVIOUS_CHARACTERS) + " ")
+            .orElse("")
+        + text;
+  }
+
+  private static String start(String text, int length) {
+    return text.substring(0, Math.min(text.length(), length));
+  }
+}
