@@ -64,7 +64,7 @@ def _settings(stand_in: str) -> Json:
         "providers": {
             "chat": {**provider, "apis": ["chat"]},
             "responses": {**provider, "apis": ["responses"]},
-            "llama": {"base-url": f"http://127.0.0.1:{LLAMA_PORT}/v1"},
+            "llama": {"base-url": f"http://127.0.0.1:{LLAMA_PORT}/v1", "timeout": "8m"},
             "embedder": {"base-url": f"http://127.0.0.1:{EMBEDDER_PORT}/v1"},
         },
         "prices": {f"{it}/*": {"input": 1, "output": 4} for it in ("openai", "anthropic", "gemini", "chat", "responses")},

@@ -1,9 +1,15 @@
 """A real model behind llama.cpp answers at every endpoint. It is small, so the prompts are fixed and simple."""
 
+import json
+import threading
+import time
+from contextlib import contextmanager
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Literal
 
 import openai
 import pytest
+from packages import HOME
 from pydantic import BaseModel
 
 from . import llama_server
@@ -62,6 +68,64 @@ def test_a_tool_call_and_its_result(start):
 def test_a_json_schema(start):
     conversation, _ = start(schema=Capital)
     assert Capital.model_validate_json(conversation.say("What is the capital of France?").text).city == "Paris"
+
+
+@contextmanager
+def weather_service():
+    """Serves one forecast on loopback, and yields its address and the requested paths."""
+    requests = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            requests.append(self.path)
+            self.send_response(200)
+            self.send_header("Content-Type", "application/json")
+            self.end_headers()
+            self.wfile.write(b'{"weather": "foggy"}')
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}", requests
+        finally:
+            server.shutdown()
+
+
+def completed(gateway, namespace, name, **arguments):
+    run = gateway.ask("POST", "/v1/runs", {"workflow": {"namespace": namespace, "name": name}, "input": arguments})
+    deadline = time.monotonic() + 900
+    while run["status"] not in ("completed", "faulted") and time.monotonic() < deadline:
+        time.sleep(1)
+        run = gateway.ask("GET", f"/v1/runs/{run['id']}")
+    assert run["status"] == "completed", run
+    return run
+
+
+def test_an_agent_answers_from_the_result_of_its_tool(llama, gateway):
+    agent = {"model": "llama/smollm2", "instructions": "Use the function.", "tools": ["weather"], "limits": {"maxOutputTokens": 48}}
+    city = {"type": "object", "required": ["city"], "properties": {"city": {"type": "string"}}}
+    with weather_service() as (url, requests):
+        tool = {"kind": "http", "risk": "read", "description": "Gets the weather.", "parameters": city}
+        gateway.ask("PUT", "/v1/tools/weather", {**tool, "config": {"method": "get", "url": url + "/{city}"}})
+        gateway.ask("PUT", "/v1/agents/forecaster", agent)
+        run = completed(gateway, "signalbox", "ask-agent", agent="forecaster", session="s", message="Get the weather in Bern.")
+    assert requests == ["/Bern"]
+    assert "foggy" in run["output"]["message"]
+
+
+def test_the_debate_example_ends_with_every_vote_counted(llama, gateway):
+    example = HOME / "examples/crews/debate"
+    for file in sorted(example.glob("agents/*.json")):
+        agent = json.loads(file.read_text()) | {"model": "llama/smollm2", "limits": {"maxOutputTokens": 32}}
+        gateway.ask("PUT", f"/v1/agents/{agent['name']}", agent)
+    gateway.ask("PUT", "/v1/crews/debate", json.loads((example / "crew.json").read_text()))
+    run = completed(gateway, "crews", "debate", topic="Shall we build or buy a ticket system?")
+    remarks = gateway.ask("GET", f"/v1/runs/{run['id']}/words")["items"]
+    assert [it["by"] for it in remarks[:4]] == ["user", "engineer", "treasurer", "designer"]
+    assert all(it["text"].strip() for it in remarks)
+    votes = run["output"]["vote"]["votes"]
+    assert sum(votes.values()) == 3
+    assert run["output"]["message"] == max(votes, key=votes.get)
 
 
 def test_embeddings_equal_the_servers_own(installed, gateway):

@@ -102,11 +102,11 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /** Returns the lines of a Server-Sent Events stream, starting after the given sequence number. */
-  Stream<String> stream(String path, long after) throws CliException, IOException {
+  Stream<String> stream(String path, String after) throws CliException, IOException {
     HttpRequest request =
         newRequest(path)
             .header("Accept", "text/event-stream")
-            .header("Last-Event-ID", Long.toString(after))
+            .header("Last-Event-ID", after)
             .GET()
             .build();
     try {

@@ -35,10 +35,10 @@ public final class HistoryStreamReader {
     long lastContactNanos = System.nanoTime();
     while (!ended) {
       long previousSeq = lastSeq;
-      try (Stream<String> lines = client.stream("/v1/runs/" + runId + "/history", lastSeq)) {
+      try (Stream<String> lines = client.stream("/v1/runs/" + runId + "/history", Long.toString(lastSeq))) {
         read(lines.iterator(), consumer);
         lastContactNanos = System.nanoTime();
-        ended = ended || hasRunEnded();
+        ended = ended || hasRunEnded(client, runId);
       } catch (IOException | UncheckedIOException disconnected) {
         lastContactNanos = lastSeq > previousSeq ? System.nanoTime() : lastContactNanos;
       } catch (CliException failure) {
@@ -56,7 +56,7 @@ public final class HistoryStreamReader {
   }
 
   /** Checks the run's status, because a stream also closes normally when the server shuts down. */
-  private boolean hasRunEnded() throws CliException {
+  static boolean hasRunEnded(GatewayClient client, String runId) throws CliException {
     return switch (client.get("/v1/runs/" + runId).path("status").asText()) {
       case "completed", "faulted", "cancelled" -> true;
       default -> false;

@@ -49,6 +49,34 @@ class WatchCommandTest {
     }
   }
 
+  @Test
+  void aMembersLinesArePrintedOnceAcrossABrokenStream() throws Exception {
+    String words =
+        "data: {\"id\":\"%s\",\"type\":\"%s\",\"run\":\"r1-4\",\"crew\":\"inner\",\"by\":\"poet\",\"first\":true,\"text\":\"%s\"}\n\n";
+    String start = event(1, "workflow.started").replace("{}", "{\"workflow\":{\"namespace\":\"crews\"}}");
+    try (CliHarness server =
+        new CliHarness()
+            .at("/v1/runs/r1/history", it -> write(it, start + event(2, "workflow.completed"), false))
+            .at("/v1/runs/r1", it -> write(it, "{\"id\":\"r1\",\"status\":\"completed\"}", false))
+            .at(
+                "/v1/runs/r1/words",
+                it -> {
+                  switch (it.getRequestHeaders().getFirst("Last-Event-ID")) {
+                    case "0" -> write(it, words.formatted("a", "words", "One\\nTw"), true);
+                    case "a" -> write(it, words.formatted("b", "remark", "One\\nTwo\\u001b"), false);
+                    default -> write(it, ": still here\n\n", false);
+                  }
+                })) {
+      assertThat(server.run("watch", "r1", "--words").out().lines())
+          .hasSize(2)
+          .startsWith("inner/poet: One");
+      assertThat(server.run("watch", "r1").out())
+          .contains("workflow.completed", "inner/poet: Two")
+          .containsOnlyOnce("One")
+          .doesNotContain("\u001b");
+    }
+  }
+
   private static String event(int seq, String type) {
     return "id: %d\nevent: %s\ndata: {\"seq\":%d,\"time\":\"2026-01-15T09:30:12Z\",\"type\":\"%s\",\"task\":\"/do/0/a\",\"data\":{}}\n\n"
         .formatted(seq, type, seq, type);

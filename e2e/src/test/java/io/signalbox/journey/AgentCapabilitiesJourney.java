@@ -192,6 +192,29 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void aNestedMembersWordsReachTheCrewsStreamBeforeItsReplyIsComplete() throws Exception {
+    crews.put("agents/speaker", "{model: openai/m, stream: true}");
+    crews.put("crews/speaking", "{process: swarm, members: [speaker]}");
+    crews.put("roles/run-reader", "permissions: ['run:read']");
+    CountDownLatch heard = new CountDownLatch(1);
+    MODEL.outside().stream(
+        "/chat",
+        "data: {\"choices\":[{\"delta\":{\"content\":\"Good \"}}]}\n\n",
+        heard,
+        "data: {\"choices\":[{\"delta\":{\"content\":\"day\"},\"finish_reason\":\"stop\"}]}\n\ndata: [DONE]\n\n");
+    String run = crews.begin("{process: round-robin, members: [{crew: speaking}], maxTurns: 1}");
+    String path = "runs/" + run + "/words";
+    JsonNode early =
+        Eventually.get("the first words", () -> crews.items(path), it -> it.size() == 3).get(2);
+    assertThat(early.toString()).contains("\"words\"", "\"Good \"", "\"speaker\"", "\"speaking\"");
+    assertThat(new Crews(client.keyFor("user:reader", "run-reader")).items(path)).hasSize(2);
+    heard.countDown();
+    crews.result(run);
+    assertThat(crews.items(path + "?cursor=" + early.path("id").asText()).findValuesAsText("text"))
+        .containsExactly("Good day", "Good day");
+  }
+
+  @Test
   void anIncidentSearchFindsAThreadWithItsLocalCallsAndSaysWhatItCouldNotRead() throws Exception {
     new IncidentScenarios(client, crews, MODEL).findAThreadWithItsLocalCalls();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +75,34 @@ class ConversationsJourney {
         "caller",
         "tools: [crew.costly]\nscript: [{tool: crew.costly, arguments: {topic: x}}, {reply: done}]");
     ends(talk("caller, {crew: costly}", "budget: 1.5"), "budget", 2);
+  }
+
+  @Test
+  void managersSelectorsAndSwarmsSeeTheMembersCurrentRolesGoalsAndDescriptions() throws Exception {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    MODEL.answers(
+        it -> {
+          requests.add(it.body());
+          return StubOpenAiModel.says("{\"steps\": [], \"facts\": [], \"plan\": [], \"next\": \"clerk\", \"done\": true}");
+        });
+    crews.put("crews/legal", "{description: Reads contracts, process: swarm, members: [a]}");
+    for (String process :
+        List.of(
+            "hierarchical, manager: paid",
+            "orchestrator, manager: paid",
+            "selector, selector: {agent: paid}",
+            "swarm",
+            "round-robin, messages: true")) {
+      crews.agent("clerk", "role: Former role\nscript: [{reply: ok}]");
+      crews.put(
+          "crews/described",
+          "{process: %s, maxTurns: 1, members: [paid, {agent: clerk, description: Works nights}, {crew: legal}]}".formatted(process));
+      crews.agent("clerk", "role: Handles refunds\ngoal: Settle claims\nscript: [{reply: ok}]");
+      requests.clear();
+      crews.client().ended(crews.start("described", "go"));
+      assertThat(requests.getFirst()).contains("Handles refunds", "Settle claims", "Works nights");
+      assertThat(requests.getFirst().contains("Reads contracts")).isEqualTo(!process.startsWith("round"));
+    }
   }
 
   @Test

@@ -14,10 +14,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Longer than 300 lines because each process brings its definition.
  */
-class CrewProcessesJourney {
+class CrewProcessesJourney implements CrewScenarios {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
+
+  @Override
+  public Crews crews() {
+    return crews;
+  }
 
   @BeforeAll
   static void members() throws Exception {

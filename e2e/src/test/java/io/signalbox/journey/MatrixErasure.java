@@ -91,6 +91,7 @@ record MatrixErasure(
     }
     for (String run : runs) {
       paths.add("/v1/runs/" + run + "/conversations/main");
+      paths.add("/v1/runs/" + run + "/words");
       for (String thread :
           admin.get("/v1/model-calls?run=" + run).json().findValuesAsText("thread")) {
         paths.add("/v1/threads/" + thread);

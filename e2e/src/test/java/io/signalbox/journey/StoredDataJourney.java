@@ -43,6 +43,10 @@ class StoredDataJourney {
       if (format >= 2) {
         client.completed("crew");
         assertThat(new Crews(client).said("crew", "by")).endsWith("echo", "echo");
+        JsonNode pinned = client.run("crew").path("workflow");
+        assertThat(pinned.path("version").asText()).isEqualTo("1.0.0");
+        JsonNode upgraded = client.completed(new Crews(client).start(pinned.path("name").asText(), "new"));
+        assertThat(upgraded.at("/workflow/version").asText()).isEqualTo("2.0.0");
       }
       if (format >= 3) {
         assertThat(client.completed("model").path("output").toString()).contains("asked");

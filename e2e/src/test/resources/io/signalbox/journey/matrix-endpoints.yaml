@@ -131,6 +131,7 @@ unrelated:
     /v1/runs/{id}/suspend: POST
     /v1/runs/{id}/cancel: POST
     /v1/runs/{id}/conversations/{conversation}: GET DELETE
+    /v1/runs/{id}/words: GET
     /v1/blobs/{digest}: GET
     /v1/affected-runs: GET
     /v1/affected-runs/dismiss: POST

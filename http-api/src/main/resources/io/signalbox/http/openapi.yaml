@@ -1704,6 +1704,17 @@ paths:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/words:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: followCrewWords
+      summary: Follow all members of a crew
+      description: "Returns the messages of the run and its nested crews in order, and the replies that members are still writing. With `Accept: text/event-stream`, streams them until the run ends. Partial replies need the permission `agent:read`."
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
+      responses:
+        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/CrewWords"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/conversations/{conversation}:
     parameters: [{$ref: "#/components/parameters/RunId"}, {name: conversation, in: path, required: true, schema: {type: string}}]
     get:
@@ -4366,6 +4377,24 @@ components:
         any: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
         all: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
         not: {$ref: "#/components/schemas/CrewEnd"}
+    CrewWords:
+      type: object
+      required: [type, id, run, crew, by, text]
+      properties:
+        type: {enum: [remark, words], description: "A `remark` is a complete message. It replaces the partial text that `words` events have brought for the same `run` and `by`."}
+        id: {type: string, description: The cursor after this event.}
+        run: {type: string, description: The run of the crew in which the member speaks.}
+        crew: {type: string}
+        by: {type: string}
+        text: {type: string}
+        first: {type: boolean, description: "In `words`, whether the text replaces the partial text instead of continuing it."}
+        position: {type: integer}
+        at: {type: string, format: date-time}
+        key: {type: string}
+        kind: {enum: [say, reply, handoff, ask, tell, answer]}
+        to: {type: string}
+        data: {}
+        session: {type: string}
     Remark:
       type: object
       required: [position, at, key, kind, by, text]

@@ -9,7 +9,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationId;
-import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
@@ -39,7 +38,7 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
   }
 
   private JsonNode invoke(Perform call, JsonNode arguments) {
-    var conversation = new ConversationId(call.run(), arguments.path("conversation").asText());
+    var conversation = new ConversationTools(services.conversations(), new ConversationId(call.run(), arguments.path("conversation").asText()));
     List<MemoryScope> scopes =
         arguments
             .path("scopes")
@@ -47,13 +46,8 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
             .map(it -> new MemoryScope(call.run().tenant(), it.asText()))
             .toList();
     return switch (call.tool().orElseThrow().name()) {
-      case InternalTools.SAY -> appendMessage(conversation, call.key(), arguments);
-      case InternalTools.READ ->
-          readMessage(
-              conversation,
-              arguments.has("position")
-                  ? arguments.get("position").asLong()
-                  : services.conversations().lastPosition(conversation));
+      case InternalTools.SAY -> conversation.say(call.key(), arguments);
+      case InternalTools.READ -> conversation.read(arguments);
       case InternalTools.SEARCH ->
           Json.object()
               .set(
@@ -72,43 +66,6 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
           throw RefusalException.invalid(
               "This tool is for agents alone. A workflow or job cannot call it.");
     };
-  }
-
-  private JsonNode appendMessage(ConversationId id, String key, JsonNode arguments) {
-    Remark message =
-        Remark.say(
-            key,
-            arguments.path("by").asText(),
-            optionalText(arguments, "to"),
-            arguments.path("text").asText(),
-            arguments.path("vouched").asText());
-    return Json.object()
-        .put("by", message.by())
-        .put("position", services.conversations().append(id, message, "").position())
-        .set(
-            "mentions",
-            Json.tree(
-                message.mentions(
-                    arguments.path("mentions").valueStream().map(JsonNode::asText).toList())));
-  }
-
-  private JsonNode readMessage(ConversationId id, long position) {
-    Remark message =
-        services.conversations().readAfter(id, Math.max(0, position - 1), 1).stream()
-            .filter(it -> it.position() == position)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    RefusalException.notFound(
-                        "The conversation has no message at position " + position + "."))
-            .remark();
-    ObjectNode result =
-        Json.object()
-            .put("by", message.by())
-            .put("position", position)
-            .put("message", message.text());
-    message.data().ifPresent(it -> result.set("data", it));
-    return result;
   }
 
   private JsonNode addMemory(MemoryScope scope, Perform call, JsonNode arguments) {

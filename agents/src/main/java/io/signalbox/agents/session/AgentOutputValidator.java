@@ -41,10 +41,11 @@ final class AgentOutputValidator {
     record Invalid(List<String> schemaErrors) implements Verdict {}
   }
 
-  static Verdict validate(Optional<JsonNode> schema, String text) {
+  static Verdict validate(Optional<JsonNode> schema, String reply) {
     if (schema.isEmpty()) {
       return new Verdict.Valid(Optional.empty());
     }
+    String text = ChoiceReplyReader.read(schema.get(), reply).map(JsonNode::toString).orElse(reply);
     JsonNode value;
     try {
       Matcher fenced = FENCED.matcher(text);

@@ -142,6 +142,9 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
           .put("position", placed.position())
           .put("stalled", placed.stalled());
       result.set("mentions", Json.tree(entry.mentions(floor.mentions())));
+      if (entry.onlyMentions(floor.mentions())) {
+        result.put("bare", true);
+      }
       result.set("usage", Json.tree(exchange.usage()));
     }
   }

@@ -39,6 +39,7 @@ import io.signalbox.http.rest.reference.ReferenceVisibility;
 import io.signalbox.http.rest.resource.ResourceRoutes;
 import io.signalbox.http.rest.run.BlobRoutes;
 import io.signalbox.http.rest.run.ConversationRoutes;
+import io.signalbox.http.rest.run.CrewStreamRoutes;
 import io.signalbox.http.rest.run.DiagnosisRoutes;
 import io.signalbox.http.rest.run.RunControlRoutes;
 import io.signalbox.http.rest.run.RunHistoryRoutes;
@@ -192,6 +193,7 @@ public record RestEndpoints(
                 .endpoints(),
             new CrewRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
+            new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower).endpoints(),
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),

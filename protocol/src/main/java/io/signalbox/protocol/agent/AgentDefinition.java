@@ -67,6 +67,12 @@ public record AgentDefinition(
     return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));
   }
 
+  /** Returns a copy with other instructions. */
+  public AgentDefinition withInstructions(String text) {
+    return new AgentDefinition(
+        name, role, goal, text, model, tools, outputSchema, limits, script, owner, abilities);
+  }
+
   /** Returns a copy with another model and output schema. */
   public AgentDefinition with(String otherModel, Optional<JsonNode> schema) {
     return new AgentDefinition(

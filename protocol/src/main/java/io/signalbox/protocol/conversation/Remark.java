@@ -49,8 +49,13 @@ public record Remark(
     return Set.of("ask", "tell", "answer").contains(kind);
   }
 
-  /** Returns those of the given words that occur in the text. */
+  /** Returns those of the given words that the text states. */
   public List<String> mentions(List<String> words) {
-    return words.stream().filter(text::contains).toList();
+    return words.stream().filter(it -> EndWordMatcher.isStated(text, it)).toList();
+  }
+
+  /** Returns whether the text is empty, or has no content besides the given words. */
+  public boolean onlyMentions(List<String> words) {
+    return EndWordMatcher.isBare(text, words);
   }
 }

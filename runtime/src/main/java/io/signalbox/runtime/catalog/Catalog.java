@@ -6,6 +6,7 @@ import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -17,6 +18,8 @@ import org.apache.pekko.actor.typed.Behavior;
  */
 public record Catalog(
     Behavior<CatalogCommand> actor, DefinitionCache definitions, TenantRulesCache tenantRules) {
+  private static final int MAX_UPGRADE_WAIT_SECONDS = 10;
+
   /**
    * Opens the catalog in the given database.
    *
@@ -31,6 +34,12 @@ public record Catalog(
       DryRunner stage,
       ContentKeyStore keys) {
     BuiltInWorkflows builtIn = BuiltInWorkflows.load(reader);
+    // The first runs should use the upgraded crews, but a slow upgrade must not delay the start.
+    new CrewUpgrader(database, reader)
+        .upgradeAll()
+        .toCompletableFuture()
+        .completeOnTimeout(false, MAX_UPGRADE_WAIT_SECONDS, TimeUnit.SECONDS)
+        .join();
     TenantCatalogCache catalogs = new TenantCatalogCache(database, reader, builtins, keys);
     CatalogService service =
         new CatalogService(

@@ -73,7 +73,19 @@ record CrewDeployer(
         missing.add(dependency);
       }
     }
+    describeNestedCrews(connection, command.tenant(), crew);
     return new Lookup(findWorkflow(connection, command.tenant(), command.name()), missing);
+  }
+
+  static void describeNestedCrews(Connection connection, String tenant, CrewCompiler crew)
+      throws SQLException {
+    for (CrewDependency dependency : crew.dependencies()) {
+      if (dependency.kind().equals("crew")) {
+        findWorkflow(connection, tenant, dependency.name())
+            .map(it -> it.body().at(PutCrew.DEFINITION_POINTER).path("description").asText())
+            .ifPresent(it -> crew.describeNestedCrew(dependency.name(), it));
+      }
+    }
   }
 
   private boolean exists(Connection connection, String tenant, CrewDependency dependency)
@@ -87,7 +99,7 @@ record CrewDeployer(
             .isPresent();
   }
 
-  private static Optional<CatalogResource> findWorkflow(
+  static Optional<CatalogResource> findWorkflow(
       Connection connection, String tenant, String name) throws SQLException {
     return ResourceRepository.findLatest(connection, tenant, "workflow", InternalTools.CREWS, name);
   }
@@ -128,7 +140,7 @@ record CrewDeployer(
         + ".0.0";
   }
 
-  private static String toYaml(JsonNode workflow) {
+  static String toYaml(JsonNode workflow) {
     try {
       return YAML.writeValueAsString(workflow);
     } catch (JsonProcessingException e) {

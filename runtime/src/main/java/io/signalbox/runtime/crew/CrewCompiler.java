@@ -8,6 +8,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates a crew definition, reporting all errors at once, and compiles it to a workflow. */
 public final class CrewCompiler {
@@ -26,13 +27,33 @@ public final class CrewCompiler {
       "{tokens: ($context.tokens + .usage.inputTokens + .usage.outputTokens), money:"
           + " ($context.money + (.usage.costMicros // 0) / 1000000)}";
   private static final int DEFAULT_MAX_TURNS = 50;
+  private static final int VOTE_ATTEMPTS = 5;
+
+  /** An agent needs fewer attempts, because it also repairs its reply within each. */
+  private static final int AGENT_VOTE_ATTEMPTS = 3;
+
+  private record VoterGroup(List<String> members, int attempts) {}
+
   private final JsonFieldReader fields;
   private final CrewRoster roster;
   private final String process;
   private final CrewTermination termination = new CrewTermination();
-  private final CrewTemplate template = new CrewTemplate();
+  private final CrewTemplate template;
+  private final ObjectNode nestedDescriptions = Json.object();
 
   public CrewCompiler(String name, ObjectNode definition) {
+    this(name, definition, CrewTemplate.CURRENT);
+  }
+
+  /** Returns whether the workflow is exactly what the first templates made of its definition. */
+  public static boolean isOutdated(
+      String name, String version, ObjectNode definition, JsonNode workflow) {
+    CrewCompiler first = new CrewCompiler(name, definition, CrewTemplate.FIRST);
+    return first.compile(version).equals(workflow);
+  }
+
+  private CrewCompiler(String name, ObjectNode definition, JsonNode parts) {
+    template = new CrewTemplate(parts);
     ObjectNode normalized = definition.deepCopy();
     if (normalized.get("members") instanceof ArrayNode items) {
       for (int i = 0; i < items.size(); i++) {
@@ -47,10 +68,12 @@ public final class CrewCompiler {
     template
         .put("name", name)
         .put("crew", definition)
-        .put("title", fields.text("description").orElse("The crew " + name));
+        .put("title", fields.text("description").filter(it -> !it.isBlank()).orElse("The crew " + name));
     template
         .literal("members", roster.names())
         .literal("roster", roster.describe())
+        .put("agents", roster.names("agent"))
+        .expression("results", "$context.work // []")
         .expression("spent", SPENT_EXPRESSION)
         .expression("next", Json.tree(roster.names()) + " | .[$turn % length]");
     fields.object("until").ifPresent(_ -> termination.addUntil(fields.nestedObject("until")));
@@ -67,6 +90,13 @@ public final class CrewCompiler {
   /** Returns the resources that must exist. Report the missing ones before compiling. */
   public List<CrewDependency> dependencies() {
     return List.copyOf(roster.dependencies);
+  }
+
+  /** Sets the description of a nested crew, which applies unless the member has its own. */
+  public void describeNestedCrew(String name, String description) {
+    if (!description.isBlank()) {
+      template.put("nested", nestedDescriptions.put(name, description));
+    }
   }
 
   /** Returns the workflow. Fails with all validation errors, including missing dependencies. */
@@ -125,6 +155,7 @@ public final class CrewCompiler {
     } else {
       items.forEach(tasks::add);
     }
+    tasks.bindResults();
     return tasks.steps();
   }
 
@@ -132,6 +163,7 @@ public final class CrewCompiler {
     if (fields.flag("stopLoops", true)) {
       termination.addCondition("stalled", "$context.last.stalled == true");
     }
+    template.put("exits", termination.handoffs);
     if (!termination.handoffs.isEmpty()) {
       template.put("handoffs", termination.handoffs);
     }
@@ -166,7 +198,7 @@ public final class CrewCompiler {
         "next",
         "%s as $all | ($context.last.handoff.to | select(IN($all[]))) // $context.holder // $all[0]"
             .formatted(members));
-    template.put("agents", roster.names("agent")).put("holding", template.render("holding"));
+    template.putPart("holding");
     if (roster.members.stream().limit(1).anyMatch(it -> !it.kind().equals("agent"))) {
       fields.addError("members", "must start with an agent in a swarm");
     }
@@ -213,12 +245,20 @@ public final class CrewCompiler {
                       it -> voteMethod.equals("weighted") ? it.weight() : 1,
                       (first, _) -> first)));
     }
+    List<String> agents = roster.names("agent");
+    List<String> others = roster.names().stream().filter(it -> !agents.contains(it)).toList();
+    template.literal(
+        "voters",
+        Stream.of(new VoterGroup(agents, AGENT_VOTE_ATTEMPTS), new VoterGroup(others, VOTE_ATTEMPTS))
+            .filter(it -> !it.members().isEmpty())
+            .toList());
     limitTurns((rounds + 1) * roster.members.size() + 1);
     return template.render("debate");
   }
 
   /** Builds the function that gives one member a turn. */
   private void compileTurn() {
+    template.literal("endWords", termination.texts);
     if (!termination.texts.isEmpty()) {
       template.literal("mentions", termination.texts);
     }

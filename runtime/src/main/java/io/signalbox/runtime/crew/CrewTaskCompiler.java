@@ -30,6 +30,7 @@ final class CrewTaskCompiler {
   private final Optional<String> manager;
   private final String terminationExpression;
   private final Map<String, CompiledTask> tasks = new LinkedHashMap<>();
+  private final ObjectNode dependents = Json.object();
 
   private record CompiledTask(
       String name, int stageOf, JsonNode step, Optional<LoopBack> parseLoopBack) {}
@@ -61,7 +62,7 @@ final class CrewTaskCompiler {
     if (tasks.containsKey(name)) {
       task.addError("name", "must be unique");
     }
-    boolean staged = process.equals("parallel") || process.equals("graph");
+    boolean staged = isStaged();
     List<String> context = earlierTasks(task, "context");
     List<String> after = earlierTasks(task, "after");
     List<String> prerequisites =
@@ -70,7 +71,16 @@ final class CrewTaskCompiler {
         staged
             ? prerequisites.stream().mapToInt(it -> stageOf(it) + 1).max().orElse(0)
             : tasks.size();
-    CrewTemplate taskTemplate = template.copy().put("task", name);
+    prerequisites.forEach(it -> dependents.withArrayProperty(it).add(name));
+    CrewTemplate taskTemplate =
+        template
+            .copy()
+            .put("task", name)
+            .expression(
+                "keep",
+                staged
+                    ? ".outputs[" + Json.tree(name) + "] = $it.position"
+                    : ".work = [$it | {position}]");
     if (staged || task.any("context").isPresent()) {
       taskTemplate.expression(
           "hears",
@@ -96,6 +106,21 @@ final class CrewTaskCompiler {
             stage,
             step,
             task.object("back").map(_ -> parseLoopBack(task.nestedObject("back"), stage))));
+  }
+
+  private boolean isStaged() {
+    return process.equals("parallel") || process.equals("graph");
+  }
+
+  /** The result of stages consists of the tasks whose output no later task has taken up. */
+  void bindResults() {
+    if (isStaged()) {
+      template.expression(
+          "results",
+          ("%s as $dependents | ($context.outputs // {}) as $at | [%s[] | {task: ., position: $at[.]}"
+                  + " | select(.position as $it | $it and all($dependents[.task][]?; $at[.] < $it))]")
+              .formatted(dependents, Json.tree(tasks.keySet())));
+    }
   }
 
   private JsonNode compileBody(JsonFieldReader task, CrewTemplate taskTemplate) {

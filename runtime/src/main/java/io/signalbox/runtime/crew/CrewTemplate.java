@@ -26,7 +26,8 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  * text remains plain text.
  */
 final class CrewTemplate {
-  private static final JsonNode TEMPLATES = loadTemplates();
+  static final JsonNode CURRENT = loadTemplates("parts.yaml");
+  static final JsonNode FIRST = loadTemplates("parts-1.yaml");
   private static final Pattern PLACEHOLDER = Pattern.compile("«(\\w+)»");
   private final Map<String, JsonNode> values = new HashMap<>();
   private final Map<String, String> jqFragments = new HashMap<>();
@@ -34,16 +35,19 @@ final class CrewTemplate {
   /** Counts the text of the workflow. All copies of a template share it. */
   final ExpansionBudget budget;
 
-  CrewTemplate() {
-    this(new ExpansionBudget("The crew's workflow", 64));
+  private final JsonNode parts;
+
+  CrewTemplate(JsonNode parts) {
+    this(parts, new ExpansionBudget("The crew's workflow", 64));
   }
 
-  private CrewTemplate(ExpansionBudget budget) {
+  private CrewTemplate(JsonNode parts, ExpansionBudget budget) {
+    this.parts = parts;
     this.budget = budget;
   }
 
   CrewTemplate copy() {
-    CrewTemplate other = new CrewTemplate(budget);
+    CrewTemplate other = new CrewTemplate(parts, budget);
     other.values.putAll(values);
     other.jqFragments.putAll(jqFragments);
     return other;
@@ -77,8 +81,15 @@ final class CrewTemplate {
     return this;
   }
 
+  /** Binds a part under its own name, if these templates have it. */
+  void putPart(String part) {
+    if (parts.has(part)) {
+      put(part, render(part));
+    }
+  }
+
   JsonNode render(String part) {
-    return fill(TEMPLATES.path(part));
+    return fill(parts.path(part));
   }
 
   /** Strips the optional expression delimiters from a user's expression. */
@@ -123,8 +134,8 @@ final class CrewTemplate {
    * Uses SnakeYAML, because Jackson's YAML parser does not support aliases and the gateway's mapper
    * would sort the fields.
    */
-  private static JsonNode loadTemplates() {
-    try (InputStream in = CrewTemplate.class.getResourceAsStream("parts.yaml")) {
+  private static JsonNode loadTemplates(String file) {
+    try (InputStream in = CrewTemplate.class.getResourceAsStream(file)) {
       return new ObjectMapper()
           .valueToTree(new Yaml(new SafeConstructor(new LoaderOptions())).<Object>load(in));
     } catch (IOException e) {

@@ -10,7 +10,7 @@ workflow:
     name: ^name
     version: ^version
     title: ^title
-    metadata: {crew: ^crew}
+    metadata: {crew: ^crew, crewTemplate: 2, nested: ^nested}
   input:
     schema:
       document:
@@ -28,11 +28,29 @@ workflow:
         export: {as: '${ {messages: 0, tokens: 0, money: 0, mentions: [], began: now, last: {by, position}} }'}
     - ^steps
     - result:
-        call: tool
-        with: {tool: conversation.read, arguments: {conversation: main, position: '${ $context.last.position }'}}
+        call: map
+        with:
+          in: '${ «results» }'
+          each: part
+          do:
+            - read:
+                call: tool
+                with: {tool: conversation.read, arguments: {conversation: main, position: '${ $part.position }'}}
+                output: {as: '${ . + $part }'}
         output:
-          as: '${ del(.position) + {ended: ([«ends»] | if . == [] then ["done"] else . end)} + ($context | {messages, tokens, money, tasks, vote} | del(.[] | nulls)) + ($context.vote | if . then {by: "vote", message: (.winner // "a tie"), data: .} else {} end) }'
+          as: >-
+            ${ . as $parts
+            | if $context.vote then $context.vote | {by: "vote", message: (.winner // if .votes == {} then "no votes" else "a tie" end), data: .}
+            elif length == 0 then {by: "crew", message: "The crew ended before a member had a result."}
+            elif length == 1 then .[0] | del(.position, .task)
+            else {by: "crew", message: (map("## \(.task // .by)\n\n\(.message)") | join("\n\n"))}
+            + (map(select(.task and has("data")) | {(.task): .data}) | if . == [] then {} else {data: add} end) end
+            | . + {ended: ([«ends»] | if . == [] then ["done"] else . end)}
+            + ($context | {messages, tokens, money, tasks, vote} | del(.[] | nulls))
+            | reduce ($parts[] | select(.task)) as $it (.; .tasks[$it.task].message = $it.message) }
 
+# A turn takes {member, message, reply, hears, through, internal}. An internal turn, such as a plan or a vote, cannot say an end word.
+# The callers keep the positions of the replies that make up the result in $context.work, or by task in $context.outputs.
 agent:
   call: agent
   with:
@@ -42,7 +60,7 @@ agent:
     data: '${ $workflow.input.data // {} }'
     reply: '${ .reply }'
     hears: '${ .hears }'
-    mentions: ^mentions
+    mentions: '${ if .internal then [] else «endWords» end }'
     members: ^talkers
     handoffs: ^handoffs
     finish: ^finish
@@ -56,8 +74,10 @@ anybody:
           - agent: {when: '${ .member | IN(«agents»[]) }', then: agent}
     - catchUp:
         call: tool
-        with: {tool: conversation.read, arguments: {conversation: main, position: '${ $context.last.position }'}}
-        output: {as: '${ $input + {last: {by, message}} }'}
+        with:
+          tool: conversation.read
+          arguments: {conversation: main, position: '${ .through // $context.last.position }', transcript: '${ {hears, through} }'}
+        output: {as: '${ $input + {last: {by, message}, transcript: (.transcript // [{by, message}])} }'}
     - only: people
       person:
         if: '${ .member | in(«people») }'
@@ -65,22 +85,22 @@ anybody:
         with:
           question: true
           title: '${ "A question of the crew \(«name») to \(.member)" }'
-          details: {question: '${ .message }', topic: '${ $workflow.input.topic }', last: '${ .last }'}
+          details: {question: '${ .message }', topic: '${ $workflow.input.topic }', last: '${ .last }', conversation: '${ .transcript }'}
           approvers: '${ [«people»[.member].person] }'
           notify: '${ «people»[.member].notify }'
-        output: {as: '${ {member: $input.member, message: .reason} + if $input.reply then {data: {choice: .reason}} else {} end }'}
+        output: {as: '${ ($input | {member, internal}) + {message: .reason} }'}
     - only: crews
       crew:
         if: '${ .member | IN(«crews»[]) }'
         call: crew
         with:
           crew: '${ .member }'
-          topic: '${ "\(.message)\n\nThe topic: \($workflow.input.topic)\n\n\(.last.by): \(.last.message)" }'
+          topic: '${ [.message, "The topic: \($workflow.input.topic)", (.transcript[] | "\(.by): \(.message)")] | join("\n\n") }'
           data: '${ $workflow.input.data // {} }'
-        output: {as: '${ {member: $input.member, message, data, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
+        output: {as: '${ ($input | {member, internal}) + {message, data, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
     - answer:
         call: say
-        with: {conversation: main, by: '${ .member }', text: '${ .message }', mentions: ^mentions}
+        with: {conversation: main, by: '${ .member }', text: '${ .message }', mentions: '${ if .internal then [] else «endWords» end }'}
         output: {as: '${ . + ($input | {data, usage}) }'}
         export: *counted
         then: exit
@@ -132,7 +152,7 @@ check:
 work:
   call: turn
   with: {member: ^member, message: ^message, reply: ^output, hears: ^hears}
-  export: {as: '${ . as $it | $context | .tasks[«task»] = ($it | {by, position, data} | del(.[] | nulls)) }'}
+  export: {as: '${ . as $it | $context | .tasks[«task»] = ($it | {by, position, data} | del(.[] | nulls)) | if $it.bare then . else «keep» end }'}
 
 task:
   do:
@@ -140,7 +160,7 @@ task:
       announce:
         call: say
         with: {conversation: main, by: crew, text: ^description}
-        export: {as: '${ $context | del(.done, .ledger) }'}
+        export: {as: '${ $context | del(.done, .ledger, .steps) }'}
     - ^lead
     - only: lead
       stopped:
@@ -179,7 +199,9 @@ hierarchical:
             with:
               member: ^manager
               message: '${ "Review what has been done, and give the members their next steps; none once the task is done. The members: " + «roster» }'
+              internal: true
               reply:
+                title: crew-choice
                 type: object
                 required: [steps]
                 properties:
@@ -195,7 +217,11 @@ hierarchical:
               in: '${ .data.steps }'
               each: step
               do:
-                - step: {call: turn, with: {member: '${ $step.to }', message: '${ $step.task }'}}
+                - step:
+                    call: turn
+                    with: {member: '${ $step.to }', message: '${ $step.task }'}
+                    export: &stepped
+                      as: '${ . as $it | $context | if $it.bare then . else .steps = (.steps + [$it | {position}])[-20:] | .work = .steps end }'
 
 orchestrator:
   - rounds:
@@ -208,6 +234,7 @@ orchestrator:
             with:
               member: ^manager
               message: '${ "Write down the facts and a plan; another plan if one has failed. The members: " + «roster» }'
+              internal: true
               reply:
                 type: object
                 required: [facts, plan]
@@ -218,7 +245,9 @@ orchestrator:
             with:
               member: ^manager
               message: Is the task done? Has the last step brought progress? Unless it is done, who does what next?
+              internal: true
               reply:
+                title: crew-choice
                 type: object
                 required: [done]
                 properties: {done: {type: boolean}, progress: {type: boolean}, to: {enum: ^members}, task: {type: string}}
@@ -229,6 +258,7 @@ orchestrator:
             if: '${ ($context.done | not) and $context.ledger.stalls < 2 }'
             call: turn
             with: {member: '${ .data.to }', message: '${ .data.task }'}
+            export: *stepped
 
 # -- conversations: round robin, selector, swarm --------------------------------------------------------------------
 
@@ -244,12 +274,20 @@ talk:
               agent: ^selector
               conversation: main
               message: '${ "Who should speak next? The members: " + «roster» }'
-              reply: {type: object, required: [next], properties: {next: {enum: ^members}}}
+              reply: {title: crew-choice, type: object, required: [next], properties: {next: {enum: ^members}}}
             export: *paid
         - speak:
             call: turn
             with: {member: '${ «next» }', message: It is your turn in the conversation.}
-            export: ^holding
+            # The holder is the active agent of a swarm, to which people and crews return control.
+            # A note that passes the turn on is the result only if a bare end word accepts it.
+            export:
+              as: >-
+                ${ . as $it | $context
+                | if $it.by | IN(«agents»[]) then .holder = $it.by else . end
+                | if $it.bare then .work //= .note
+                elif $it.handoff and ($it.handoff.to | IN(«exits»[]) | not) then .note = [$it | {position}]
+                else .work = [$it | {position}] end }
         - only: finish
           finish:
             if: '${ .finished == true }'
@@ -260,10 +298,6 @@ talk:
                   call: say
                   with: {conversation: main, by: crew, to: '${ $context.last.by }', text: '${ "The result is not accepted: \(.why)" }'}
 
-# Selects the active member of a swarm. People and crews return control to the agent that handed off to them.
-holding:
-  as: '${ $context + if .by | IN(«agents»[]) then {holder: .by} else {} end }'
-
 debate:
   - rounds:
       for: {each: turn, in: '${ [range(«rounds» * («members» | length))] }'}
@@ -272,25 +306,58 @@ debate:
         - argue:
             call: turn
             with: {member: '${ «next» }', message: '${ "Argue your view, and answer the others. The choice is between " + («options» | join(", ")) }'}
+  # The agents vote first, because they would see the votes of people and crews.
   - only: weights
     vote:
-      call: map
-      with:
-        in: '${ [«members»[] | {member: ., heard: $context.last.position}] }'
-        each: voter
-        do:
-          - cast:
-              call: turn
-              with:
-                member: '${ $voter.member }'
-                message: '${ "Vote for one of " + («options» | join(", ")) }'
-                hears: '${ [range(1; $voter.heard + 1)] }'
-                reply: &choice {type: object, required: [choice], properties: {choice: {enum: ^options}}}
+      do:
+        - close:
+            set: {ballots: [], heard: '${ $context.last.position }'}
+            export: {as: '${ $context + . }'}
+        - groups:
+            for: {each: group, in: '${ «voters» }'}
+            do:
+              - ballots:
+                  call: map
+                  with:
+                    in: '${ $group.members }'
+                    each: voter
+                    do:
+                      - open: {set: {choice: null}}
+                      - attempts:
+                          for: {each: attempt, in: '${ [range($group.attempts)] }'}
+                          while: '${ .choice == null }'
+                          do:
+                            - ballot:
+                                try:
+                                  - cast:
+                                      call: turn
+                                      with:
+                                        member: '${ $voter }'
+                                        message: '${ (if $attempt > 0 then "Your vote could not be counted. Answer with one option alone. " else "" end) + "Vote for one of " + («options» | join(", ")) }'
+                                        hears: '${ [range(1; $context.heard + 1)] }'
+                                        through: '${ $context.heard }'
+                                        internal: true
+                                        reply: &choice {title: crew-choice, type: object, required: [choice], properties: {choice: {enum: ^options}}}
+                                      output: {as: '${ {position, choice: ((.data.choice? | select(IN(«options»[]))) // null)} }'}
+                                  - match:
+                                      if: '${ .choice == null }'
+                                      call: tool
+                                      with: {tool: conversation.read, arguments: {conversation: main, position: '${ .position }', options: ^options}}
+                                      output: {as: '${ {choice: (.choice // (.message | select(IN(«options»[]))) // null)} }'}
+                                catch:
+                                  errors: {with: {status: 422}}
+                          output: {as: '${ {by: $voter, choice} }'}
+                  export: {as: '${ . as $it | $context | .ballots += $it }'}
       export:
-        as: '${ (reduce (.[] | select(.data.choice | IN(«options»[]))) as $it ({}; .[$it.data.choice] += «weights»[$it.by])) as $votes | [$votes | to_entries[] | select(.value == ([$votes[]] | max)).key] as $best | $context + {vote: {votes: $votes, winner: (if ($best | length) == 1 then $best[0] else null end)}} }'
+        as: >-
+          ${ (reduce ($context.ballots[] | select(.choice)) as $it ({}; .[$it.choice] += «weights»[$it.by])) as $votes
+          | [$votes | to_entries[] | select(.value == ([$votes[]] | max)).key] as $best
+          | [$context.ballots[] | select(.choice == null).by] as $uncounted
+          | $context + {vote: ({votes: $votes, winner: (if ($best | length) == 1 then $best[0] else null end)}
+          + if $uncounted == [] then {} else {uncounted: $uncounted} end)} }
   - only: judge
     judge:
       if: '${ $context.vote.winner == null }'
       call: turn
-      with: {member: ^judge, message: '${ "Judge the debate, and decide for one of " + («options» | join(", ")) }', reply: *choice}
+      with: {member: ^judge, message: '${ "Judge the debate, and decide for one of " + («options» | join(", ")) }', internal: true, reply: *choice}
       export: {as: '${ $context + {vote: ($context.vote + {winner: .data.choice, judge: .by})} }'}

@@ -63,7 +63,7 @@ public record ConversationRoutes(
         events, events.isEmpty() ? cursor : events.getLast().id(), ended && events.isEmpty());
   }
 
-  private static FeedFollower.Event toEvent(ConversationStore.Entry entry) {
+  static FeedFollower.Event toEvent(ConversationStore.Entry entry) {
     ObjectNode it =
         Json.object()
             .put("position", entry.position())

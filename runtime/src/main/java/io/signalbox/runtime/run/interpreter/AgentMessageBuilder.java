@@ -56,6 +56,7 @@ public final class AgentMessageBuilder {
     Optional<JsonNode> blobRef = BlobReference.of(message).map(BlobReference::node);
     RunStartInfo startInfo = state.startInfo();
     return Optional.ofNullable(rules.agents().get(call.target())).stream()
+        .map(new PeerDescriptions(rules, with)::addRoster)
         .map(
             agent ->
                 new RunEffect.SendToSession(
@@ -187,6 +188,8 @@ public final class AgentMessageBuilder {
             new PolicyRequest.Requester.Agent(agent.name()),
             tools.stream().map(ToolDefinition::name).toList());
     tools.removeIf(it -> denied.contains(it.name()));
+    PeerDescriptions peers = new PeerDescriptions(rules, call.arguments());
+    tools.replaceAll(it -> InternalTools.sendsMessage(it) ? peers.addReceivers(it) : it);
     // The session handles these two tools itself.
     if (call.arguments().hasNonNull("finish")) {
       InternalTools.find(InternalTools.FINISH)

@@ -166,7 +166,7 @@ final class CallHandler {
         CallKind.AGENT,
         name,
         AgentMessageBuilder.withResolvedSession(
-            context.run, context.state(), TaintSources.withTrustedPart(context, execution, with)),
+            context.run, context.state(), PeerDescriptions.addCrewMembers(context.definition.source(), TaintSources.withTrustedPart(context, execution, with))),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }

@@ -1,0 +1,169 @@
+package io.signalbox.journey;
+
+import static io.signalbox.journey.Crews.is;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests a crew's result, its votes, what its people are shown, and its stream of words. */
+interface CrewScenarios {
+  Crews crews();
+
+  private JsonNode run(String definition) throws Exception {
+    return crews().result(crews().begin(definition));
+  }
+
+  private void saying(String agent, String reply) throws Exception {
+    crews().agent(agent, "script: [{reply: " + reply + "}]");
+  }
+
+  /** Answers the run's next question, and returns its details. */
+  private JsonNode answer(String run, String text) throws Exception {
+    Client client = crews().client();
+    String approval = "/v1/approvals/" + client.waiting(run, "approval").at("/waitingFor/0/id").asText();
+    JsonNode details =
+        Eventually.get("the question is listed", () -> client.get(approval).json(), it -> it.has("details"));
+    crews().decide(run, "approve", text);
+    return details.path("details");
+  }
+
+  @Test
+  default void aParallelResultHasEveryTaskThatNoOtherTakesUp() throws Exception {
+    saying("pricer", "{cost: 410}");
+    JsonNode result =
+        run(
+            """
+            process: parallel
+            description: ''
+            members: [a, b, pricer]
+            tasks:
+              - {name: price, member: pricer, description: Price, output: {type: object}}
+              - {name: draft, member: a, description: Draft}
+              - {name: edit, member: b, description: Edit, context: [draft]}
+              - {name: skipped, member: b, description: Skip, context: [price], if: 'false'}
+            """);
+    assertThat(result.path("message").asText())
+        .isEqualTo("## price\n\n{\"cost\":410}\n\n## edit\n\nb1<a1<go");
+    is(result.path("data"), "{price: {cost: 410}}");
+    is(result.at("/tasks/edit/message"), "b1<a1<go");
+  }
+
+  @Test
+  default void aPlanOrALedgerIsNeitherAResultNorAnEndWord() throws Exception {
+    saying("worker", "Found it");
+    saying("planner", "{steps: [{to: '**Worker**', task: Search. DONE}]}");
+    String crew = "{process: hierarchical, manager: planner, members: [worker], until: {any: [{text: DONE}, {messages: %d}]}}";
+    is(run(crew.formatted(2)).path("message"), "Found it");
+    crews()
+        .agent(
+            "stuck",
+            "script: {turns: [[{reply: {facts: [], plan: [x]}}], [{reply: {done: false, progress: false, to: worker, task: Try}}], [{reply: {done: false, progress: false, to: worker, task: Again}}]]}");
+    is(
+        run("{process: orchestrator, manager: stuck, members: [worker], maxTurns: 4}").path("message"),
+        "Found it");
+    saying("idle", "{steps: []}");
+    assertThat(run("{process: hierarchical, manager: idle, members: [a], maxTurns: 1}").path("message").asText())
+        .contains("ended before");
+  }
+
+  @Test
+  default void aBareEndWordLeavesTheResultToTheWorkBeforeIt() throws Exception {
+    saying("poet", "Three carts are ABANDONED and we are not DONE");
+    saying("closer", "'Looks good. **Done!**'");
+    crews().agent("chooser", "script: {turns: [[{reply: I pick Poet.}], [{reply: {next: CLOSER}}]]}");
+    for (String process :
+        List.of(
+            "process: round-robin",
+            "process: selector, selector: {agent: chooser}",
+            "tasks: [{name: write, member: poet, description: Write}, {name: check, member: closer, description: Check}]")) {
+      JsonNode result = run("{members: [poet, closer], until: {text: DONE}, " + process + "}");
+      is(result.path("by"), "poet");
+      is(result.path("ended"), "[text]");
+      is(result.path("messages"), "2");
+    }
+  }
+
+  @Test
+  default void aVoteIsMatchedOrAskedForAgain() throws Exception {
+    crews().agent("wordy", "script: {turns: [[{reply: Hear me}], [{reply: 'I vote **Buy**.'}]]}");
+    crews().agent("slow", "script: {turns: [[{reply: Hm}], [{reply: Hm}, {reply: Hm}], [{reply: {choice: BUY}}]]}");
+    saying("mute", "Hm");
+    saying("inside", "'Build, I think.'");
+    crews().put("crews/panel", "{process: swarm, members: [inside]}");
+    String run =
+        crews()
+            .begin(
+                "{process: debate, rounds: 1, members: [wordy, slow, mute, {crew: panel}, {person: 'role:admin', weight: 5}], vote: {by: weighted, options: [build, buy]}}");
+    assertThat(answer(run, "Let us see").path("conversation").findValuesAsText("by"))
+        .containsExactly("wordy", "slow", "mute", "panel");
+    Eventually.get("the agents have voted", () -> crews().said(run, "by"), it -> it.lastIndexOf("panel") > 5);
+    assertThat(answer(run, "Not buy").toString()).doesNotContain("I vote");
+    assertThat(answer(run, "Build!").path("question").asText()).contains("could not be counted");
+    is(crews().result(run).path("vote"), "{votes: {buy: 2, build: 6}, winner: build, uncounted: [mute]}");
+  }
+
+  @Test
+  default void aPersonSeesTheContextAndWhyAnAnswerWasSentBack() throws Exception {
+    String run =
+        crews()
+            .begin(
+                """
+                members: [a, b, c, {person: 'role:admin'}]
+                tasks:
+                  - {name: one, member: a, description: One}
+                  - {name: two, member: b, description: Two}
+                  - {name: three, member: c, description: Three}
+                  - {name: sum, member: admin, description: Sum, context: [one, two], accept: {expression: '.message == "good"'}}
+                """);
+    assertThat(answer(run, "bad").path("conversation").findValuesAsText("by")).containsExactly("a", "b");
+    assertThat(answer(run, "good").path("conversation").toString()).contains("is not accepted");
+    is(crews().result(run).path("message"), "good");
+  }
+
+  @Test
+  default void oneStreamShowsNestedCrewsAndResumesAfterEveryEvent() throws Exception {
+    crews().put("crews/deep", "{process: swarm, members: [c]}");
+    crews().put("crews/middle", "{process: round-robin, members: [b, {crew: deep}], maxTurns: 2}");
+    String run = crews().begin("{process: round-robin, members: [{crew: middle}, a], maxTurns: 3}");
+    crews().result(run);
+    String path = "/v1/runs/" + run + "/words";
+    Client client = crews().client();
+    List<JsonNode> all = events(client.get(path, "Accept", "text/event-stream"));
+    assertThat(all.stream().map(it -> it.path("by").asText()))
+        .containsExactly(
+            "user", "user", "b", "user", "c", "deep", "middle", "a", "user", "b", "user", "c", "deep", "middle");
+    is(all.get(4).path("crew"), "deep");
+    for (int i = 0; i < all.size(); i++) {
+      String id = all.get(i).path("id").asText();
+      assertThat(events(client.get(path, "Accept", "text/event-stream", "Last-Event-ID", id)))
+          .isEqualTo(all.subList(i + 1, all.size()));
+    }
+    client.get(path + "?cursor=x").problem(422);
+    client.get("/v1/runs/absent/words").problem(404);
+  }
+
+  @Test
+  default void theStreamOmitsCrewsOfANamespaceThatTheCallerCannotRead() throws Exception {
+    Client client = crews().client();
+    crews().put("crews/hidden", "{process: swarm, members: [a]}");
+    client.deploy("wraps", "do: [{it: {call: crew, with: {crew: hidden, topic: one}}}]");
+    String run = client.start("wraps", "");
+    String namespace = client.completed(run).at("/workflow/namespace").asText();
+    assertThat(crews().items("runs/" + run + "/words")).hasSize(2);
+    crews().put("roles/narrow", "bindings: [{permissions: ['run:read'], namespace: " + namespace + "}]");
+    assertThat(new Crews(client.keyFor("user:narrow", "narrow")).items("runs/" + run + "/words")).isEmpty();
+  }
+
+  private static List<JsonNode> events(Client.Reply stream) throws Exception {
+    List<JsonNode> events = new ArrayList<>();
+    for (String line : stream.response().body().lines().toList()) {
+      if (line.startsWith("data: ")) {
+        events.add(Client.yaml(line.substring("data: ".length())));
+      }
+    }
+    return events;
+  }
+}

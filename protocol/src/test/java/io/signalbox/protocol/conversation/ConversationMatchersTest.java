@@ -1,0 +1,124 @@
+package io.signalbox.protocol.conversation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConversationMatchersTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '§',
+      textBlock =
+          """
+          DONE | Checked. DONE | true
+          DONE | **Done.** | true
+          DONE | __DONE__ | true
+          DONE | `done`! | true
+          DONE | We are done, thanks | true
+          DONE | ＤＯＮＥ | true
+          DONE | No issues found DONE | true
+          DONE | It was not easy, but we are DONE | true
+          DONE | DONE. Anything else? | true
+          DONE | 检查完毕DONE | true
+          DONE | The status is ABANDONED | false
+          DONE | UNDONE NOT_DONE DONE_AT half-done DONEness éDONE | false
+          DONE | We are **not** DONE | false
+          DONE | It isn’t quite DONE yet | false
+          DONE | I don't think we are DONE | false
+          DONE | Wir sind noch nicht DONE | false
+          DONE | Are we DONE? | false
+          DONE | DONE: no | false
+          DONE | I will say DONE when it is checked | false
+          DONE | Please reply with "DONE". | false
+          DONE | Tell me once you are done. | false
+          DONE | I have done the first half | false
+          DONE | Well done. Now the second half. | false
+          DONE | <think>They want DONE.</think>Here is a draft | false
+          APPROVE | I approve this draft | true
+          APPROVE | I cannot APPROVE this | false
+          END CHAT | **end  chat** now | true
+          [END] | Goodbye.[END] | true
+          *** | a *** b | true
+          ГОТОВО | Всё готово. | true
+          ГОТОВО | Ещё не готово. | false
+          ГОТОВ | подготовка | false
+          完成 | 任务已经完成了。 | true
+          完成 | 任务还没有完成 | false
+          完了 | 完了していません | false
+          완료 | 작업을 완료했습니다 | true
+          """)
+  void anEndWordCountsWhereItIsStated(String word, String text, boolean stated) {
+    assertThat(EndWordMatcher.isStated(text, word)).isEqualTo(stated);
+  }
+
+  @Test
+  void aReplyIsBareIfItAddsOnlyCourtesies() {
+    assertThat(List.of("DONE", "**Done!**", "Looks good to me, thanks. DONE", " "))
+        .allMatch(it -> EndWordMatcher.isBare(it, List.of("DONE")));
+    assertThat(List.of("It costs 410. DONE", "Checked. DONE", "Yes"))
+        .noneMatch(it -> EndWordMatcher.isBare(it, List.of("DONE")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '§',
+      textBlock =
+          """
+          yes,no | Yes | yes
+          yes,no | **NO!** | no
+          yes,no | Yes, no doubt about it. | yes
+          yes,no | I vote no because it is late | no
+          yes,no | My vote is "yes". | yes
+          yes,no | No, I would not say yes. | no
+          yes,no | I have no idea |
+          yes,no | I know nothing about eyes |
+          yes,no | yes and no |
+          yes,no | Yes/No |
+          yes,no | A yes or no is hard |
+          yes,no | not yes |
+          yes,no | Yes? |
+          yes,no | maybe yes |
+          build,buy | I prefer build over buy | build
+          build,buy | Don't build, buy. | buy
+          build,buy | We should buy the product | buy
+          build,buy | Build is my choice | build
+          build,buy | ~~build~~ buy | buy
+          build,buy | Buy is too expensive |
+          build,buy | I am against buy |
+          build,buy | Anything but buy |
+          build,buy | rebuild |
+          ship,do not ship | Do not ship. | do not ship
+          ship,ship later | Ship later, please | ship later
+          A,B | I need a moment |
+          A,B | Option b. | B
+          C,C++ | c++ | C++
+          да,нет | Да! | да
+          ναί,όχι | ΌΧΙ | όχι
+          赞成,反对 | 我赞成这个方案 | 赞成
+          赞成,反对 | 我不赞成 |
+          """)
+  void aVoteCountsOnlyIfItIsClear(String options, String answer, String choice) {
+    assertThat(ChoiceMatcher.match(answer, List.of(options.split(",", -1))).orElse(null))
+        .isEqualTo(choice);
+  }
+
+  @Test
+  void longRepetitiveTextIsMatchedQuickly() {
+    Assertions.assertTimeoutPreemptively(
+        Duration.ofSeconds(30),
+        () -> {
+          for (String unit : List.of("_", "not DONE ", " ", "~", "a-")) {
+            String text = "x" + unit.repeat(200_000 / unit.length()) + "x";
+            assertThat(EndWordMatcher.isBare(text, List.of("DONE"))).isFalse();
+            assertThat(ChoiceMatcher.match(text, List.of("done", "open"))).isEmpty();
+          }
+        });
+  }
+}

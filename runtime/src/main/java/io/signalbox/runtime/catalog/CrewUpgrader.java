@@ -1,0 +1,124 @@
+package io.signalbox.runtime.catalog;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.catalog.CatalogCommand.PutCrew;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.crew.CrewCompiler;
+import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compiles the crews that earlier templates produced again, each as its next version and with its
+ * author's permissions. Runs keep their version, and a workflow that was edited by hand is kept.
+ * Several nodes may do this at once.
+ */
+record CrewUpgrader(Database database, DefinitionReader reader) {
+  private static final Logger log = LoggerFactory.getLogger(CrewUpgrader.class);
+  private static final String SELECT_CANDIDATES =
+      "select tenant, name from resource r where kind = 'workflow' and namespace = ? and deleted_at is null"
+          + CatalogPager.ONLY_LATEST
+          + " and strpos(body::text, '\"crewTemplate\"') = 0";
+  private static final String CREW_ROWS =
+      " where tenant = ? and kind = 'workflow' and namespace = '"
+          + InternalTools.CREWS
+          + "' and name = ?";
+
+  private record Candidate(String tenant, String name) {}
+
+  /** Never fails. A crew that cannot be upgraded keeps working, and is tried at the next start. */
+  CompletionStage<Boolean> upgradeAll() {
+    return database
+        .call(
+            connection ->
+                Sql.query(
+                    connection,
+                    SELECT_CANDIDATES,
+                    row -> new Candidate(row.getString(1), row.getString(2)),
+                    InternalTools.CREWS))
+        .thenCompose(this::upgradeEach)
+        .exceptionally(failure -> warn("The stored crews", failure));
+  }
+
+  private CompletionStage<Boolean> upgradeEach(List<Candidate> candidates) {
+    CompletionStage<Boolean> done = CompletableFuture.completedStage(true);
+    for (Candidate it : candidates) {
+      done =
+          done.thenCompose(
+              _ ->
+                  database
+                      .call(connection -> upgrade(connection, it.tenant(), it.name()))
+                      .exceptionally(failure -> warn("The crew " + it.name(), failure)));
+    }
+    return done;
+  }
+
+  private static boolean warn(String subject, Throwable failure) {
+    log.warn("{} could not be compiled with the current templates: {}", subject, failure.toString());
+    return false;
+  }
+
+  private boolean upgrade(Connection connection, String tenant, String name) throws SQLException {
+    ResourceRepository.lock(connection, tenant, "workflow", InternalTools.CREWS, name);
+    Optional<CatalogResource> found = CrewDeployer.findWorkflow(connection, tenant, name);
+    if (found.isEmpty()
+        || !(found.get().body().at(PutCrew.DEFINITION_POINTER) instanceof ObjectNode definition)
+        || found.get().body().at("/document/metadata").has("crewTemplate")) {
+      return false;
+    }
+    CatalogResource stored = found.get();
+    if (!CrewCompiler.isOutdated(name, stored.version(), definition, stored.body())) {
+      log.warn(
+          "The workflow of the crew {} of the tenant {} was edited, so it keeps its earlier behaviour. Deploy the crew again to replace the workflow.",
+          name,
+          tenant);
+      return false;
+    }
+    CrewCompiler crew = new CrewCompiler(name, definition);
+    CrewDeployer.describeNestedCrews(connection, tenant, crew);
+    String version = nextVersion(connection, tenant, name);
+    String text = CrewDeployer.toYaml(crew.compile(version));
+    if (!(reader.read(text) instanceof DefinitionReadResult.Valid(WorkflowDefinition compiled))) {
+      throw RefusalException.invalid("The new workflow exceeds the limits for definitions.");
+    }
+    ResourceRepository.deploy(connection, tenant, compiled, text);
+    ResourceRows.update(
+        connection,
+        "update resource set author = (select author from resource"
+            + CREW_ROWS
+            + " and version = ? and deleted_at is null)"
+            + CREW_ROWS
+            + " and version = ?",
+        tenant,
+        name,
+        stored.version(),
+        tenant,
+        name,
+        version);
+    log.info("The crew {} of the tenant {} was upgraded to version {}.", name, tenant, version);
+    return true;
+  }
+
+  /** Deleted versions count too, because nodes may have cached them with another author. */
+  private static String nextVersion(Connection connection, String tenant, String name)
+      throws SQLException {
+    return ResourceRows.queryLong(
+            connection,
+            "select max(split_part(version, '.', 1)::numeric) + 1 from resource" + CREW_ROWS,
+            tenant,
+            name)
+        + ".0.0";
+  }
+}
