@@ -25,7 +25,8 @@ final class CrewWordsPrinter {
     String text = event.path("text").asText();
     String before = printed.getOrDefault(speaker, "");
     if (event.path("type").asText().equals("words")) {
-      String whole = event.path("first").asBoolean() ? text : partial.getOrDefault(speaker, "") + text;
+      String whole =
+          event.path("first").asBoolean() ? text : partial.getOrDefault(speaker, "") + text;
       partial.put(speaker, whole);
       text = whole.substring(0, whole.lastIndexOf('\n') + 1);
       printed.put(speaker, text);

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Streams the words of a crew's members until the run ends, and resumes after a lost connection. */
+/**
+ * Streams the words of a crew's members until the run ends, and resumes after a lost connection.
+ */
 final class CrewWordsReader {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(300);
   private final GatewayClient client;

@@ -35,7 +35,8 @@ public final class HistoryStreamReader {
     long lastContactNanos = System.nanoTime();
     while (!ended) {
       long previousSeq = lastSeq;
-      try (Stream<String> lines = client.stream("/v1/runs/" + runId + "/history", Long.toString(lastSeq))) {
+      try (Stream<String> lines =
+          client.stream("/v1/runs/" + runId + "/history", Long.toString(lastSeq))) {
         read(lines.iterator(), consumer);
         lastContactNanos = System.nanoTime();
         ended = ended || hasRunEnded(client, runId);

@@ -43,7 +43,8 @@ final class WatchCommand extends ServerCommand {
       new CrewWordsReader(client, CliPathEncoder.encode(run), MAX_OUTAGE)
           .follow(new CrewWordsPrinter(run, out)::print);
     } catch (CliException e) {
-      TerminalWriter.standardError().println("The members' words cannot be shown: " + e.getMessage());
+      TerminalWriter.standardError()
+          .println("The members' words cannot be shown: " + e.getMessage());
     }
   }
 

@@ -53,17 +53,21 @@ class WatchCommandTest {
   void aMembersLinesArePrintedOnceAcrossABrokenStream() throws Exception {
     String words =
         "data: {\"id\":\"%s\",\"type\":\"%s\",\"run\":\"r1-4\",\"crew\":\"inner\",\"by\":\"poet\",\"first\":true,\"text\":\"%s\"}\n\n";
-    String start = event(1, "workflow.started").replace("{}", "{\"workflow\":{\"namespace\":\"crews\"}}");
+    String start =
+        event(1, "workflow.started").replace("{}", "{\"workflow\":{\"namespace\":\"crews\"}}");
     try (CliHarness server =
         new CliHarness()
-            .at("/v1/runs/r1/history", it -> write(it, start + event(2, "workflow.completed"), false))
+            .at(
+                "/v1/runs/r1/history",
+                it -> write(it, start + event(2, "workflow.completed"), false))
             .at("/v1/runs/r1", it -> write(it, "{\"id\":\"r1\",\"status\":\"completed\"}", false))
             .at(
                 "/v1/runs/r1/words",
                 it -> {
                   switch (it.getRequestHeaders().getFirst("Last-Event-ID")) {
                     case "0" -> write(it, words.formatted("a", "words", "One\\nTw"), true);
-                    case "a" -> write(it, words.formatted("b", "remark", "One\\nTwo\\u001b"), false);
+                    case "a" ->
+                        write(it, words.formatted("b", "remark", "One\\nTwo\\u001b"), false);
                     default -> write(it, ": still here\n\n", false);
                   }
                 })) {

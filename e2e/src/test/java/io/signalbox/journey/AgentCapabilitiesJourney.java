@@ -195,7 +195,7 @@ class AgentCapabilitiesJourney {
   void aNestedMembersWordsReachTheCrewsStreamBeforeItsReplyIsComplete() throws Exception {
     crews.put("agents/speaker", "{model: openai/m, stream: true}");
     crews.put("crews/speaking", "{process: swarm, members: [speaker]}");
-    crews.put("roles/run-reader", "permissions: ['run:read']");
+    crews.put("roles/run-reader", "bindings: [{namespace: crews, permissions: ['run:read']}]");
     CountDownLatch heard = new CountDownLatch(1);
     MODEL.outside().stream(
         "/chat",

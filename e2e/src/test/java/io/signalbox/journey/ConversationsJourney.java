@@ -83,7 +83,8 @@ class ConversationsJourney {
     MODEL.answers(
         it -> {
           requests.add(it.body());
-          return StubOpenAiModel.says("{\"steps\": [], \"facts\": [], \"plan\": [], \"next\": \"clerk\", \"done\": true}");
+          return StubOpenAiModel.says(
+              "{\"steps\": [], \"facts\": [], \"plan\": [], \"next\": \"clerk\", \"done\": true}");
         });
     crews.put("crews/legal", "{description: Reads contracts, process: swarm, members: [a]}");
     for (String process :
@@ -96,12 +97,14 @@ class ConversationsJourney {
       crews.agent("clerk", "role: Former role\nscript: [{reply: ok}]");
       crews.put(
           "crews/described",
-          "{process: %s, maxTurns: 1, members: [paid, {agent: clerk, description: Works nights}, {crew: legal}]}".formatted(process));
+          "{process: %s, maxTurns: 1, members: [paid, {agent: clerk, description: Works nights}, {crew: legal}]}"
+              .formatted(process));
       crews.agent("clerk", "role: Handles refunds\ngoal: Settle claims\nscript: [{reply: ok}]");
       requests.clear();
       crews.client().ended(crews.start("described", "go"));
       assertThat(requests.getFirst()).contains("Handles refunds", "Settle claims", "Works nights");
-      assertThat(requests.getFirst().contains("Reads contracts")).isEqualTo(!process.startsWith("round"));
+      assertThat(requests.getFirst().contains("Reads contracts"))
+          .isEqualTo(!process.startsWith("round"));
     }
   }
 

@@ -23,9 +23,11 @@ interface CrewScenarios {
   /** Answers the run's next question, and returns its details. */
   private JsonNode answer(String run, String text) throws Exception {
     Client client = crews().client();
-    String approval = "/v1/approvals/" + client.waiting(run, "approval").at("/waitingFor/0/id").asText();
+    String approval =
+        "/v1/approvals/" + client.waiting(run, "approval").at("/waitingFor/0/id").asText();
     JsonNode details =
-        Eventually.get("the question is listed", () -> client.get(approval).json(), it -> it.has("details"));
+        Eventually.get(
+            "the question is listed", () -> client.get(approval).json(), it -> it.has("details"));
     crews().decide(run, "approve", text);
     return details.path("details");
   }
@@ -55,17 +57,22 @@ interface CrewScenarios {
   default void aPlanOrALedgerIsNeitherAResultNorAnEndWord() throws Exception {
     saying("worker", "Found it");
     saying("planner", "{steps: [{to: '**Worker**', task: Search. DONE}]}");
-    String crew = "{process: hierarchical, manager: planner, members: [worker], until: {any: [{text: DONE}, {messages: %d}]}}";
-    is(run(crew.formatted(2)).path("message"), "Found it");
+    String crew =
+        "{process: hierarchical, manager: planner, members: [worker], until: {any: [{text: DONE}, {messages: 2}]}}";
+    is(run(crew).path("message"), "Found it");
     crews()
         .agent(
             "stuck",
             "script: {turns: [[{reply: {facts: [], plan: [x]}}], [{reply: {done: false, progress: false, to: worker, task: Try}}], [{reply: {done: false, progress: false, to: worker, task: Again}}]]}");
     is(
-        run("{process: orchestrator, manager: stuck, members: [worker], maxTurns: 4}").path("message"),
+        run("{process: orchestrator, manager: stuck, members: [worker], maxTurns: 4}")
+            .path("message"),
         "Found it");
     saying("idle", "{steps: []}");
-    assertThat(run("{process: hierarchical, manager: idle, members: [a], maxTurns: 1}").path("message").asText())
+    assertThat(
+            run("{process: hierarchical, manager: idle, members: [a], maxTurns: 1}")
+                .path("message")
+                .asText())
         .contains("ended before");
   }
 
@@ -73,7 +80,8 @@ interface CrewScenarios {
   default void aBareEndWordLeavesTheResultToTheWorkBeforeIt() throws Exception {
     saying("poet", "Three carts are ABANDONED and we are not DONE");
     saying("closer", "'Looks good. **Done!**'");
-    crews().agent("chooser", "script: {turns: [[{reply: I pick Poet.}], [{reply: {next: CLOSER}}]]}");
+    crews()
+        .agent("chooser", "script: {turns: [[{reply: I pick Poet.}], [{reply: {next: CLOSER}}]]}");
     for (String process :
         List.of(
             "process: round-robin",
@@ -89,7 +97,10 @@ interface CrewScenarios {
   @Test
   default void aVoteIsMatchedOrAskedForAgain() throws Exception {
     crews().agent("wordy", "script: {turns: [[{reply: Hear me}], [{reply: 'I vote **Buy**.'}]]}");
-    crews().agent("slow", "script: {turns: [[{reply: Hm}], [{reply: Hm}, {reply: Hm}], [{reply: {choice: BUY}}]]}");
+    crews()
+        .agent(
+            "slow",
+            "script: {turns: [[{reply: Hm}], [{reply: Hm}, {reply: Hm}], [{reply: {choice: BUY}}]]}");
     saying("mute", "Hm");
     saying("inside", "'Build, I think.'");
     crews().put("crews/panel", "{process: swarm, members: [inside]}");
@@ -99,10 +110,13 @@ interface CrewScenarios {
                 "{process: debate, rounds: 1, members: [wordy, slow, mute, {crew: panel}, {person: 'role:admin', weight: 5}], vote: {by: weighted, options: [build, buy]}}");
     assertThat(answer(run, "Let us see").path("conversation").findValuesAsText("by"))
         .containsExactly("wordy", "slow", "mute", "panel");
-    Eventually.get("the agents have voted", () -> crews().said(run, "by"), it -> it.lastIndexOf("panel") > 5);
+    Eventually.get(
+        "the agents have voted", () -> crews().said(run, "by"), it -> it.lastIndexOf("panel") > 5);
     assertThat(answer(run, "Not buy").toString()).doesNotContain("I vote");
     assertThat(answer(run, "Build!").path("question").asText()).contains("could not be counted");
-    is(crews().result(run).path("vote"), "{votes: {buy: 2, build: 6}, winner: build, uncounted: [mute]}");
+    is(
+        crews().result(run).path("vote"),
+        "{votes: {buy: 2, build: 6}, winner: build, uncounted: [mute]}");
   }
 
   @Test
@@ -118,7 +132,8 @@ interface CrewScenarios {
                   - {name: three, member: c, description: Three}
                   - {name: sum, member: admin, description: Sum, context: [one, two], accept: {expression: '.message == "good"'}}
                 """);
-    assertThat(answer(run, "bad").path("conversation").findValuesAsText("by")).containsExactly("a", "b");
+    assertThat(answer(run, "bad").path("conversation").findValuesAsText("by"))
+        .containsExactly("a", "b");
     assertThat(answer(run, "good").path("conversation").toString()).contains("is not accepted");
     is(crews().result(run).path("message"), "good");
   }
@@ -134,7 +149,8 @@ interface CrewScenarios {
     List<JsonNode> all = events(client.get(path, "Accept", "text/event-stream"));
     assertThat(all.stream().map(it -> it.path("by").asText()))
         .containsExactly(
-            "user", "user", "b", "user", "c", "deep", "middle", "a", "user", "b", "user", "c", "deep", "middle");
+            "user", "user", "b", "user", "c", "deep", "middle", "a", "user", "b", "user", "c",
+            "deep", "middle");
     is(all.get(4).path("crew"), "deep");
     for (int i = 0; i < all.size(); i++) {
       String id = all.get(i).path("id").asText();
@@ -153,8 +169,12 @@ interface CrewScenarios {
     String run = client.start("wraps", "");
     String namespace = client.completed(run).at("/workflow/namespace").asText();
     assertThat(crews().items("runs/" + run + "/words")).hasSize(2);
-    crews().put("roles/narrow", "bindings: [{permissions: ['run:read'], namespace: " + namespace + "}]");
-    assertThat(new Crews(client.keyFor("user:narrow", "narrow")).items("runs/" + run + "/words")).isEmpty();
+    crews()
+        .put(
+            "roles/narrow",
+            "bindings: [{permissions: ['run:read'], namespace: " + namespace + "}]");
+    assertThat(new Crews(client.keyFor("user:narrow", "narrow")).items("runs/" + run + "/words"))
+        .isEmpty();
   }
 
   private static List<JsonNode> events(Client.Reply stream) throws Exception {

@@ -45,8 +45,11 @@ class StoredDataJourney {
         assertThat(new Crews(client).said("crew", "by")).endsWith("echo", "echo");
         JsonNode pinned = client.run("crew").path("workflow");
         assertThat(pinned.path("version").asText()).isEqualTo("1.0.0");
-        JsonNode upgraded = client.completed(new Crews(client).start(pinned.path("name").asText(), "new"));
+        JsonNode upgraded =
+            client.completed(new Crews(client).start(pinned.path("name").asText(), "new"));
         assertThat(upgraded.at("/workflow/version").asText()).isEqualTo("2.0.0");
+        assertThat(client.get("/v1/crews/edited").expect(200).json().path("version").asText())
+            .isEqualTo("1.0.0");
       }
       if (format >= 3) {
         assertThat(client.completed("model").path("output").toString()).contains("asked");
@@ -86,6 +89,11 @@ class StoredDataJourney {
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
       // The restore procedure requires this step on a new server.
       statement.execute("set search_path = public; call renumber_journal()");
+      // This workflow differs from what its crew compiles to, so an upgrade must keep it.
+      statement.execute(
+          "insert into resource (tenant, kind, namespace, name, version, digest, body, source, scheduled)"
+              + " select tenant, kind, namespace, 'edited', version, 'edited', body, source, scheduled"
+              + " from resource where namespace = 'crews'");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.signalbox.agents.builtin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.Json;
@@ -38,7 +37,10 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
   }
 
   private JsonNode invoke(Perform call, JsonNode arguments) {
-    var conversation = new ConversationTools(services.conversations(), new ConversationId(call.run(), arguments.path("conversation").asText()));
+    var conversation =
+        new ConversationTools(
+            services.conversations(),
+            new ConversationId(call.run(), arguments.path("conversation").asText()));
     List<MemoryScope> scopes =
         arguments
             .path("scopes")

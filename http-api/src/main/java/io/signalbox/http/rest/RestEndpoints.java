@@ -193,7 +193,8 @@ public record RestEndpoints(
                 .endpoints(),
             new CrewRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
-            new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower).endpoints(),
+            new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower)
+                .endpoints(),
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),

@@ -29,7 +29,9 @@ public final class ChoiceMatcher {
         options.stream()
             .flatMap(
                 option ->
-                    PhraseOccurrence.find(text, PhraseOccurrence.normalize(option)).reversed().stream()
+                    PhraseOccurrence.find(text, PhraseOccurrence.normalize(option))
+                        .reversed()
+                        .stream()
                         .limit(10)
                         .map(it -> new Mention(option, it)))
             .toList();
@@ -39,12 +41,10 @@ public final class ChoiceMatcher {
             .filter(it -> all.stream().noneMatch(other -> it.at().isInside(other.at())))
             .toList();
     List<String> chosen =
-        asserted.stream()
-            .filter(it -> isChosen(it.at()))
-            .map(Mention::option)
-            .distinct()
-            .toList();
-    return chosen.size() == 1 && asserted.stream().noneMatch(it -> isListed(it, asserted)) ? Optional.of(chosen.getFirst()) : Optional.empty();
+        asserted.stream().filter(it -> isChosen(it.at())).map(Mention::option).distinct().toList();
+    return chosen.size() == 1 && asserted.stream().noneMatch(it -> isListed(it, asserted))
+        ? Optional.of(chosen.getFirst())
+        : Optional.empty();
   }
 
   /** Returns whether another option follows directly, as in "yes and no" or "yes/no". */

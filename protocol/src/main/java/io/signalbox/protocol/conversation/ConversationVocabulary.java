@@ -67,7 +67,8 @@ final class ConversationVocabulary {
   static final Pattern NEGATING_PREFIX =
       Pattern.compile("(不|未|没|沒|無|无|非|别|別|反对|反對|미|ไม่)[有是能会會要算太再完全说說投选選 ]{0,4}$");
   static final Pattern NEGATING_SUFFIX =
-      Pattern.compile("[\\p{IsHiragana}]{0,6}(ない|ません|なかった)|\\p{IsHangul}{0,2}지 ?(않|못)|[가이]? ?(아니|아닙|안 )|不了|了?[吗嗎]");
+      Pattern.compile(
+          "[\\p{IsHiragana}]{0,6}(ない|ません|なかった)|\\p{IsHangul}{0,2}지 ?(않|못)|[가이]? ?(아니|아닙|안 )|不了|了?[吗嗎]");
 
   private ConversationVocabulary() {}
 

@@ -40,7 +40,10 @@ public final class EndWordMatcher {
         it.wordsBefore().stream().dropWhile(Set.of("with", "the", "word")::contains).toList();
     return !before.isEmpty()
         && ConversationVocabulary.INSTRUCTIONS.contains(before.getFirst())
-        && before.stream().skip(1).limit(1).noneMatch(word -> SPEAKERS.contains(word) || word.equals("the"));
+        && before.stream()
+            .skip(1)
+            .limit(1)
+            .noneMatch(word -> SPEAKERS.contains(word) || word.equals("the"));
   }
 
   /**

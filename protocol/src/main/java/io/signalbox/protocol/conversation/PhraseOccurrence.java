@@ -23,7 +23,8 @@ record PhraseOccurrence(String text, int start, int end) {
   private static final Pattern UNSPACED_LETTER = Pattern.compile("[" + UNSPACED + "]");
   private static final Pattern CLAUSE_END = Pattern.compile("[.,;:!?\\n。、؟،।—–]| - ");
   private static final Pattern QUESTION = Pattern.compile("[^.;:!\\n。।,、]*[?؟]");
-  private static final Pattern DENIED = Pattern.compile("(?i)\\W{0,3}[:=]\\W{0,3}(no|false|not yet)\\s*(?![\\w\\s])");
+  private static final Pattern DENIED =
+      Pattern.compile("(?i)\\W{0,3}[:=]\\W{0,3}(no|false|not yet)\\s*(?![\\w\\s])");
   private static final Pattern MARKUP =
       Pattern.compile("[*`\\p{Cf}\\uFE0F]|(?<![\\p{L}\\p{N}_])_++|(?<!_)_++(?![\\p{L}\\p{N}])");
   private static final Pattern STRUCK = Pattern.compile("~~[^~\\n]{1,200}+~~");

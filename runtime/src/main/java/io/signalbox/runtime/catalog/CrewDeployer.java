@@ -99,8 +99,8 @@ record CrewDeployer(
             .isPresent();
   }
 
-  static Optional<CatalogResource> findWorkflow(
-      Connection connection, String tenant, String name) throws SQLException {
+  static Optional<CatalogResource> findWorkflow(Connection connection, String tenant, String name)
+      throws SQLException {
     return ResourceRepository.findLatest(connection, tenant, "workflow", InternalTools.CREWS, name);
   }
 

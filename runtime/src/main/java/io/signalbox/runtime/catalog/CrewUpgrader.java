@@ -66,7 +66,8 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
   }
 
   private static boolean warn(String subject, Throwable failure) {
-    log.warn("{} could not be compiled with the current templates: {}", subject, failure.toString());
+    log.warn(
+        "{} could not be compiled with the current templates: {}", subject, failure.toString());
     return false;
   }
 

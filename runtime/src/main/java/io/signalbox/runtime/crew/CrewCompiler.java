@@ -68,7 +68,9 @@ public final class CrewCompiler {
     template
         .put("name", name)
         .put("crew", definition)
-        .put("title", fields.text("description").filter(it -> !it.isBlank()).orElse("The crew " + name));
+        .put(
+            "title",
+            fields.text("description").filter(it -> !it.isBlank()).orElse("The crew " + name));
     template
         .literal("members", roster.names())
         .literal("roster", roster.describe())
@@ -249,7 +251,8 @@ public final class CrewCompiler {
     List<String> others = roster.names().stream().filter(it -> !agents.contains(it)).toList();
     template.literal(
         "voters",
-        Stream.of(new VoterGroup(agents, AGENT_VOTE_ATTEMPTS), new VoterGroup(others, VOTE_ATTEMPTS))
+        Stream.of(
+                new VoterGroup(agents, AGENT_VOTE_ATTEMPTS), new VoterGroup(others, VOTE_ATTEMPTS))
             .filter(it -> !it.members().isEmpty())
             .toList());
     limitTurns((rounds + 1) * roster.members.size() + 1);

@@ -115,7 +115,8 @@ final class CrewStream {
       if (!run.remarks.isEmpty()) {
         steps.add(new Step(run, run.remarks.getFirst().at(), true));
       }
-      if (!run.starts.isEmpty() && (open.size() < MAX_OPEN_RUNS || run.children.isEmpty() || root.ended)) {
+      if (!run.starts.isEmpty()
+          && (open.size() < MAX_OPEN_RUNS || run.children.isEmpty() || root.ended)) {
         steps.add(new Step(run, run.starts.getFirst().at(), false));
       }
     }

@@ -166,7 +166,11 @@ final class CallHandler {
         CallKind.AGENT,
         name,
         AgentMessageBuilder.withResolvedSession(
-            context.run, context.state(), PeerDescriptions.addCrewMembers(context.definition.source(), TaintSources.withTrustedPart(context, execution, with))),
+            context.run,
+            context.state(),
+            PeerDescriptions.addCrewMembers(
+                context.definition.source(),
+                TaintSources.withTrustedPart(context, execution, with))),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
