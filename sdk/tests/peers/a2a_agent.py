@@ -61,7 +61,9 @@ class Agent(AgentExecutor):
             )
         if said == "secure":
             return await updates.requires_auth(updates.new_agent_message([text("Sign in first.")]), **({} if CURRENT else {"final": True}))
-        if answers:
+        if said == "done":
+            await stream("answer", text("Signed in."))
+        elif answers:
             await stream("answer", text("1"), text("3 "), text(said))
         elif said == "offers":
             await stream("total", text("The to"), text("tal is 1"), text("250 euros."))

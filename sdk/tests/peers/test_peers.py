@@ -1,7 +1,7 @@
 """The gateway as a client of servers that are built with the official A2A and MCP SDKs, in two major versions each.
 
 Each A2A agent acts on the text of a message:
-- `convert` and `unsure` ask a question, and `secure` asks for authentication.
+- `convert` and `unsure` ask a question, and `secure` asks for authentication, which `done` confirms.
 - An answer gets `13 ANSWER` in chunks, with no new status before them.
 - `offers` returns text in chunks, two data parts with the same key, and a file in chunks.
 - `mirror` returns the parts of the message, and `hang` never ends.
@@ -136,7 +136,7 @@ def test_a_session_is_one_remote_context_and_answers_its_questions(say):
         "Into which currency?",
         "13 CAD",
         "Sign in first.",
-        "13 done",
+        "Signed in.",
         "turn 7",
     ]
     assert say("hello", session="other")["message"] == "turn 1"

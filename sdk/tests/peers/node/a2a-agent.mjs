@@ -39,7 +39,10 @@ async function execute({ taskId, contextId, task, userMessage }, bus) {
   if (!task) publish('task', 'task', Task, { id: taskId, contextId, status: status('submitted') })
   if (said === 'convert' || said === 'unsure') return update('input-required', 'Into which currency?')
   if (said === 'secure') return update('auth-required', 'Sign in first.')
-  if (task) {
+  if (said === 'done') {
+    // After auth-required, version 1.3 stores every appended chunk twice.
+    await stream('answer', text('Signed in.'))
+  } else if (task) {
     await stream('answer', text('1'), text('3 '), text(said))
   } else if (said === 'offers') {
     await stream('total', text('The to'), text('tal is 1'), text('250 euros.'))

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.apache.pekko.util.ByteString;
@@ -38,6 +39,7 @@ class McpHttpTest {
 
   private final AtomicInteger sessions = new AtomicInteger();
   private final AtomicInteger calls = new AtomicInteger();
+  private final List<String> credentials = new CopyOnWriteArrayList<>();
   private volatile boolean rejectsPings;
 
   /** How a call of the tool is answered; {@code ID} in it stands for the request's id. */
@@ -46,7 +48,18 @@ class McpHttpTest {
   }
 
   private Outcome call(ToolRisk risk, IntFunction<Reply> answers) {
-    ToolSettings settings = ToolExecutionHarness.settings("", Optional.empty());
+    return call(risk, answers, Optional.empty(), "unused");
+  }
+
+  private Outcome call(
+      ToolRisk risk, IntFunction<Reply> answers, Optional<String> scheme, String secret) {
+    Map<String, StoredSecret> stored =
+        Map.of("login", new StoredSecret("1", Optional.of(new SecretValue(secret))));
+    ToolSettings settings =
+        ToolExecutionHarness.settings("", Optional.empty())
+            .withStored(
+                TenantConnectionSource.of(
+                    _ -> new TenantConnections(scheme.isPresent() ? stored : Map.of(), Map.of())));
     try (StubHttpService server = StubHttpService.of(it -> answer(it, answers));
         McpConnectionPool servers =
             McpConnectionPool.open(
@@ -65,7 +78,10 @@ class McpHttpTest {
           "reach",
           Json.MAPPER.valueToTree(
               new McpTransportConfig.Http(
-                  server.url() + "/mcp", Map.of(), Map.of(), Optional.empty())));
+                  server.url() + "/mcp",
+                  Map.of(),
+                  Map.of(),
+                  scheme.map(it -> Json.tree(Map.of(it, Map.of("use", "login")))))));
       return toolbox.execute(
           ToolExecutionHarness.order(
               Perform.Mode.SEND,
@@ -97,6 +113,7 @@ class McpHttpTest {
         yield result(id, result);
       }
       case "tools/call" -> {
+        credentials.add(it.header("Authorization"));
         Reply reply = answers.apply(calls.incrementAndGet());
         String body = reply.body().utf8String().replace("ID", id);
         yield new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
@@ -189,6 +206,44 @@ class McpHttpTest {
     assertThat(failed(call(ToolRisk.WRITE, Reply.json(401, "{}"))).detail())
         .contains("requires a credential")
         .doesNotContain("rejected");
+  }
+
+  @Test
+  void aDigestChallengeIsAnsweredOnce() {
+    Reply challenge =
+        Reply.json(401, "{}").with("WWW-Authenticate", "Digest realm=\"r\", nonce=\"n\"");
+    String login = "{\"username\": \"operator\", \"password\": \"wrong-password\"}";
+
+    Outcome outcome = call(ToolRisk.WRITE, _ -> challenge, Optional.of("digest"), login);
+
+    assertThat(failed(outcome).detail()).contains("rejected the gateway's credential");
+    assertThat(credentials).hasSize(2).last().asString().startsWith("Digest username=\"operator\"");
+  }
+
+  @Test
+  void aTokenThatTheServerHasForgottenIsRenewed() {
+    AtomicInteger issued = new AtomicInteger();
+    try (StubHttpService issuer =
+        StubHttpService.of(
+            _ ->
+                Reply.json(
+                    200,
+                    "{\"access_token\": \"token-%d\", \"token_type\": \"Bearer\", \"expires_in\": 3600}"
+                        .formatted(issued.incrementAndGet())))) {
+      String login =
+          "{\"authority\": \"%s\", \"grant\": \"client_credentials\", \"client\": {\"id\": \"gateway\", \"secret\": \"client-secret\"}}"
+              .formatted(issuer.url());
+
+      Outcome outcome =
+          call(
+              ToolRisk.WRITE,
+              n -> n == 1 ? Reply.json(401, "{}") : result("ID", Json.object()),
+              Optional.of("oauth2"),
+              login);
+
+      assertThat(outcome).isInstanceOf(Outcome.Succeeded.class);
+      assertThat(credentials).containsExactly("Bearer token-1", "Bearer token-2");
+    }
   }
 
   @Test

@@ -138,11 +138,8 @@ final class McpErrorMapper {
     String cause =
         sentCredential
             ? "rejected the gateway's credential:"
-            : connectionKey.reach().secretReferences().isEmpty()
-                ? "requires a credential, but its definition names no secret. Add one under"
-                    + " `authentication`. The server answered"
-                : "requires a credential, but the gateway sent none, because it answers no digest"
-                    + " challenge of an MCP server. Use another scheme. The server answered";
+            : "requires a credential, but its definition names no secret. Add one under"
+                + " `authentication`. The server answered";
     return "MCP server '%s' %s %s".formatted(connectionKey.server(), cause, rejection.getMessage());
   }
 

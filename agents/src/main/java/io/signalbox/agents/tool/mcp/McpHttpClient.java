@@ -9,6 +9,7 @@ import java.net.CookieHandler;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
@@ -31,13 +32,21 @@ import javax.net.ssl.SSLParameters;
  * An HTTP client that fails with {@link McpHttpException} when a server rejects a message. The SDK
  * would keep only the status of such a response and would treat some statuses as the end of the
  * session. The client serves one connection and follows the redirects that {@link RpcRedirects}
- * allows.
+ * allows. After status 401, which means that nothing was done, it tries once with a new credential.
  */
 final class McpHttpClient extends HttpClient {
   private static final long MAX_ERROR_BODY_BYTES = 1 << 20;
   private static final int MAX_REDIRECTS = 3;
 
+  /** Answers a 401 response. It may block, and it throws {@link UncheckedCallException}. */
+  @FunctionalInterface
+  interface ChallengeResponder {
+    /** Returns the Authorization header for another attempt, or empty if none would help. */
+    Optional<String> respond(HttpRequest rejected, HttpHeaders challenge);
+  }
+
   private final HttpClient delegate;
+  private final ChallengeResponder challenges;
 
   /**
    * Whether a request has named a session. The SDK drops the session's id if the server rejects its
@@ -45,7 +54,8 @@ final class McpHttpClient extends HttpClient {
    */
   private volatile boolean inSession;
 
-  McpHttpClient(HttpClient delegate) {
+  McpHttpClient(HttpClient delegate, ChallengeResponder challenges) {
+    this.challenges = challenges;
     this.delegate = delegate;
   }
 
@@ -55,7 +65,7 @@ final class McpHttpClient extends HttpClient {
     if (request.headers().firstValue("Mcp-Session-Id").isPresent()) {
       inSession = true;
     }
-    return sendAndFollow(request, handler, MAX_REDIRECTS);
+    return sendAndFollow(request, handler, MAX_REDIRECTS, true);
   }
 
   /** The client speaks HTTP/1.1, which has no push promises. */
@@ -76,28 +86,45 @@ final class McpHttpClient extends HttpClient {
   }
 
   private <T> CompletableFuture<HttpResponse<T>> sendAndFollow(
-      HttpRequest request, BodyHandler<T> handler, int redirectsLeft) {
-    AtomicReference<Optional<URI>> next = new AtomicReference<>(Optional.empty());
+      HttpRequest request, BodyHandler<T> handler, int redirectsLeft, boolean mayAuthorize) {
+    AtomicReference<Optional<URI>> target = new AtomicReference<>(Optional.empty());
+    AtomicReference<Optional<HttpHeaders>> challenge = new AtomicReference<>(Optional.empty());
     BodyHandler<T> checking =
         response -> {
           int status = response.statusCode();
           Optional<URI> location = RpcRedirects.location(request.uri(), status, response.headers());
-          next.set(
+          target.set(
               location
                   .filter(_ -> redirectsLeft > 0)
                   .flatMap(it -> RpcRedirects.target(request.method(), request.uri(), status, it)));
-          return next.get().isPresent() || (request.method().equals("POST") && status / 100 != 2)
+          challenge.set(Optional.of(response.headers()).filter(_ -> status == 401 && mayAuthorize));
+          return target.get().isPresent()
+                  || challenge.get().isPresent()
+                  || (request.method().equals("POST") && status / 100 != 2)
               ? failingSubscriber(request, response, location)
               : handler.apply(response);
         };
     return delegate
         .sendAsync(OutboundProxy.authorize(request), checking)
-        .exceptionallyCompose(
-            failure ->
-                next.get()
-                    .map(it -> HttpRequest.newBuilder(request, (_, _) -> true).uri(it).build())
-                    .map(it -> sendAndFollow(it, handler, redirectsLeft - 1))
-                    .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+        .exceptionallyComposeAsync(
+            failure -> {
+              HttpRequest.Builder again = HttpRequest.newBuilder(request, (_, _) -> true);
+              return target
+                  .get()
+                  .map(
+                      it ->
+                          sendAndFollow(
+                              again.uri(it).build(), handler, redirectsLeft - 1, mayAuthorize))
+                  .or(
+                      () ->
+                          challenge
+                              .get()
+                              .flatMap(it -> challenges.respond(request, it))
+                              .map(it -> again.setHeader("Authorization", it).build())
+                              .map(it -> sendAndFollow(it, handler, redirectsLeft, false)))
+                  .orElseGet(() -> CompletableFuture.failedFuture(failure));
+            },
+            Thread::startVirtualThread);
   }
 
   private <T> BodySubscriber<T> failingSubscriber(

@@ -16,6 +16,7 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.http.OutboundHttpSettings;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
 import io.signalbox.agents.tool.mcp.stdio.OrphanProcessReaper;
@@ -31,12 +32,14 @@ import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +58,8 @@ final class McpTransports implements AutoCloseable {
    */
   private static final List<String> INHERITED_VARIABLES =
       List.of("HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER");
+
+  private static final String AUTHORIZATION = "Authorization";
 
   private static final Logger LOG = LoggerFactory.getLogger(McpTransports.class);
 
@@ -111,18 +116,18 @@ final class McpTransports implements AutoCloseable {
     for (var secret : http.secrets().entrySet()) {
       headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
     }
-    JsonNode policy = http.authentication().orElseGet(Json::object);
-    RequestAuthorization authorization =
-        policy.isEmpty()
-            ? RequestAuthorization.NONE
-            : authorizations.resolve(
-                policy, connectionKey.tenant(), SecretMasker.maskingOnly(secrets));
+    RequestAuthorization authorization = authorization(connectionKey.tenant(), http);
     String base = uri.getScheme() + "://" + uri.getRawAuthority();
     String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
     return HttpClientStreamableHttpTransport.builder(base)
         .endpoint(uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery())
         .jsonMapper(MAPPER)
-        .clientBuilder(new SharedHttpClientBuilder(new McpHttpClient(client)))
+        .clientBuilder(
+            new SharedHttpClientBuilder(
+                new McpHttpClient(
+                    client,
+                    (rejected, challenge) ->
+                        answerChallenge(connectionKey.tenant(), http, rejected, challenge))))
         .openConnectionOnStartup(false)
         .resumableStreams(true)
         .maxResponseSize(settings.maxMessageBytes())
@@ -133,6 +138,38 @@ final class McpTransports implements AutoCloseable {
               sign(request, authorization, method, target);
             })
         .build();
+  }
+
+  private RequestAuthorization authorization(String tenant, McpTransportConfig.Http http)
+      throws CallException {
+    JsonNode policy = http.authentication().orElseGet(Json::object);
+    return policy.isEmpty()
+        ? RequestAuthorization.NONE
+        : authorizations.resolve(
+            policy, tenant, SecretMasker.maskingOnly(secretStore.forTenant(tenant)));
+  }
+
+  /**
+   * Renews a token or computes a digest. An authorization answers only one challenge, so each
+   * challenge gets its own.
+   */
+  private Optional<String> answerChallenge(
+      String tenant, McpTransportConfig.Http http, HttpRequest rejected, HttpHeaders challenge) {
+    try {
+      return authorization(tenant, http)
+          .retryAfterUnauthorized(
+              httpTransport.scope(settings.connectTimeout()),
+              new OutboundRequest(
+                  rejected.method(),
+                  rejected.uri(),
+                  Map.of(AUTHORIZATION, rejected.headers().allValues(AUTHORIZATION)),
+                  Optional.empty(),
+                  false),
+              new OutboundResponse(401, challenge, ByteString.emptyByteString()))
+          .flatMap(it -> it.headers().getOrDefault(AUTHORIZATION, List.of()).stream().findFirst());
+    } catch (CallException e) {
+      throw new UncheckedCallException(e);
+    }
   }
 
   /**
