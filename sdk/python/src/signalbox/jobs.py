@@ -1,14 +1,16 @@
 """Durable jobs. When a job is restarted, its completed calls are replayed from the journal."""
 
+import os
 import uuid
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import unquote
 
 from .client import Client
 from .models import HistoryEvent
-from .wire import SignalboxError, segment
+from .wire import SignalboxError, active_replay, segment
 
 
 @dataclass(frozen=True)
@@ -63,14 +65,21 @@ class Job:
     """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
     def __init__(self, client: Client, name: str, idle: int | None = None, task: str | None = None) -> None:
+        opened = client.open_job(name, None if task is None else {"task": task}, idle=None if idle is None else str(idle))
+        self._attach(client, name, opened["id"])
+
+    def _attach(self, client: Client, name: str, run: str) -> None:
+        replay = active_replay() if client.follows_replay else None
         self.client = client
-        self.name = name
-        self.run = client.open_job(name, None if task is None else {"task": task}, idle=None if idle is None else str(idle))["id"]
-        self.base_url = f"{client.url}/jobs/{segment(name)}/v1"
-        self.mcp_url = f"{client.url}/jobs/{segment(name)}/mcp"
-        self.key = client.key
+        self.name = unquote(replay.rpartition("/")[2]) if replay else name
+        self.run = run
+        #: The base URL for the clients of Anthropic and Google.
+        self.url = replay or f"{client.url}/jobs/{segment(name)}"
+        self.base_url = f"{self.url}/v1"
+        self.mcp_url = f"{self.url}/mcp"
+        self.key = os.environ["SIGNALBOX_KEY"] if replay else client.key
         # Opening a job again starts the work again, so each opening counts as a new process.
-        self.headers = {"Authorization": f"Bearer {client.key}", "Signalbox-Process": uuid.uuid4().hex}
+        self.headers = {"Authorization": f"Bearer {self.key}", "Signalbox-Process": uuid.uuid4().hex}
         #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
 
@@ -125,6 +134,8 @@ def job(name: str, *, client: Client | None = None, idle: int | None = None, tas
     until it has received no requests for `idle` seconds.
 
     `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
+
+    Under `signalbox replay`, `signalbox eval` and the pytest fixture, this joins their replay job instead, whatever the name is.
     """
     own = client or Client()
     try:

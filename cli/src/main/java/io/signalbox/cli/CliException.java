@@ -136,6 +136,10 @@ public final class CliException extends Exception {
       return "Check the name with `signalbox list tools`. The tools of an MCP server exist only"
           + " after it has connected, which `signalbox list mcp-servers` shows.";
     }
+    if (code.equals("suite_not_passed")) {
+      return "Save the definition with `signalbox drafts save`, and run the suite with"
+          + " `signalbox eval SUITE --agent NAME` or `--crew NAME`.";
+    }
     if (code.equals("arguments_invalid")) {
       return "Correct the arguments. GET /v1/tools/NAME returns their schema as `parameters`.";
     }

@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -139,8 +140,29 @@ public final class GatewayClient implements AutoCloseable {
     }
   }
 
+  /** Sends a request as it is, and returns the response whatever its status. */
+  public HttpResponse<InputStream> forward(HttpRequest request) throws CliException {
+    try {
+      return http.send(request, BodyHandlers.ofInputStream());
+    } catch (IOException e) {
+      throw unreachable();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unreachable();
+    }
+  }
+
+  /** Returns the base URL without a slash at its end. */
+  public String url() {
+    return baseUri.toString().replaceAll("/+$", "");
+  }
+
+  public Optional<String> key() {
+    return key;
+  }
+
   /** Appends the path to the base URL, which may have a path of its own. */
-  URI resolve(String path) {
+  public URI resolve(String path) {
     return baseUri.resolve(baseUri.getRawPath().replaceAll("/+$", "") + path);
   }
 

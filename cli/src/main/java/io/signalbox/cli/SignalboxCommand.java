@@ -10,6 +10,11 @@ import io.signalbox.cli.admin.ProvidersCommand;
 import io.signalbox.cli.admin.SecretsCommand;
 import io.signalbox.cli.admin.UsageCommand;
 import io.signalbox.cli.demo.DemoCommand;
+import io.signalbox.cli.regression.CompareModelsCommand;
+import io.signalbox.cli.regression.DraftsCommand;
+import io.signalbox.cli.regression.EvalCommand;
+import io.signalbox.cli.regression.ReplayCommand;
+import io.signalbox.cli.regression.SuitesCommand;
 import io.signalbox.cli.resource.ApplyCommand;
 import io.signalbox.cli.resource.DeleteResourceCommand;
 import io.signalbox.cli.resource.DeployCommand;
@@ -57,6 +62,11 @@ import picocli.CommandLine.Spec;
       UsageCommand.class,
       OpenJobCommand.class,
       CallToolCommand.class,
+      ReplayCommand.class,
+      EvalCommand.class,
+      SuitesCommand.class,
+      DraftsCommand.class,
+      CompareModelsCommand.class,
       StatusCommand.class,
       DemoCommand.class
     })

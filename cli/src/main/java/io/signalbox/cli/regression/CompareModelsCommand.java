@@ -1,0 +1,128 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
+import io.signalbox.cli.TextTable;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code compare-models} command, which tries another model on a thread's requests. */
+@CommandLine.Command(
+    name = "compare-models",
+    description = "Send a thread's requests to another model, and compare its tool calls.")
+public final class CompareModelsCommand extends ServerCommand {
+  private static final int CALLS_WIDTH = 200;
+
+  @Parameters(index = "0", paramLabel = "THREAD", description = "A thread's ID, or a job's name.")
+  private String thread = "";
+
+  @Parameters(index = "1", paramLabel = "MODEL", description = "The model to try.")
+  private String model = "";
+
+  @Option(names = "--budget", paramLabel = "DOLLARS", description = "The most that it may cost.")
+  private Optional<BigDecimal> budget = Optional.empty();
+
+  @Option(names = "--max-turns", paramLabel = "N", description = "The default is 200.")
+  private Optional<Integer> maxTurns = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    ObjectNode request = CliJson.object().put("model", model);
+    budget.ifPresent(it -> request.put("budget", it));
+    maxTurns.ifPresent(it -> request.put("maxTurns", it));
+    JsonNode comparison =
+        client.post("/v1/threads/" + CliPathEncoder.encode(thread) + "/model-comparisons", request);
+    String path = "/v1/model-comparisons/" + CliPathEncoder.encode(comparison.path("id").asText());
+    try (InterruptHook _ =
+        new InterruptHook(() -> client.query(path + "/cancel", CliJson.object()))) {
+      int reported = -1;
+      while (comparison.path("status").asText().equals("running")) {
+        int total = comparison.at("/counts/total").asInt();
+        int ended = total - comparison.at("/counts/pending").asInt();
+        if (ended > reported) {
+          reported = ended;
+          TerminalWriter.standardError().println("[%d/%d] turns compared".formatted(ended, total));
+        }
+        comparison = RequestRetrier.send(() -> client.get(path + "?wait=PT2S"));
+      }
+    }
+    if (isJsonOutput()) {
+      printJson(comparison);
+    } else {
+      print(comparison);
+    }
+    JsonNode counts = comparison.path("counts");
+    boolean hasAnswers =
+        counts.path("error").asInt() + counts.path("skipped").asInt()
+            < counts.path("total").asInt();
+    return comparison.path("status").asText().equals("completed") && hasAnswers ? 0 : 1;
+  }
+
+  private void print(JsonNode comparison) {
+    for (JsonNode turn : comparison.path("turns")) {
+      String outcome = turn.path("outcome").asText();
+      if (outcome.matches("different|error")) {
+        out.println(
+            AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": " + outcome),
+            turn.hasNonNull("detail") ? ". " + turn.path("detail").asText() : "");
+      }
+      if (outcome.equals("different")) {
+        out.println(AnsiStyle.RED.apply("  - " + calls(turn.path("recorded"))));
+        out.println(AnsiStyle.GREEN.apply("  + " + calls(turn.path("candidate"))));
+      }
+    }
+    TextTable table = new TextTable("MODEL", "COST", "TOTAL TIME", "MEDIAN TIME");
+    for (String side : List.of("recorded", "candidate")) {
+      JsonNode totals = comparison.path(side);
+      table.row(
+          side.equals("recorded") ? "as recorded" : model,
+          totals.hasNonNull("costMicros")
+              ? DisplayFormat.dollars(totals.path("costMicros").asLong())
+              : "no price",
+          ComparisonPrinter.seconds(totals.path("latencyMs")),
+          DisplayFormat.count(totals.path("medianLatencyMs").asLong()) + " ms");
+    }
+    table.print(out);
+    JsonNode counts = comparison.path("counts");
+    out.println(
+        "Turns: %d same, %d reworded, %d different, %d with an error, %d skipped."
+            .formatted(
+                counts.path("same").asInt(),
+                counts.path("reworded").asInt(),
+                counts.path("different").asInt(),
+                counts.path("error").asInt(),
+                counts.path("skipped").asInt()));
+    out.println(
+        "Agreement in all turns: " + EvaluationPrinter.rate(comparison.path("agreement")) + ".");
+    out.println(
+        "Agreement in turns with a tool call: "
+            + EvaluationPrinter.rate(comparison.path("toolAgreement"))
+            + ".");
+    if (comparison.hasNonNull("detail")) {
+      out.println(comparison.path("detail").asText());
+    }
+  }
+
+  private static String calls(JsonNode reply) {
+    String calls =
+        reply
+            .path("toolCalls")
+            .valueStream()
+            .map(it -> it.path("name").asText() + " " + it.path("arguments"))
+            .collect(Collectors.joining(", "));
+    return calls.isEmpty() ? "no tool call" : DisplayFormat.truncate(calls, CALLS_WIDTH);
+  }
+}

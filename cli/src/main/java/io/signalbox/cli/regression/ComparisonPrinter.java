@@ -1,0 +1,117 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.StyledText;
+import io.signalbox.cli.TerminalWriter;
+import io.signalbox.cli.TextTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Prints the comparison of a replay with its recording. */
+record ComparisonPrinter(TerminalWriter out) {
+  private static final int MAX_ROWS = 20;
+  private static final int ROWS_BEFORE_DIVERGENCE = 5;
+  private static final int CALL_WIDTH = 90;
+  private static final int VALUE_WIDTH = 300;
+
+  void print(JsonNode comparison) {
+    JsonNode first = comparison.path("firstDivergence");
+    printSteps(comparison.path("steps"), first.path("step").asInt(0));
+    JsonNode effects = comparison.path("effects");
+    if (comparison.path("same").booleanValue()) {
+      out.println("The effects are the same.");
+    } else {
+      out.println(
+          "The effects differ: %d added, %d missing, %d changed."
+              .formatted(
+                  effects.path("added").size(),
+                  effects.path("missing").size(),
+                  effects.path("changed").size()));
+    }
+    if (first.isObject()) {
+      printDifference("First divergence at step ", first);
+    }
+    List<JsonNode> further =
+        Stream.of("added", "missing", "changed")
+            .flatMap(it -> effects.path(it).valueStream())
+            .filter(it -> !it.equals(first))
+            .sorted(Comparator.comparingInt(it -> it.path("step").asInt()))
+            .toList();
+    further.stream().limit(MAX_ROWS).forEach(it -> printDifference("Step ", it));
+    if (further.size() > MAX_ROWS) {
+      out.println("--json lists the other " + (further.size() - MAX_ROWS) + " differences.");
+    }
+    out.println(
+        "Cost: %s recorded, %s replayed. Time: %s recorded, %s replayed."
+            .formatted(
+                DisplayFormat.dollars(comparison.at("/cost/recordedMicros").asLong()),
+                DisplayFormat.dollars(comparison.at("/cost/replayedMicros").asLong()),
+                seconds(comparison.at("/latency/recordedMs")),
+                seconds(comparison.at("/latency/replayedMs"))));
+  }
+
+  private void printSteps(JsonNode steps, int divergence) {
+    int from = Math.max(0, Math.min(divergence - ROWS_BEFORE_DIVERGENCE, steps.size() - MAX_ROWS));
+    int to = Math.min(steps.size(), from + MAX_ROWS);
+    TextTable table = new TextTable("STEP", "STATUS", "KIND", "CALL");
+    for (int i = from; i < to; i++) {
+      JsonNode row = steps.get(i);
+      JsonNode side = row.hasNonNull("replayed") ? row.path("replayed") : row.path("recorded");
+      boolean isModel = row.path("kind").asText().equals("model");
+      boolean isEffect = row.path("effect").asBoolean();
+      String status = row.path("status").asText();
+      AnsiStyle style = isEffect && !status.equals("reworded") ? AnsiStyle.RED : AnsiStyle.YELLOW;
+      String call =
+          isModel
+              ? side.path("model").asText()
+              : side.path("tool").asText() + " " + side.path("arguments");
+      table.row(
+          StyledText.plain(Integer.toString(i + 1)),
+          (status.equals("same") ? AnsiStyle.DIM : style).apply(status),
+          StyledText.plain(isModel ? "model" : isEffect ? "effect" : "read"),
+          StyledText.plain(DisplayFormat.truncate(call, CALL_WIDTH)));
+    }
+    table.print(out);
+    if (to - from < steps.size()) {
+      out.println("These are %d of %d steps. --json lists all.".formatted(to - from, steps.size()));
+    }
+  }
+
+  private void printDifference(String label, JsonNode difference) {
+    out.println(
+        AnsiStyle.BOLD.apply(label + (difference.path("step").asInt() + 1) + ": "),
+        difference.path("summary").asText());
+    for (JsonNode change : difference.path("changes")) {
+      String place = change.path("path").asText("");
+      String name = place.isEmpty() ? change.path("kind").asText() : place;
+      printValue(AnsiStyle.RED, "  - " + name, change.path("recorded"));
+      printValue(AnsiStyle.GREEN, "  + " + name, change.path("replayed"));
+    }
+  }
+
+  private void printValue(AnsiStyle style, String label, JsonNode value) {
+    if (!value.isMissingNode()) {
+      out.println(
+          style.apply(label + ": " + DisplayFormat.truncate(value.toString(), VALUE_WIDTH)));
+    }
+  }
+
+  static String seconds(JsonNode milliseconds) {
+    return String.format(Locale.ROOT, "%.1f s", milliseconds.asLong() / 1000.0);
+  }
+
+  /** Prints warnings, which are texts or objects with a message, on standard error. */
+  static void printWarnings(Iterable<JsonNode> warnings) {
+    for (JsonNode warning : warnings) {
+      TerminalWriter.standardError()
+          .println(
+              AnsiStyle.YELLOW.apply("warning"),
+              " ",
+              (warning.isObject() ? warning.path("message") : warning).asText());
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.InputReader;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.resource.DocumentParser;
+import io.signalbox.cli.resource.SourceDocument;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code drafts} command, which saves and publishes the drafts of agents and crews. */
+@CommandLine.Command(
+    name = "drafts",
+    description = "Save, show, publish or discard the draft of an agent or a crew.",
+    subcommands = {
+      DraftsCommand.SaveDraftCommand.class,
+      DraftsCommand.ShowDraftCommand.class,
+      DraftsCommand.PublishDraftCommand.class,
+      DraftsCommand.DiscardDraftCommand.class,
+      DraftsCommand.RequireSuiteCommand.class
+    })
+public final class DraftsCommand implements Runnable {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help message and exit.")
+  boolean wantsHelp;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "Specify save, show, publish, discard or require.");
+  }
+
+  /** A subcommand whose first two arguments name an agent or a crew. */
+  abstract static class DraftSubcommand extends ServerCommand {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "KIND", description = "agent or crew.")
+    String kind = "";
+
+    @Parameters(index = "1", paramLabel = "NAME", description = "Its name.")
+    String name = "";
+
+    final String path() {
+      if (!kind.matches("agent|crew")) {
+        throw new ParameterException(
+            spec.commandLine(), "The kind must be agent or crew, not \"" + kind + "\".");
+      }
+      return "/v1/" + kind + "s/" + CliPathEncoder.encode(name);
+    }
+
+    final int print(JsonNode response, String message) {
+      if (isJsonOutput()) {
+        printJson(response.isObject() ? response : CliJson.object());
+      } else {
+        out.println(message);
+        ComparisonPrinter.printWarnings(response.path("warnings"));
+      }
+      return 0;
+    }
+
+    final int printDraft(JsonNode draft) {
+      print(
+          draft,
+          "The draft of %s has the digest %s.".formatted(name, draft.path("digest").asText()));
+      if (isJsonOutput()) {
+        return 0;
+      }
+      for (JsonNode change : draft.path("changes")) {
+        out.println(AnsiStyle.BOLD.apply(change.path("pointer").asText()));
+        if (change.has("from")) {
+          out.println(AnsiStyle.RED.apply("- " + change.path("from")));
+        }
+        if (change.has("to")) {
+          out.println(AnsiStyle.GREEN.apply("+ " + change.path("to")));
+        }
+      }
+      out.println(
+          draft.path("publishable").asBoolean()
+              ? "It can be published."
+              : draft.path("detail").asText());
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "save", description = "Save a definition without making it live.")
+  static final class SaveDraftCommand extends DraftSubcommand {
+    @Parameters(index = "2", paramLabel = "FILE", description = "A YAML or JSON file, or -.")
+    private String file = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      String path = path();
+      List<SourceDocument> documents = DocumentParser.parse(InputReader.readFile(file), file);
+      if (documents.size() != 1) {
+        throw CliException.local(
+            file + " has " + documents.size() + " definitions, but a draft is exactly one.",
+            "Put the definition in a file of its own.");
+      }
+      JsonNode document = documents.getFirst().value();
+      boolean isExported = document.has("kind") && document.has("spec");
+      if (!document.path("name").asText(name).equals(name)
+          || (isExported && !document.path("kind").asText().equals(kind))) {
+        throw CliException.local(
+            file + " does not define the " + kind + " " + name + ".",
+            "Check the kind and the name in the file.");
+      }
+      return printDraft(client.put(path + "/draft", isExported ? document.get("spec") : document));
+    }
+  }
+
+  @CommandLine.Command(name = "show", description = "Show how a draft differs from what is live.")
+  static final class ShowDraftCommand extends DraftSubcommand {
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return printDraft(client.get(path() + "/draft"));
+    }
+  }
+
+  @CommandLine.Command(name = "publish", description = "Make a draft the live definition.")
+  static final class PublishDraftCommand extends DraftSubcommand {
+    @Option(
+        names = "--digest",
+        paramLabel = "DIGEST",
+        description = "Publish only if the draft still has this digest.")
+    private Optional<String> digest = Optional.empty();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      ObjectNode body = CliJson.object();
+      digest.ifPresent(it -> body.put("digest", it));
+      JsonNode published = client.post(path() + "/publish", body);
+      String version = published.path("version").asText("");
+      return print(
+          published,
+          "Published " + name + (version.isEmpty() ? "." : " as version " + version + "."));
+    }
+  }
+
+  @CommandLine.Command(name = "discard", description = "Delete a draft.")
+  static final class DiscardDraftCommand extends DraftSubcommand {
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return print(client.delete(path() + "/draft"), "Discarded the draft of " + name + ".");
+    }
+  }
+
+  @CommandLine.Command(name = "require", description = "Require a suite for every change.")
+  static final class RequireSuiteCommand extends DraftSubcommand {
+    @Parameters(index = "2", arity = "0..1", paramLabel = "SUITE", description = "The suite.")
+    private Optional<String> suite = Optional.empty();
+
+    @Option(names = "--none", description = "Stop requiring a suite.")
+    private boolean none;
+
+    @Option(names = "--min-pass-rate", paramLabel = "SHARE", description = "The default is 1.")
+    private Optional<BigDecimal> minPassRate = Optional.empty();
+
+    @Option(names = "--min-repeats", paramLabel = "N", description = "The default is 1.")
+    private Optional<Integer> minRepeats = Optional.empty();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      String path = path() + "/required-suite";
+      if (none == suite.isPresent()) {
+        throw new ParameterException(spec.commandLine(), "Specify either a suite or --none.");
+      }
+      if (suite.isEmpty()) {
+        return print(client.delete(path), "Changes of " + name + " need no suite.");
+      }
+      ObjectNode body = CliJson.object().put("suite", suite.get());
+      minPassRate.ifPresent(it -> body.put("minPassRate", it));
+      minRepeats.ifPresent(it -> body.put("minRepeats", it));
+      return print(
+          client.put(path, body), "Changes of " + name + " must pass " + suite.get() + " first.");
+    }
+  }
+}

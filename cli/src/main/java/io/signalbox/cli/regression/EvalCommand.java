@@ -1,0 +1,236 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code eval} command, which runs the cases of a suite and reports their pass rates. */
+@CommandLine.Command(
+    name = "eval",
+    showEndOfOptionsDelimiterInUsageHelp = true,
+    description = "Run the cases of a suite against a command, or the draft of an agent or crew.")
+public final class EvalCommand extends ServerCommand {
+  private static final int MAX_RESUMES = 5;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SUITE|FOLDER",
+      description = "A suite on the gateway, or the folder of an exported suite.")
+  private String source = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "COMMAND",
+      description = "The agent's command, after --. The arguments {job} and {task} are replaced.")
+  private List<String> command = List.of();
+
+  @Mixin private ReplayCliOptions options = new ReplayCliOptions();
+
+  @Option(names = "--agent", paramLabel = "NAME", description = "Evaluate this agent's draft.")
+  private Optional<String> agent = Optional.empty();
+
+  @Option(names = "--crew", paramLabel = "NAME", description = "Evaluate this crew's draft.")
+  private Optional<String> crew = Optional.empty();
+
+  @Option(names = "--published", description = "Evaluate the live definition, not the draft.")
+  private boolean isPublished;
+
+  @Option(names = "--case", paramLabel = "NAME", description = "Run only this case. Repeatable.")
+  private List<String> cases = List.of();
+
+  @Option(names = "--repeats", paramLabel = "N", description = "Trials for each case (default 1).")
+  private int repeats = 1;
+
+  @Option(names = "--parallel", paramLabel = "N", description = "Trials at once (default 4).")
+  private int parallelism = 4;
+
+  @Option(names = "--budget", paramLabel = "DOLLARS", description = "The limit for all trials.")
+  private Optional<BigDecimal> budget = Optional.empty();
+
+  @Option(
+      names = "--min-pass-rate",
+      paramLabel = "SHARE",
+      description = "The share of trials that must pass, such as 0.9 (default 1).")
+  private Optional<BigDecimal> minPassRate = Optional.empty();
+
+  @Option(names = "--junit", paramLabel = "FILE", description = "Write a report in JUnit XML.")
+  private Optional<Path> junit = Optional.empty();
+
+  private final TerminalWriter err = TerminalWriter.standardError();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    ObjectNode subject = subject();
+    // An old report must not pass for this one, and a wrong path should fail before anything is
+    // paid.
+    writeJunit("");
+    Path folder = Path.of(source);
+    boolean isFolder = source.contains("/") || source.equals(".") || SuiteFolder.exists(folder);
+    String suite = isFolder ? new SuiteFolder(folder).importCopy(client) : source;
+    JsonNode started =
+        client.post(
+            "/v1/suites/" + CliPathEncoder.encode(suite) + "/evaluations",
+            request(subject, isFolder));
+    String path = "/v1/evaluations/" + CliPathEncoder.encode(started.path("id").asText());
+    int total = started.at("/trials/total").asInt();
+    err.println(
+        "Evaluating %s%s: %d trial%s. Model: %s."
+            .formatted(
+                isFolder ? "the files in " : "the suite ",
+                source,
+                total,
+                total == 1 ? "" : "s",
+                started.path("model").asText()));
+
+    AgentLauncher launcher = new AgentLauncher(client, command, options);
+    JsonNode evaluation;
+    try (InterruptHook _ = new InterruptHook(() -> interrupt(launcher, client, path))) {
+      if (!command.isEmpty()) {
+        try {
+          new ExternalTrialRunner(client, path, launcher, total).run(parallelism);
+        } catch (CliException failure) {
+          cancelQuietly(client, path);
+          throw failure;
+        }
+      }
+      evaluation = awaitEnd(client, path);
+    }
+    List<JsonNode> trials = client.getAll(path + "/trials?limit=500");
+    if (junit.isPresent()) {
+      writeJunit(client.getText(path + "/junit"));
+    }
+    if (isJsonOutput()) {
+      ObjectNode report = evaluation.deepCopy();
+      report.putArray("results").addAll(trials);
+      printJson(report);
+    } else {
+      new EvaluationPrinter(out).print(evaluation, trials);
+    }
+    return evaluation.path("passed").booleanValue() ? 0 : 1;
+  }
+
+  private ObjectNode subject() {
+    if (Stream.of(agent.isPresent(), crew.isPresent(), !command.isEmpty()).filter(it -> it).count()
+        > 1) {
+      throw usage("Specify only one of --agent, --crew and a command.");
+    }
+    Optional<String> hosted = agent.or(() -> crew);
+    if (hosted.isPresent()) {
+      return CliJson.object()
+          .put("kind", agent.isPresent() ? "agent" : "crew")
+          .put("name", hosted.get())
+          .put("version", isPublished ? "live" : "draft");
+    }
+    if (isPublished) {
+      throw usage("--published needs --agent or --crew.");
+    }
+    if (command.isEmpty() && options.model().filter(it -> !it.equals("recorded")).isPresent()) {
+      throw usage(
+          "--model needs a command, --agent or --crew. To try a model without an agent, use"
+              + " `signalbox compare-models`.");
+    }
+    return CliJson.object().put("kind", command.isEmpty() ? "recording" : "external");
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  private ObjectNode request(ObjectNode subject, boolean isFolder) {
+    ObjectNode request =
+        CliJson.object()
+            .put("repeats", repeats)
+            .put("parallelism", parallelism)
+            .put("liveReads", options.hasLiveReads())
+            .put("timeout", options.timeout().toString());
+    request.set("subject", subject);
+    // Files from git must work on a gateway that has no provider.
+    options
+        .model()
+        .or(() -> Optional.of("recorded").filter(_ -> isFolder && !command.isEmpty()))
+        .ifPresent(it -> request.put("model", it));
+    budget.ifPresent(it -> request.put("budget", it));
+    minPassRate.ifPresent(it -> request.put("minPassRate", it));
+    if (!cases.isEmpty()) {
+      cases.forEach(request.putArray("cases")::add);
+    }
+    return request;
+  }
+
+  private JsonNode awaitEnd(GatewayClient client, String path) throws CliException {
+    int reported = 0;
+    int resumes = 0;
+    while (true) {
+      JsonNode evaluation = RequestRetrier.send(() -> client.get(path + "?wait=PT2S"));
+      String status = evaluation.path("status").asText();
+      if (status.equals("interrupted") && command.isEmpty() && resumes++ < MAX_RESUMES) {
+        RequestRetrier.send(() -> client.query(path + "/resume", CliJson.object()));
+      } else if (!status.equals("running")) {
+        return evaluation;
+      }
+      JsonNode trials = evaluation.path("trials");
+      int total = trials.path("total").asInt();
+      int ended = total - trials.path("pending").asInt() - trials.path("running").asInt();
+      if (ended > reported) {
+        reported = ended;
+        err.println("[%d/%d] %d passed".formatted(ended, total, trials.path("passed").asInt()));
+      }
+    }
+  }
+
+  private void interrupt(AgentLauncher launcher, GatewayClient client, String path)
+      throws CliException {
+    try {
+      client.query(path + "/cancel", CliJson.object());
+    } finally {
+      launcher.stop();
+    }
+    if (junit.isPresent()) {
+      writeJunit(client.getText(path + "/junit"));
+    }
+    err.println("The evaluation was cancelled.");
+  }
+
+  /** The failure that led here is the one to report. */
+  private void cancelQuietly(GatewayClient client, String path) {
+    try {
+      client.query(path + "/cancel", CliJson.object());
+    } catch (CliException failure) {
+      err.println("The evaluation was not cancelled: " + failure.summary());
+    }
+  }
+
+  private void writeJunit(String xml) throws CliException {
+    if (junit.isEmpty()) {
+      return;
+    }
+    Path file = junit.get().toAbsolutePath();
+    try {
+      Files.createDirectories(Optional.ofNullable(file.getParent()).orElse(file));
+      Files.writeString(file, xml);
+    } catch (IOException e) {
+      throw CliException.local("Cannot write " + file + ": " + e, "Check the path after --junit.");
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.StyledText;
+import io.signalbox.cli.TerminalWriter;
+import io.signalbox.cli.TextTable;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints the result of an evaluation: the trials that did not pass, and the pass rates. */
+record EvaluationPrinter(TerminalWriter out) {
+  private static final int MAX_TRIALS = 50;
+  private static final int MAX_WARNINGS = 10;
+
+  void print(JsonNode evaluation, List<JsonNode> trials) {
+    boolean hasRepeats = evaluation.path("repeats").asInt() > 1;
+    List<JsonNode> warnings =
+        trials.stream().flatMap(it -> it.path("warnings").valueStream()).distinct().toList();
+    ComparisonPrinter.printWarnings(warnings.stream().limit(MAX_WARNINGS).toList());
+    if (warnings.size() > MAX_WARNINGS) {
+      TerminalWriter.standardError().println("--json lists all " + warnings.size() + " warnings.");
+    }
+    List<JsonNode> failed =
+        trials.stream().filter(it -> it.path("status").asText().matches("failed|error")).toList();
+    failed.stream().limit(MAX_TRIALS).forEach(it -> printTrial(it, hasRepeats));
+    if (failed.size() > MAX_TRIALS) {
+      out.println(
+          "--json lists the other " + (failed.size() - MAX_TRIALS) + " trials that failed.");
+    }
+    if (hasRepeats) {
+      TextTable table = new TextTable("CASE", "PASSED", "PASS RATE");
+      for (JsonNode it : evaluation.path("cases")) {
+        table.row(
+            it.path("name").asText(),
+            it.path("passed").asInt() + " of " + it.path("trials").asInt(),
+            rate(it.path("passRate")));
+      }
+      table.print(out);
+    }
+    trials.stream()
+        .flatMap(it -> it.path("checks").valueStream())
+        .filter(it -> it.hasNonNull("opinionOf"))
+        .map(EvaluationPrinter::checkName)
+        .distinct()
+        .limit(MAX_WARNINGS)
+        .forEach(it -> out.println("The result includes the check " + it + "."));
+    printSummary(evaluation, trials);
+  }
+
+  private void printTrial(JsonNode trial, boolean hasRepeats) {
+    out.println(
+        status(trial),
+        " " + trial.path("case").asText(),
+        hasRepeats ? ", repeat " + trial.path("repeat").asInt() : "",
+        AnsiStyle.DIM.apply(
+            trial.hasNonNull("run") ? " (run " + trial.path("run").asText() + ")" : ""));
+    List<JsonNode> failedChecks =
+        trial.path("checks").valueStream().filter(it -> !it.path("passed").asBoolean()).toList();
+    if (failedChecks.isEmpty() || trial.path("status").asText().equals("error")) {
+      out.println("  " + trial.path("detail").asText(""));
+    }
+    failedChecks.forEach(
+        it -> out.println("  " + checkName(it) + ": " + it.path("detail").asText()));
+  }
+
+  private void printSummary(JsonNode evaluation, List<JsonNode> trials) {
+    JsonNode counts = evaluation.path("trials");
+    trials.stream()
+        .filter(it -> it.path("status").asText().equals("skipped"))
+        .map(it -> it.path("detail").asText(""))
+        .distinct()
+        .limit(MAX_WARNINGS)
+        .forEach(it -> out.println(AnsiStyle.YELLOW.apply("skipped"), " ", it));
+    out.println(
+        "Trials: %d passed, %d failed, %d with an error, %d skipped. Cost: %s."
+            .formatted(
+                counts.path("passed").asInt(),
+                counts.path("failed").asInt(),
+                counts.path("error").asInt(),
+                counts.path("skipped").asInt(),
+                DisplayFormat.dollars(evaluation.path("costMicros").asLong())));
+    out.println("Pass rate: " + rate(evaluation.path("passRate")) + ".");
+    String detail = evaluation.path("detail").asText("");
+    out.println(
+        evaluation.path("passed").booleanValue()
+            ? AnsiStyle.GREEN.apply("PASSED")
+            : AnsiStyle.RED.apply("FAILED"),
+        detail.isEmpty() ? "" : ": " + detail);
+  }
+
+  private static String checkName(JsonNode check) {
+    return check.path("name").asText()
+        + (check.hasNonNull("opinionOf")
+            ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"
+            : "");
+  }
+
+  static StyledText status(JsonNode trial) {
+    String status = trial.path("status").asText();
+    return switch (status) {
+      case "passed" -> AnsiStyle.GREEN.apply(status);
+      case "failed", "error" -> AnsiStyle.RED.apply(status);
+      default -> AnsiStyle.YELLOW.apply(status);
+    };
+  }
+
+  /** Formats a share with its interval. Only a share of exactly 0 or 1 shows as 0% or 100%. */
+  static String rate(JsonNode rate) {
+    return rate.isObject()
+        ? "%s (95%% interval: %s to %s)"
+            .formatted(
+                percent(rate.path("rate")), percent(rate.path("low")), percent(rate.path("high")))
+        : "unknown";
+  }
+
+  private static String percent(JsonNode share) {
+    double value = share.asDouble() * 100;
+    boolean isNearAnEnd = (value > 99 && value < 99.9999) || (value < 1 && value > 0.0001);
+    return isNearAnEnd
+        ? String.format(Locale.ROOT, "%.1f%%", Math.clamp(value, 0.1, 99.9))
+        : Math.round(value) + "%";
+  }
+}

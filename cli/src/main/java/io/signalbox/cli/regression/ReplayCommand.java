@@ -1,0 +1,170 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.InputReader;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
+import io.signalbox.cli.regression.AgentLauncher.AgentExit;
+import io.signalbox.cli.regression.AgentLauncher.AgentStreams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code replay} command, which runs an agent against a recording and compares the effects. */
+@CommandLine.Command(
+    name = "replay",
+    showEndOfOptionsDelimiterInUsageHelp = true,
+    description = "Run an agent against a recorded job, and compare its effects.")
+public final class ReplayCommand extends ServerCommand {
+  private static final int IDLE_MARGIN_SECONDS = 300;
+
+  @Parameters(index = "0", paramLabel = "JOB", description = "The recorded job.")
+  private String recorded = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      description = "The agent's command, after --. The arguments {job} and {task} are replaced.")
+  private List<String> command = List.of();
+
+  @Mixin private ReplayCliOptions options = new ReplayCliOptions();
+
+  @Option(names = "--thread", description = "JOB is a thread.")
+  private boolean isThread;
+
+  @Option(names = "--suite", paramLabel = "SUITE", description = "JOB is a case of this suite.")
+  private Optional<String> suite = Optional.empty();
+
+  @Option(names = "--name", paramLabel = "NAME", description = "The name of the replay job.")
+  private String name = "replay-" + UUID.randomUUID().toString().substring(0, 13);
+
+  @Option(
+      names = "--task",
+      paramLabel = "TEXT",
+      description = "The task for the agent. The default is the recorded one.")
+  private Optional<String> task = Optional.empty();
+
+  @Option(
+      names = "--stand-ins",
+      paramLabel = "JSON",
+      description = "Results for calls that the recording lacks, as a JSON list or @FILE.")
+  private Optional<String> standIns = Optional.empty();
+
+  private final TerminalWriter err = TerminalWriter.standardError();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    String path = "/jobs/" + CliPathEncoder.encode(name);
+    JsonNode opened = open(client, path);
+    JsonNode confirmation = opened.path("replay");
+    OpenedReplay replay =
+        new OpenedReplay(
+            name,
+            opened.path("id").asText(),
+            task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input"))));
+    err.println(
+        "Replaying %s as the job %s. Model: %s."
+            .formatted(recorded, name, confirmation.path("model").asText()));
+    ComparisonPrinter.printWarnings(confirmation.path("warnings"));
+
+    AgentLauncher launcher = new AgentLauncher(client, command, options);
+    AgentExit exit;
+    try (InterruptHook _ = new InterruptHook(() -> interrupt(launcher, client, path))) {
+      TerminalWriter agentOut = isJsonOutput() ? err : out;
+      try {
+        exit = launcher.run(replay, new AgentStreams(agentOut::println, err::println, true));
+      } finally {
+        client.delete(path);
+      }
+    }
+    return report(client.get(path + "/comparison"), opened, exit);
+  }
+
+  private JsonNode open(GatewayClient client, String path) throws CliException {
+    ObjectNode body = CliJson.object();
+    if (suite.isPresent()) {
+      body.putObject("replay").put("suite", suite.get()).put("case", recorded);
+    } else if (isThread) {
+      body.putObject("replay").put("thread", recorded);
+    } else {
+      body.put("replay", recorded);
+    }
+    options.model().ifPresent(it -> body.put("model", it));
+    if (options.hasLiveReads()) {
+      body.put("liveReads", true);
+    }
+    if (standIns.isPresent()) {
+      body.set("standIns", InputReader.readJson(standIns.get()));
+    }
+    // A job that a killed CLI leaves behind ends by itself.
+    long idle = options.timeout().toSeconds() + IDLE_MARGIN_SECONDS;
+    JsonNode opened = client.put(path + "?idle=" + idle, body);
+    OpenedReplay.requireConfirmation(opened);
+    return opened;
+  }
+
+  private void interrupt(AgentLauncher launcher, GatewayClient client, String path)
+      throws CliException {
+    launcher.stop();
+    client.delete(path);
+    err.println("The replay was interrupted, so it has no result.");
+  }
+
+  private int report(JsonNode comparison, JsonNode opened, AgentExit exit) {
+    List<String> problems = new ArrayList<>(exit.problems());
+    if (count(comparison, "replayed", "model") + count(comparison, "replayed", "tool") == 0) {
+      problems.add(
+          "The command made no call in the replay. It must take its addresses from the"
+              + " environment, such as OPENAI_BASE_URL and TOOLS_URL, or from an SDK.");
+    }
+    ObjectNode report = CliJson.object();
+    boolean hasPassed = comparison.path("same").booleanValue() && problems.isEmpty();
+    report.put("passed", hasPassed).put("job", name).put("run", opened.path("id").asText());
+    exit.code().ifPresent(it -> report.put("exitCode", it));
+    problems.forEach(report.putArray("problems")::add);
+    comparison.properties().forEach(it -> report.set(it.getKey(), it.getValue().deepCopy()));
+    if (count(comparison, "recorded", "model") > 0
+        && count(comparison, "replayed", "model") == 0
+        && count(comparison, "replayed", "tool") > 0) {
+      report
+          .withArrayProperty("warnings")
+          .addObject()
+          .put("code", "no-model-calls")
+          .put(
+              "message",
+              "The recording has model calls, but the replay has none. The agent may have called"
+                  + " its provider directly.");
+    }
+    if (isJsonOutput()) {
+      printJson(report);
+    } else {
+      new ComparisonPrinter(out).print(report);
+      List<JsonNode> known = opened.at("/replay/warnings").valueStream().toList();
+      ComparisonPrinter.printWarnings(
+          report.path("warnings").valueStream().filter(it -> !known.contains(it)).toList());
+      problems.forEach(it -> out.println(AnsiStyle.RED.apply(it)));
+      out.println(hasPassed ? AnsiStyle.GREEN.apply("PASSED") : AnsiStyle.RED.apply("FAILED"));
+    }
+    return hasPassed ? 0 : 1;
+  }
+
+  private static long count(JsonNode comparison, String side, String kind) {
+    return comparison
+        .path("steps")
+        .valueStream()
+        .filter(it -> it.hasNonNull(side) && it.path("kind").asText().equals(kind))
+        .count();
+  }
+}

@@ -1,0 +1,218 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.InputReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of an exported suite: {@code suite.json}, and one file in {@code cases} for each case.
+ */
+final class SuiteFolder {
+  private static final String MANIFEST = "suite.json";
+  private static final Pattern CASE_FILE =
+      Pattern.compile("cases/[^./\\\\\\x00][^/\\\\\\x00]*\\.json");
+  private static final long BATCH_BYTES = 6 << 20;
+  private static final long MAX_FILE_BYTES = 24 << 20;
+  private static final int MAX_NAME_PREFIX = 40;
+
+  private final Path root;
+  private final Set<String> written = new HashSet<>();
+
+  SuiteFolder(Path root) {
+    this.root = root;
+  }
+
+  static boolean exists(Path folder) {
+    return Files.isRegularFile(folder.resolve(MANIFEST));
+  }
+
+  /**
+   * Returns the suite's name from the manifest. The gateway reports what is wrong with that file.
+   */
+  Optional<String> name() {
+    try {
+      JsonNode manifest = CliJson.parseLenient(InputReader.readFile(root.resolve(MANIFEST)));
+      return Optional.ofNullable(manifest.path("name").textValue())
+          .filter(it -> it.matches("[A-Za-z0-9][\\w.-]*"));
+    } catch (CliException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Imports the files under a name that follows from their content, and returns that name. Two
+   * branches can then use one gateway at once, and the suite that was exported stays as it is.
+   */
+  String importCopy(GatewayClient client) throws CliException {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (String file : files()) {
+        digest.update(file.getBytes(StandardCharsets.UTF_8));
+        digest.update(read(file));
+      }
+      String prefix = name().orElse("suite");
+      String suite =
+          prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
+              + "-files-"
+              + HexFormat.of().formatHex(digest.digest(), 0, 6);
+      importAs(client, suite, false);
+      return suite;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Sends the files' bytes in requests of a limited size, and returns the suite. */
+  JsonNode importAs(GatewayClient client, String suite, boolean replace) throws CliException {
+    List<List<String>> batches = new ArrayList<>();
+    long size = 0;
+    for (String file : files()) {
+      long length = root.resolve(file).toFile().length();
+      if (batches.isEmpty() || size + length > BATCH_BYTES) {
+        batches.add(new ArrayList<>());
+        size = 0;
+      }
+      batches.getLast().add(file);
+      size += length;
+    }
+    JsonNode imported = CliJson.object();
+    for (int i = 0; i < batches.size(); i++) {
+      ObjectNode body =
+          CliJson.object()
+              .put("append", i > 0)
+              .put("more", i < batches.size() - 1)
+              .put("replace", replace);
+      for (String file : batches.get(i)) {
+        body.withArrayProperty("files")
+            .addObject()
+            .put("path", file)
+            .put("base64", Base64.getEncoder().encodeToString(read(file)));
+      }
+      try {
+        imported = client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body);
+      } catch (CliException failure) {
+        throw failure.problem().path("code").asText().matches("suite.file.*")
+            ? failure
+                .inFile(root.toString())
+                .withHint("Restore the file, or export the suite again.")
+            : failure;
+      }
+    }
+    return imported;
+  }
+
+  /** Fails if an export would replace or remove files that belong to no export of this suite. */
+  void requireExportable(String suite) throws CliException {
+    boolean isOwn = exists(root) ? name().equals(Optional.of(suite)) : caseFiles().isEmpty();
+    if (!isOwn) {
+      throw CliException.local(
+          root
+              + " has files that are not an export of the suite "
+              + suite
+              + ". Nothing was written.",
+          "Export to a new folder, or remove suite.json and the folder cases.");
+    }
+  }
+
+  /** Writes one file of an export in one step. The gateway cannot name a file elsewhere. */
+  void write(String file, String content) throws CliException {
+    if (!file.equals(MANIFEST) && !CASE_FILE.matcher(file).matches()) {
+      throw CliException.local(
+          "The export has the unexpected file \"" + file + "\".",
+          "Use a CLI of the same version as the gateway.");
+    }
+    try {
+      Files.createDirectories(root.resolve("cases"));
+      Path temporary = root.resolve("." + UUID.randomUUID() + ".tmp");
+      Files.write(temporary, content.getBytes(StandardCharsets.UTF_8));
+      Files.move(temporary, root.resolve(file), StandardCopyOption.ATOMIC_MOVE);
+      written.add(file);
+    } catch (IOException e) {
+      throw failure("write to", e);
+    }
+  }
+
+  /** Removes the files of cases that were not written, such as erased ones, and returns them. */
+  List<String> removeOtherCases() throws CliException {
+    List<String> stale = caseFiles().stream().filter(it -> !written.contains(it)).toList();
+    try {
+      for (String file : stale) {
+        Files.delete(root.resolve(file));
+      }
+      return stale;
+    } catch (IOException e) {
+      throw failure("write to", e);
+    }
+  }
+
+  private List<String> files() throws CliException {
+    if (!exists(root)) {
+      throw CliException.local(
+          root
+              + " is not the folder of an exported suite, because it has no file "
+              + MANIFEST
+              + ".",
+          "Check the path, or create the folder with `signalbox suites export SUITE FOLDER`.");
+    }
+    return Stream.concat(Stream.of(MANIFEST), caseFiles().stream()).toList();
+  }
+
+  private List<String> caseFiles() throws CliException {
+    Path cases = root.resolve("cases");
+    if (Files.isSymbolicLink(cases)) {
+      throw CliException.local(cases + " is a link.", "Replace it with the folder itself.");
+    }
+    if (!Files.isDirectory(cases)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(cases)) {
+      return files
+          .map(it -> "cases/" + it.getFileName())
+          .filter(CASE_FILE.asMatchPredicate())
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private byte[] read(String file) throws CliException {
+    Path path = root.resolve(file);
+    try {
+      if (!Files.isRegularFile(path) || Files.size(path) > MAX_FILE_BYTES) {
+        throw CliException.local(
+            path + " is not a regular file of at most 24 MiB.",
+            "Remove it, or export the suite again.");
+      }
+      return Files.readAllBytes(path);
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private CliException failure(String action, IOException cause) {
+    return CliException.local(
+        "Cannot " + action + " " + root + ": " + cause, "Check the path and its permissions.");
+  }
+}

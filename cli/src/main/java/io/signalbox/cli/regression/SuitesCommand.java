@@ -1,0 +1,252 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.InputReader;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
+import io.signalbox.cli.TextTable;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code suites} command, which lists, changes, exports and imports suites. */
+@CommandLine.Command(
+    name = "suites",
+    description = "List suites, save past work as cases, or export and import them as files.",
+    subcommands = {
+      SuitesCommand.ListSuitesCommand.class,
+      SaveCasesCommand.class,
+      SuitesCommand.ShowSuiteCommand.class,
+      SuitesCommand.SetChecksCommand.class,
+      SuitesCommand.ExportSuiteCommand.class,
+      SuitesCommand.ImportSuiteCommand.class,
+      SuitesCommand.DeleteSuiteCommand.class
+    })
+public final class SuitesCommand extends ServerCommand {
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    return list(client, out, isJsonOutput() ? Optional.of(this::printJson) : Optional.empty());
+  }
+
+  private static int list(
+      GatewayClient client, TerminalWriter out, Optional<Consumer<JsonNode>> json)
+      throws CliException {
+    List<JsonNode> suites = client.getAll("/v1/suites");
+    if (json.isPresent()) {
+      ObjectNode list = CliJson.object();
+      list.putArray("items").addAll(suites);
+      json.get().accept(list);
+    } else if (suites.isEmpty()) {
+      out.println("There are no suites. Create one with `signalbox suites save NAME --job JOB`.");
+    } else {
+      TextTable table = new TextTable("NAME", "CASES", "UPDATED", "REQUIRED BY");
+      for (JsonNode it : suites) {
+        table.row(
+            it.path("name").asText(),
+            it.path("cases").asText(),
+            DisplayFormat.dateTime(it.path("updatedAt").asText()),
+            String.join(", ", DisplayFormat.texts(it.path("requiredBy"))));
+      }
+      table.print(out);
+    }
+    return 0;
+  }
+
+  static String path(String suite) {
+    return "/v1/suites/" + CliPathEncoder.encode(suite);
+  }
+
+  static String cases(int count) {
+    return count + (count == 1 ? " case" : " cases");
+  }
+
+  @CommandLine.Command(name = "list", description = "List the suites.")
+  static final class ListSuitesCommand extends ServerCommand {
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return list(client, out, isJsonOutput() ? Optional.of(this::printJson) : Optional.empty());
+    }
+  }
+
+  @CommandLine.Command(name = "show", description = "Show the checks and cases of a suite.")
+  static final class ShowSuiteCommand extends ServerCommand {
+    @Parameters(paramLabel = "SUITE", description = "The suite.")
+    private String suite = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      ObjectNode found = client.get(path(suite)).deepCopy();
+      List<JsonNode> cases = client.getAll(path(suite) + "/cases?limit=500");
+      if (isJsonOutput()) {
+        found.putArray("items").addAll(cases);
+        printJson(found);
+        return 0;
+      }
+      found.path("checks").forEach(it -> out.println("Check: " + it));
+      TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
+      for (JsonNode it : cases) {
+        table.row(
+            it.path("name").asText(),
+            it.path("status").asText(),
+            it.at("/source/kind").asText() + " " + it.at("/source/id").asText(),
+            it.path("modelCalls").asText(),
+            it.path("toolCalls").asText());
+      }
+      table.print(out);
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "checks", description = "Replace the checks of a suite or a case.")
+  static final class SetChecksCommand extends ServerCommand {
+    @Parameters(index = "0", paramLabel = "SUITE", description = "The suite.")
+    private String suite = "";
+
+    @Parameters(index = "1", paramLabel = "JSON", description = "A list of checks, @FILE or -.")
+    private String checks = "";
+
+    @Option(names = "--case", paramLabel = "NAME", description = "Change only this case's checks.")
+    private Optional<String> caseName = Optional.empty();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      ObjectNode body = CliJson.object();
+      body.set("checks", InputReader.readJson(checks));
+      if (caseName.isEmpty()) {
+        body.put("description", client.get(path(suite)).path("description").asText(""));
+      }
+      JsonNode saved =
+          client.put(
+              path(suite) + caseName.map(it -> "/cases/" + CliPathEncoder.encode(it)).orElse(""),
+              body);
+      if (isJsonOutput()) {
+        printJson(saved);
+      } else {
+        saved.path("checks").forEach(it -> out.println("Check: " + it));
+      }
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "export", description = "Write a suite to a folder, with pseudonyms.")
+  static final class ExportSuiteCommand extends ServerCommand {
+    @Parameters(index = "0", paramLabel = "SUITE", description = "The suite.")
+    private String suite = "";
+
+    @Parameters(index = "1", paramLabel = "FOLDER", description = "The folder for the files.")
+    private Path target = Path.of("");
+
+    @Option(names = "--keep", paramLabel = "TEXT", description = "A detected value that stays.")
+    private List<String> keep = List.of();
+
+    @Option(names = "--replace", paramLabel = "TEXT", description = "A further text to replace.")
+    private List<String> replace = List.of();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      SuiteFolder folder = new SuiteFolder(target);
+      folder.requireExportable(suite);
+      ObjectNode request = CliJson.object();
+      keep.forEach(request.putArray("keep")::add);
+      replace.forEach(request.putArray("replace")::add);
+      List<String> written = new ArrayList<>();
+      Map<String, Integer> pseudonyms = new TreeMap<>();
+      Set<JsonNode> warnings = new LinkedHashSet<>();
+      do {
+        JsonNode page = client.query(path(suite) + "/export", request);
+        for (JsonNode file : page.path("files")) {
+          folder.write(file.path("path").asText(), file.path("content").asText());
+          written.add(file.path("path").asText());
+        }
+        page.path("pseudonyms")
+            .forEachEntry((kind, count) -> pseudonyms.merge(kind, count.asInt(), Integer::sum));
+        page.path("warnings").forEach(warnings::add);
+        request.put("cursor", page.path("nextCursor").textValue());
+      } while (request.hasNonNull("cursor"));
+      List<String> removed = folder.removeOtherCases();
+      if (isJsonOutput()) {
+        ObjectNode report = CliJson.object();
+        written.forEach(report.putArray("written")::add);
+        removed.forEach(report.putArray("removed")::add);
+        pseudonyms.forEach(report.putObject("pseudonyms")::put);
+        report.putArray("warnings").addAll(warnings);
+        printJson(report);
+        return 0;
+      }
+      out.println("Exported " + cases(written.size() - 1) + " to " + target + ".");
+      removed.forEach(it -> out.println("Removed " + it + "."));
+      pseudonyms.forEach((kind, count) -> out.println("Pseudonyms for " + kind + ": " + count));
+      ComparisonPrinter.printWarnings(warnings);
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "import", description = "Create a suite from an exported folder.")
+  static final class ImportSuiteCommand extends ServerCommand {
+    @Parameters(paramLabel = "FOLDER", description = "The folder that has suite.json.")
+    private Path source = Path.of("");
+
+    @Option(names = "--name", paramLabel = "SUITE", description = "Another name for the suite.")
+    private Optional<String> name = Optional.empty();
+
+    @Option(names = "--force", description = "Also replace cases that were saved on this gateway.")
+    private boolean force;
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      SuiteFolder folder = new SuiteFolder(source);
+      String suite = name.or(folder::name).orElse("imported");
+      JsonNode imported;
+      try {
+        imported = folder.importAs(client, suite, force);
+      } catch (CliException failure) {
+        throw failure.status() == 409 && !force
+            ? failure.withHint("Choose another name with --name, or replace it with --force.")
+            : failure;
+      }
+      if (isJsonOutput()) {
+        printJson(imported);
+      } else {
+        out.println("Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
+      }
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "delete", description = "Delete a suite, or one of its cases.")
+  static final class DeleteSuiteCommand extends ServerCommand {
+    @Parameters(paramLabel = "SUITE", description = "The suite.")
+    private String suite = "";
+
+    @Option(names = "--case", paramLabel = "NAME", description = "Delete only this case.")
+    private Optional<String> caseName = Optional.empty();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      client.delete(
+          path(suite) + caseName.map(it -> "/cases/" + CliPathEncoder.encode(it)).orElse(""));
+      String deleted = caseName.map(it -> "the case " + it + " of ").orElse("the suite ") + suite;
+      if (isJsonOutput()) {
+        printJson(CliJson.object().put("deleted", caseName.orElse(suite)));
+      } else {
+        out.println("Deleted " + deleted + ".");
+      }
+      return 0;
+    }
+  }
+}

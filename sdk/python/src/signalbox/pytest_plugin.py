@@ -1,0 +1,182 @@
+"""A pytest plugin that runs a test once for each case of a suite, and lets the gateway judge it.
+
+@pytest.mark.signalbox_suite("tests/refunds")
+def test_refunds(signalbox_case):
+    run_agent(signalbox_case.task)
+"""
+
+import base64
+import hashlib
+import json
+import re
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from .client import Client
+from .replays import Replay
+from .wire import confirmed, segment
+
+_MARKER = "signalbox_suite"
+_FIXTURE = "signalbox_case"
+_BATCH_BYTES = 6 << 20
+
+
+class Case(Replay):
+    """The replay job of one trial. Set `result` to have the checks use it in place of the model's last reply."""
+
+    def __init__(self, client: Client, path: str, trial: dict[str, Any]) -> None:
+        confirmation = {**confirmed(trial)["replay"], "input": trial.get("input")}
+        super().__init__(client, trial["job"], {"id": trial.get("run", ""), "replay": confirmation})
+        self.case: str = trial["case"]
+        self.result: Any = None
+        self._path = path
+        self._judged: dict[str, Any] | None = None
+
+    def finish(self, error: str | None = None) -> dict[str, Any]:
+        """Ends the job and returns the judged trial. The plugin calls this after the test, unless the test has."""
+        if self._judged is None:
+            body = {name: value for name, value in (("result", self.result), ("error", error)) if value is not None}
+            self._judged = self.client.request("POST", f"{self._path}/finish", body)
+        return self._judged
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers",
+        f"{_MARKER}(suite_or_folder, model=None, repeats=1, budget=None, live_reads=False): runs the test for each case of the suite",
+    )
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    marker = metafunc.definition.get_closest_marker(_MARKER)
+    if marker is None:
+        return
+    if _FIXTURE not in metafunc.fixturenames:
+        pytest.fail(f"A test with the marker {_MARKER} must use the fixture {_FIXTURE}, or its agent would act for real.", pytrace=False)
+    source, options = _options(*marker.args, **marker.kwargs)
+    folder = _folder(source, metafunc.config)
+    names = [it.stem for it in _case_files(folder)] if folder else list(_case_names(str(source)))
+    if not names:
+        pytest.fail(f"The suite {source} has no cases.", pytrace=False)
+    repeats = options["repeats"]
+    ids = [name if repeats == 1 else f"{name}-{repeat + 1}" for name in names for repeat in range(repeats)]
+    metafunc.parametrize(_FIXTURE, [name for name in names for _ in range(repeats)], ids=ids, indirect=True)
+
+
+@pytest.fixture
+def signalbox_case(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[Case]:
+    """Opens the replay of one case, and points the environment at it until the test ends."""
+    marker = request.node.get_closest_marker(_MARKER)
+    if marker is None:
+        pytest.fail(f"The fixture {_FIXTURE} needs the marker @pytest.mark.{_MARKER}(SUITE_OR_FOLDER).", pytrace=False)
+    source, options = _options(*marker.args, **marker.kwargs)
+    folder = _folder(source, request.config)
+    with closing(Client()) as client:
+        client.follows_replay = False
+        suite = _import(folder, client.url, client.key) if folder else str(source)
+        body = {
+            "subject": {"kind": "external"},
+            "cases": [request.param],
+            "model": options["model"] or ("recorded" if folder else "live"),
+            "liveReads": options["live_reads"],
+            **({} if options["budget"] is None else {"budget": options["budget"]}),
+        }
+        evaluation = client.request("POST", f"/v1/suites/{segment(suite)}/evaluations", body)
+        path = f"/v1/evaluations/{segment(evaluation['id'])}/trials/1"
+        trial = client.request("POST", f"{path}/start", {})
+        if trial["status"] != "running":
+            pytest.fail(_describe(trial), pytrace=False)
+        case = Case(client, path, trial)
+        for name, value in case.environment().items():
+            monkeypatch.setenv(name, value)
+        yield case
+        case.finish(error="The test failed or was skipped.")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_call(item: pytest.Item) -> None:
+    """Runs after a test that has passed, so that a failed check is a failure of the test and not of its teardown."""
+    case = getattr(item, "funcargs", {}).get(_FIXTURE)
+    if isinstance(case, Case):
+        trial = case.finish()
+        for warning in trial.get("warnings", []):
+            item.warn(pytest.PytestWarning(_printable(warning)))
+        if trial["status"] != "passed":
+            pytest.fail(_describe(trial), pytrace=False)
+
+
+def _options(
+    source: str | Path, *, model: str | None = None, repeats: int = 1, budget: float | None = None, live_reads: bool = False
+) -> tuple[str | Path, dict[str, Any]]:
+    if not 1 <= repeats <= 100:
+        raise ValueError(f"repeats must be from 1 to 100, not {repeats}.")
+    return source, {"model": model, "repeats": repeats, "budget": budget, "live_reads": live_reads}
+
+
+def _folder(source: str | Path, config: pytest.Config) -> Path | None:
+    folder = config.rootpath / source
+    if (folder / "suite.json").is_file():
+        return folder
+    if isinstance(source, Path) or "/" in source:
+        pytest.fail(f"{folder} is not the folder of an exported suite, because it has no file suite.json.", pytrace=False)
+    return None
+
+
+def _case_files(folder: Path) -> list[Path]:
+    return sorted(folder.glob("cases/[!.]*.json"))
+
+
+def _case_names(suite: str) -> Iterator[str]:
+    with closing(Client(patience=5)) as client:
+        cursor = None
+        while True:
+            page = client.request("GET", f"/v1/suites/{segment(suite)}/cases", query={"limit": 500, "cursor": cursor})
+            yield from (it["name"] for it in page["items"])
+            if not (cursor := page.get("nextCursor")):
+                return
+
+
+@cache
+def _import(folder: Path, url: str, key: str) -> str:
+    """Imports the files under a name that follows from their content, as `signalbox eval` does."""
+    digest = hashlib.sha256()
+    batches: list[list[dict[str, str]]] = []
+    size = 0
+    for file in (folder / "suite.json", *_case_files(folder)):
+        path, content = file.relative_to(folder).as_posix(), file.read_bytes()
+        digest.update(path.encode() + content)
+        if not batches or size + len(content) > _BATCH_BYTES:
+            batches.append([])
+            size = 0
+        batches[-1].append({"path": path, "base64": base64.b64encode(content).decode()})
+        size += len(content)
+    prefix = "suite"
+    with suppress(ValueError, TypeError, KeyError):  # The gateway says what is wrong with the file.
+        name = json.loads((folder / "suite.json").read_bytes())["name"]
+        prefix = name[:40] if re.fullmatch(r"[A-Za-z0-9][\w.-]*", name) else prefix
+    suite = f"{prefix}-files-{digest.hexdigest()[:12]}"
+    with closing(Client(url, key)) as client:
+        for index, files in enumerate(batches):
+            client.request("POST", f"/v1/suites/{suite}/import", {"files": files, "append": index > 0, "more": index < len(batches) - 1})
+    return suite
+
+
+def _describe(trial: dict[str, Any]) -> str:
+    lines = [f"The case {trial['case']} has the status {trial['status']}: {trial.get('detail', '')}"]
+    for check in trial.get("checks", []):
+        if not check["passed"]:
+            opinion = f" (the opinion of the model {check['opinionOf']})" if "opinionOf" in check else ""
+            lines.append(f"  {check['name']}{opinion}: {check['detail']}")
+    if "run" in trial:
+        lines.append(f"The console shows the comparison in the run {trial['run']}.")
+    return "\n".join(map(_printable, lines))
+
+
+def _printable(text: str) -> str:
+    """Text from a recording must not control the terminal."""
+    return "".join(it if it.isprintable() else it.encode("unicode_escape").decode() for it in text)
