@@ -97,7 +97,7 @@ def completed(gateway, namespace, name, **arguments):
     while run["status"] not in ("completed", "faulted") and time.monotonic() < deadline:
         time.sleep(1)
         run = gateway.ask("GET", f"/v1/runs/{run['id']}")
-    assert run["status"] == "completed", run
+    assert run["status"] == "completed", json.dumps(run)
     return run
 
 
@@ -116,7 +116,8 @@ def test_an_agent_answers_from_the_result_of_its_tool(llama, gateway):
 def test_the_debate_example_ends_with_every_vote_counted(llama, gateway):
     example = HOME / "examples/crews/debate"
     for file in sorted(example.glob("agents/*.json")):
-        agent = json.loads(file.read_text()) | {"model": "llama/smollm2", "limits": {"maxOutputTokens": 32}}
+        # A reply that reaches its limit fails the turn, and this model is wordy.
+        agent = json.loads(file.read_text()) | {"model": "llama/smollm2", "limits": {"maxOutputTokens": 512}}
         gateway.ask("PUT", f"/v1/agents/{agent['name']}", agent)
     gateway.ask("PUT", "/v1/crews/debate", json.loads((example / "crew.json").read_text()))
     run = completed(gateway, "crews", "debate", topic="Shall we build or buy a ticket system?")
@@ -124,7 +125,7 @@ def test_the_debate_example_ends_with_every_vote_counted(llama, gateway):
     assert [it["by"] for it in remarks[:4]] == ["user", "engineer", "treasurer", "designer"]
     assert all(it["text"].strip() for it in remarks)
     votes = run["output"]["vote"]["votes"]
-    assert sum(votes.values()) == 3
+    assert sum(votes.values()) == 3, json.dumps(remarks)
     assert run["output"]["message"] == max(votes, key=votes.get)
 
 
