@@ -182,6 +182,47 @@ class A2aJourney {
     }
   }
 
+  @Test
+  void aRemoteAgentsDataIsTheReplysDataAfterTheOutputGuardrails() throws Exception {
+    try (RecordingService peer = RecordingService.open()) {
+      proxy(
+          "finder",
+          peer,
+          _ ->
+              "result: {message: {parts: [{text: Found.}, {data: {city: Bern, mail: ann@firm.example}}]}}");
+      crews.put(
+          "guardrails/finder",
+          "{agents: [finder], checks: [{detector: personal, 'on': [output], action: redact}]}");
+
+      JsonNode reply =
+          Eventually.get(
+              "the guardrail applies",
+              () -> crews.say("finder", "s", "Find Ann.").expect(200).json().path("reply"),
+              it -> it.path("metadata").has("guarded"));
+
+      assertThat(reply.at("/data/city").asText()).isEqualTo("Bern");
+      assertThat(reply.toString()).doesNotContain("ann@firm.example");
+    }
+  }
+
+  @Test
+  void aFilePartReachesTheAgentAndAMalformedOneIsRefused() throws Exception {
+    String send = "message: {messageId: m, role: ROLE_USER, parts: [{raw: '%s', filename: a.png}]}";
+    try (RecordingService peer = RecordingService.open()) {
+      proxy("viewer", peer, _ -> "result: {message: {parts: [{text: Seen.}]}}");
+
+      assertThat(said(rpc(client, "viewer", "SendMessage", send.formatted("iVBORw0K_w"))))
+          .isEqualTo("Seen.");
+      assertThat(
+              rpc(client, "viewer", "SendMessage", send.formatted("?")).at("/error/code").asInt())
+          .isEqualTo(-32602);
+
+      assertThat(peer.received("/rpc")).hasSize(1);
+      assertThat(Client.yaml(peer.received("/rpc").getFirst().body()).at("/params/message/parts"))
+          .contains(Client.yaml("{raw: 'iVBORw0K/w==', filename: a.png, mediaType: image/png}"));
+    }
+  }
+
   /** Defines an agent that passes its messages to a stand-in, which responds in YAML. */
   private void proxy(String name, RecordingService peer, Function<String, String> respond)
       throws Exception {

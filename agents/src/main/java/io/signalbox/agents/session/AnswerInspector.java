@@ -86,7 +86,11 @@ record AnswerInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceive
   }
 
   private static ObjectNode content(String text, JsonNode metadata) {
-    return Json.object().put(TEXT, text).put(THOUGHTS, metadata.path(THOUGHTS).asText());
+    ObjectNode content =
+        Json.object().put(TEXT, text).put(THOUGHTS, metadata.path(THOUGHTS).asText());
+    return metadata.has(ModelAnswer.REMOTE_DATA)
+        ? content.set("data", metadata.get(ModelAnswer.REMOTE_DATA))
+        : content;
   }
 
   private Inspection evaluate(ObjectNode content) {
@@ -112,6 +116,9 @@ record AnswerInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceive
     ObjectNode metadata = given instanceof ObjectNode it ? it.deepCopy() : Json.object();
     if (metadata.remove(THOUGHTS) != null && inspection.passed()) {
       metadata.set(THOUGHTS, inspection.content().path(THOUGHTS));
+    }
+    if (metadata.remove(ModelAnswer.REMOTE_DATA) != null && report.verdict() != Verdict.BLOCKED) {
+      metadata.set(ModelAnswer.REMOTE_DATA, inspection.content().path("data"));
     }
     return metadata.set("guarded", Json.tree(report));
   }

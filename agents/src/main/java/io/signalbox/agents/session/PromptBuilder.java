@@ -74,6 +74,7 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
                         ? ok.result()
                         : Json.tree(SessionText.describe(it.outcome()))));
     // The proxy for a remote agent continues the remote conversation with these.
+    exchange.messageContext().attachments().ifPresent(it -> inputs.set("attachments", it));
     state.answered().stream()
         .flatMap(
             it ->

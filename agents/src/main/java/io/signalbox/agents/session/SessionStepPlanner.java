@@ -213,10 +213,13 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   private ObjectNode result(String message, Optional<JsonNode> data, JsonNode metadata) {
     ObjectNode result = Json.object().put("message", message);
-    data.ifPresent(value -> result.set("data", value));
+    data.or(() -> Optional.ofNullable(metadata.get(ModelAnswer.REMOTE_DATA)))
+        .ifPresent(value -> result.set("data", value));
     result.set(
         "metadata",
-        metadata.has("thoughts") ? metadata.<ObjectNode>deepCopy().without("thoughts") : metadata);
+        metadata instanceof ObjectNode it
+            ? it.deepCopy().without(List.of("thoughts", ModelAnswer.REMOTE_DATA))
+            : metadata);
     result.put("toolCalls", exchange.calls().size());
     return exchange.repeatedCalls() == 0
         ? result

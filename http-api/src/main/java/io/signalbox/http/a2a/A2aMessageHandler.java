@@ -8,7 +8,7 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
-import io.signalbox.protocol.a2a.A2aFiles;
+import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;

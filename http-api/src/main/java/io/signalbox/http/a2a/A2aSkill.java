@@ -12,7 +12,7 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
-import io.signalbox.protocol.a2a.A2aFiles;
+import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -98,11 +98,11 @@ record A2aSkill(CatalogResource resource) {
   }
 
   boolean acceptsFiles() {
-    return returnsAttachments() || acceptsWholeMessage();
+    return isAgent() || isCrew() || acceptsWholeMessage();
   }
 
   boolean returnsAttachments() {
-    return isAgent() || isCrew();
+    return isAgent();
   }
 
   String id() {

@@ -10,7 +10,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
-import io.signalbox.protocol.a2a.A2aFiles;
+import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ReservedLabels;

@@ -22,6 +22,9 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "failed", value = ModelAnswer.Failed.class),
 })
 public sealed interface ModelAnswer extends Sent {
+  /** The field of a text's metadata with a remote agent's data, which becomes the reply's data. */
+  String REMOTE_DATA = "remoteData";
+
   /** Returns the usage that the provider reported. */
   Usage usage();
 

@@ -99,7 +99,11 @@ final class A2aProxyModel implements ModelClient {
         && accepts(request, "data")) {
       arguments.set("data", data);
     }
-    // ATTACH
+    // Files are sent even if the schema forbids them, so that the call fails instead of losing
+    // them.
+    if (!request.scriptInputs().path(Attachment.FIELD).isEmpty()) {
+      arguments.set(Attachment.FIELD, request.scriptInputs().get(Attachment.FIELD));
+    }
     return call(request, arguments);
   }
 
@@ -137,6 +141,9 @@ final class A2aProxyModel implements ModelClient {
           result.path("data").isEmpty() && result.path("state").asText().equals(AUTH_REQUIRED)
               ? "The remote agent requires authentication."
               : result.path("data").toString();
+    }
+    if (!result.path("data").isEmpty()) {
+      metadata.set(ModelAnswer.REMOTE_DATA, result.get("data"));
     }
     return new ModelAnswer.Text(text, metadata, NO_TOKENS);
   }

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param tenant the calling tenant
  * @param call the number of this model call within the message, starting at 1
  * @param scriptInputs the content of {@code messages} as structured data for scripts, under the
- *     keys message, data, turn, heard and result
+ *     keys message, data, turn, heard and result, and for {@link A2aProxyModel} also attachments,
+ *     previous and code
  * @param live receives the response as it is streamed
  */
 public record ModelRequest(

@@ -14,6 +14,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -150,6 +151,6 @@ final class HeldReplyFilter {
   }
 
   private static JsonNode withoutThoughts(JsonNode metadata) {
-    return metadata.<ObjectNode>deepCopy().without("thoughts");
+    return metadata.<ObjectNode>deepCopy().without(List.of("thoughts", ModelAnswer.REMOTE_DATA));
   }
 }

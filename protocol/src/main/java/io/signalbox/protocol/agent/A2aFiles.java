@@ -1,9 +1,8 @@
-package io.signalbox.protocol.a2a;
+package io.signalbox.protocol.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.Attachment;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
