@@ -195,6 +195,7 @@ public final class AgentsModule {
             settings.sessions().modelTimeout(),
             new ModelFallbackRouter(InstantSource.system()),
             new AgentCallLogger(callLog, InstantSource.system()),
+            sharedServices.replays(),
             InstantSource.system());
     RunCommandSender runs = BlobOffloadingRunClient.wrap(RunCommandSender.sharded(system), blobs);
     SessionDependencies dependencies =

@@ -22,6 +22,7 @@ import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
 import io.signalbox.runtime.run.entity.RunDependencies;
 import io.signalbox.runtime.run.entity.RunEntity;
@@ -285,6 +286,7 @@ class RunEntityHandoverTest {
         RuntimeModule.blobs(KIT.system(), database, settings),
         InstantSource.system(),
         new RunJournalReader(database, ContentKeyStore.disabled()),
+        new PostgresReplayStore(database, ContentKeyStore.disabled()),
         new SlowDecisionExecutor(CpuScheduler.of(KIT.system().classicSystem())),
         CrashLoopDetector.watch(KIT.system(), database),
         settings.memory().newAccounting(),

@@ -49,6 +49,8 @@ unrelated:
     /v1/memory: GET
     /mcp: GET DELETE
     /jobs/{job}: GET PUT DELETE
+    /jobs/{job}/recording: GET
+    /jobs/{job}/comparison: GET
     /jobs/{job}/mcp: DELETE
     /jobs/{job}/v1/models: GET
     /jobs/{job}/v1/models/{model}: GET
@@ -128,6 +130,8 @@ unrelated:
     /v1/runs/{id}/history: GET
     /v1/runs/{id}/diagnosis: GET
     /v1/runs/{id}/trace: GET
+    /v1/runs/{id}/recording: GET
+    /v1/runs/{id}/comparison: GET
     /v1/runs/{id}/suspend: POST
     /v1/runs/{id}/cancel: POST
     /v1/runs/{id}/conversations/{conversation}: GET DELETE

@@ -4,6 +4,8 @@ import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
 import io.signalbox.http.llm.ModelRunAuthorizer;
@@ -15,6 +17,7 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -68,11 +71,22 @@ final class ApiEndpoints {
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(
             dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
-    JobService jobs = new JobService(modules, starter, ClientConnections.of(system));
+    JobService jobs =
+        new JobService(
+            modules,
+            starter,
+            ClientConnections.of(system),
+            dependencies.sharedServices(),
+            LiveExchanges.of(system));
     return Stream.of(
             rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-            mcp.endpoints(modules, starter, decisions, streamLimiter),
-            jobs.endpoints(),
+            mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
+            new JobRoutes(
+                    jobs,
+                    (_, _) -> {
+                      throw ProblemException.notFound("There is no such suite.");
+                    })
+                .endpoints(),
             new ModelEndpoints(
                     system,
                     jobs,

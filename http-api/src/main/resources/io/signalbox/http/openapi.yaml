@@ -454,6 +454,26 @@ paths:
       responses:
         "200": {description: The diagnosis., content: {application/json: {schema: {$ref: "#/components/schemas/Diagnosis"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/recording:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: runRecording
+      summary: Get the recording of a run
+      description: Returns the model and tool calls of a run, its child runs and its agents.
+      tags: [runs]
+      responses:
+        "200": {description: The recording., content: {application/json: {schema: {$ref: "#/components/schemas/Recording"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/comparison:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: runComparison
+      summary: Compare a replay with its recording
+      description: The run must be the first run of a replay.
+      tags: [runs]
+      responses:
+        "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/trace:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
@@ -2664,7 +2684,7 @@ paths:
     put:
       operationId: openJob
       summary: Open a job
-      description: Opens the job explicitly. The first request to a job also opens it.
+      description: Opens the job explicitly. The first request to a job also opens it. With `replay`, the job executes no tool, and the response has the field `replay`.
       tags: [jobs]
       parameters: [{$ref: "#/components/parameters/Idle"}]
       requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/JobOpening"}}}}
@@ -2678,6 +2698,26 @@ paths:
       tags: [jobs]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
+        default: {$ref: "#/components/responses/Problem"}
+  /jobs/{job}/recording:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    get:
+      operationId: jobRecording
+      summary: Get the recording of a job
+      description: Returns the job's model and tool calls in the portable form that a replay needs.
+      tags: [jobs]
+      responses:
+        "200": {description: The recording., content: {application/json: {schema: {$ref: "#/components/schemas/Recording"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /jobs/{job}/comparison:
+    parameters: [{$ref: "#/components/parameters/Job"}]
+    get:
+      operationId: jobComparison
+      summary: Compare a replay job with its recording
+      description: Compares the calls so far. The job need not have ended.
+      tags: [jobs]
+      responses:
+        "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /jobs/{job}/mcp:
     parameters: [{$ref: "#/components/parameters/Job"}]
@@ -3603,6 +3643,16 @@ components:
       type: object
       required: [id, workflow, digest, status, input, labels, startedAt, waitingFor, currentTasks, usage]
       properties:
+        replay:
+          type: object
+          description: Confirms that a job is a replay. Only `GET` and `PUT /jobs/{job}` return it.
+          required: [of, model, liveReads, warnings]
+          properties:
+            of: {type: string}
+            model: {type: string}
+            liveReads: {type: boolean}
+            input: {type: string, description: "The recorded task, or else the first user message."}
+            warnings: {type: array, items: {$ref: "#/components/schemas/ReplayWarning"}}
         id: {type: string}
         workflow: {$ref: "#/components/schemas/WorkflowRef"}
         digest: {type: string}
@@ -4070,6 +4120,145 @@ components:
       type: object
       properties:
         task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
+        replay:
+          description: The work to replay. A string is the name of a job.
+          oneOf:
+            - {type: string}
+            - type: object
+              properties:
+                run: {type: string}
+                thread: {type: string}
+                suite: {type: string}
+                case: {type: string}
+                recording: {$ref: "#/components/schemas/Recording"}
+        model: {type: string, description: "In a replay: `live` (the default), `recorded`, or the `PROVIDER/MODEL` that answers every request."}
+        standIns:
+          type: array
+          maxItems: 200
+          description: Answers to the tool calls that the recording lacks. Each has a result or an error.
+          items:
+            type: object
+            required: [tool]
+            properties:
+              tool: {type: string}
+              arguments: {type: object, description: The values that a call's arguments must contain.}
+              result: {}
+              error: {type: string}
+        liveReads: {type: boolean, description: Whether a reading tool is executed if nothing else answers its call.}
+    ReplayWarning:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: "`local-tools`, `inexact-requests`, `not-recorded` or `no-calls`."}
+        message: {type: string}
+    Recording:
+      type: object
+      required: [version, source, input, tools, steps]
+      properties:
+        version: {type: integer}
+        source:
+          type: object
+          required: [kind, id, runs, threads]
+          properties:
+            kind: {type: string, description: "`job`, `thread`, `session` or `run`."}
+            id: {type: string}
+            runs: {type: array, items: {type: string}}
+            threads: {type: array, items: {type: string}}
+        input: {type: object}
+        tools: {type: array, items: {type: object}}
+        steps: {type: array, maxItems: 10000, description: The model and tool calls in order. See docs/guides/replay.md., items: {type: object}}
+        result: {}
+        durationMs: {type: integer}
+    CallChange:
+      type: object
+      required: [kind, path]
+      properties:
+        kind: {type: string, enum: [value, wording, approval, policy, order]}
+        path: {type: string, description: "The JSON pointer of the argument, or an empty string for the whole call."}
+        recorded: {}
+        replayed: {}
+    Divergence:
+      type: object
+      required: [step, kind, tool, summary, changes]
+      properties:
+        step: {type: integer, description: The index of its row in `steps`.}
+        kind: {type: string, enum: [added, missing, changed, reworded]}
+        tool: {type: string}
+        summary: {type: string}
+        recorded: {description: The recorded arguments.}
+        replayed: {description: The arguments in the replay.}
+        changes: {type: array, items: {$ref: "#/components/schemas/CallChange"}}
+    CallDifferences:
+      type: object
+      required: [added, missing, changed]
+      properties:
+        added: {type: array, items: {$ref: "#/components/schemas/Divergence"}}
+        missing: {type: array, items: {$ref: "#/components/schemas/Divergence"}}
+        changed: {type: array, items: {$ref: "#/components/schemas/Divergence"}}
+    ComparedStep:
+      type: object
+      description: A tool call has `tool` and `arguments`. A model call has `model`, `messages`, `text` and `toolCalls`.
+      required: [index, latencyMs]
+      properties:
+        index: {type: integer}
+        latencyMs: {type: integer}
+        agent: {type: string}
+        match: {type: string, enum: [exact, similar, stand-in, missing]}
+        error: {type: string}
+        tool: {type: string}
+        arguments: {}
+        result: {}
+        local: {type: boolean}
+        refusedBy: {type: string}
+        approval:
+          type: object
+          required: [decision, rules]
+          properties:
+            decision: {type: string}
+            rules: {type: array, items: {type: string}}
+            edited: {}
+        model: {type: string}
+        costMicros: {type: integer}
+        messages: {type: array, items: {type: object, required: [role, text], properties: {role: {type: string}, text: {type: string}}}}
+        text: {type: string}
+        toolCalls: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, arguments: {}}}}
+    Comparison:
+      type: object
+      required: [same, effects, reads, reworded, cost, latency, warnings, steps]
+      properties:
+        same: {type: boolean, description: Whether the replay had the same effects.}
+        firstDivergence: {$ref: "#/components/schemas/Divergence"}
+        effects: {$ref: "#/components/schemas/CallDifferences"}
+        reads: {$ref: "#/components/schemas/CallDifferences"}
+        reworded: {type: array, items: {$ref: "#/components/schemas/Divergence"}}
+        cost:
+          type: object
+          required: [recordedMicros, replayedMicros]
+          properties:
+            recordedMicros: {type: integer}
+            replayedMicros: {type: integer}
+        latency:
+          type: object
+          required: [recordedMs, replayedMs, recordedModelMs, replayedModelMs]
+          properties:
+            recordedMs: {type: integer}
+            replayedMs: {type: integer}
+            recordedModelMs: {type: integer}
+            replayedModelMs: {type: integer}
+        warnings: {type: array, items: {$ref: "#/components/schemas/ReplayWarning"}}
+        steps:
+          type: array
+          description: Both conversations, aligned row by row.
+          items:
+            type: object
+            required: [kind, status, effect]
+            properties:
+              kind: {type: string, enum: [model, tool]}
+              status: {type: string, enum: [same, reworded, changed, added, missing]}
+              effect: {type: boolean}
+              recorded: {$ref: "#/components/schemas/ComparedStep"}
+              replayed: {$ref: "#/components/schemas/ComparedStep"}
+              changes: {type: array, items: {$ref: "#/components/schemas/CallChange"}}
     TaintPlan:
       type: object
       description: "The effects that an agent may have after reading untrusted content. It has either `model` or `effects`. See docs/administration/plans.md."

@@ -9,6 +9,8 @@ import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
+import io.signalbox.protocol.recording.RecordingReader;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
@@ -28,7 +30,9 @@ public final class UnavailableAgentServices {
           away(CallLog.class),
           away(ThreadActivity.class),
           away(IncidentSearch.class),
-          away(PolicyLinter.class));
+          away(PolicyLinter.class),
+          away(ReplayStore.class),
+          away(RecordingReader.class));
 
   private UnavailableAgentServices() {}
 

@@ -176,6 +176,18 @@ public enum ErrorCode {
       Category.RUNS,
       "The resource is built in, or an unfinished run uses it.",
       "Wait for the run or cancel it. Built-in resources cannot be deleted."),
+  NOT_RECORDED(
+      Category.RUNS,
+      "A replay made a call that its recording cannot answer. Nothing was executed.",
+      "Supply a stand-in, allow live reads, or use a live model."),
+  RECORDING_UNAVAILABLE(
+      Category.RUNS,
+      "The work cannot be recorded, because its content was not stored or is too large.",
+      "Record the work again with its content kept, or in smaller jobs."),
+  REPLAY_UNAVAILABLE(
+      Category.RUNS,
+      "A node of the cluster has a version that would execute a replay for real.",
+      "Finish the upgrade of all nodes."),
   JOB_ENDED(Category.RUNS, "The job has ended.", "Use a new job name."),
   JOB_IN_USE(
       Category.RUNS,

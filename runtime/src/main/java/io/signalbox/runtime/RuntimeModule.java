@@ -44,6 +44,7 @@ import io.signalbox.runtime.lifecycle.LifecyclePublisher;
 import io.signalbox.runtime.notify.ApprovalNotifier;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.quota.QuotaEntity;
+import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.retention.RetentionActor;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
 import io.signalbox.runtime.run.entity.RunDependencies;
@@ -176,6 +177,7 @@ public final class RuntimeModule {
             blobs,
             clock,
             new RunJournalReader(database, keys),
+            new PostgresReplayStore(database, keys),
             new SlowDecisionExecutor(CpuScheduler.of(system.classicSystem())),
             CrashLoopDetector.watch(system, database),
             settings.memory().newAccounting(),

@@ -2,6 +2,7 @@ package io.signalbox.runtime;
 
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
@@ -19,6 +20,8 @@ import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
 import io.signalbox.runtime.policy.condition.CallViewLinter;
+import io.signalbox.runtime.recording.JournalRecordingReader;
+import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresCallLog;
@@ -91,9 +94,10 @@ public final class SharedServicesModule {
     }
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActivityStores stores = new ActivityStores(database, keys, blobs, callLog);
+    SessionJournalReader journals = new JdbcSessionJournals(database, keys);
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
-        new JdbcSessionJournals(database, keys),
+        journals,
         memories,
         libraries,
         pushes,
@@ -101,7 +105,9 @@ public final class SharedServicesModule {
         callLog,
         new JoinedThreadActivity(stores),
         new StoredContentSearch(stores),
-        new CallViewLinter());
+        new CallViewLinter(),
+        new PostgresReplayStore(database, keys),
+        new JournalRecordingReader(stores, journals));
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

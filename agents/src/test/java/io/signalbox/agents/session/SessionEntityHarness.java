@@ -68,6 +68,7 @@ final class SessionEntityHarness implements AutoCloseable {
           Duration.ofSeconds(20),
           new ModelFallbackRouter(InstantSource.system()),
           new AgentCallLogger(CompletableFuture::completedStage, InstantSource.system()),
+          UnavailableAgentServices.ONE.replays(),
           InstantSource.system());
 
   /** What the model was asked. */

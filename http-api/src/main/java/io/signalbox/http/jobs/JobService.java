@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
-import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
@@ -14,16 +13,19 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import java.time.DateTimeException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,7 +36,12 @@ import java.util.stream.StreamSupport;
  * Opens and ends jobs, and submits requests to them. Methods block, so call them on a virtual
  * thread.
  */
-public record JobService(ModuleClients modules, RunStarter starter, ClientConnections connections) {
+public record JobService(
+    ModuleClients modules,
+    RunStarter starter,
+    ClientConnections connections,
+    SharedAgentServices services,
+    LiveExchanges exchanges) {
   /** The path prefix of a job's endpoints. */
   public static final String PATH = "/jobs/{job}";
 
@@ -48,7 +55,6 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
 
   private static final int MAX_NAME_LENGTH = 200;
-  private static final int MAX_TASK_LENGTH = 8_000;
 
   /** A proxy keeps its connection when the agent restarts, so that connection proves nothing. */
   private static final Pattern PROXY_HEADER =
@@ -61,18 +67,8 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
    */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
-  /**
-   * Returns the job endpoints. A job belongs to the caller that opened it, and needs no permissions
-   * beyond those for the calls it makes.
-   */
-  public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.put(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(open(call))))
-            .requiresPermission("mcp:write"),
-        HttpEndpoint.get(PATH, HttpEndpoint.blocking(call -> ApiResponse.ok(requireOwned(call))))
-            .requiresPermission("mcp:read"),
-        HttpEndpoint.delete(PATH, HttpEndpoint.blocking(this::end))
-            .requiresPermission("mcp:write"));
+  public ReplayService replays() {
+    return new ReplayService(this);
   }
 
   /** Returns whether the request arrived at one of a job's endpoints. */
@@ -82,26 +78,42 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
 
   /** Returns the run ID of the job named in the path. */
   public static RunId runId(ApiCall call) {
-    String name = call.path(JobRequest.JOB);
+    return runId(call.tenant(), call.path(JobRequest.JOB));
+  }
+
+  /** Returns the run ID of the job with this name. */
+  public static RunId runId(String tenant, String name) {
     if (name.length() > MAX_NAME_LENGTH) {
       throw ProblemException.invalid(
           "A job name may have at most " + MAX_NAME_LENGTH + " characters.");
     }
     return new RunId(
-        call.tenant(),
-        PLAIN_NAME.matcher(name).matches() ? name + ".job" : RunIds.derive(name) + "_job");
+        tenant, PLAIN_NAME.matcher(name).matches() ? name + ".job" : RunIds.derive(name) + "_job");
   }
 
-  /** Opens a job explicitly. Its task is the one trusted text, so it can never be replaced. */
-  private RunView open(ApiCall call) {
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
-    Optional<String> task = fields.text(JobFacts.TASK);
-    if (task.filter(it -> it.isBlank() || it.length() > MAX_TASK_LENGTH).isPresent()) {
-      fields.addError(JobFacts.TASK, "must have from 1 to " + MAX_TASK_LENGTH + " characters");
-    }
-    fields.validate();
+  /** Returns whether the job named in the path is or was a replay. */
+  public boolean isReplay(ApiCall call) {
+    return services.replays().exists(runId(call));
+  }
+
+  /** Returns the recording of the job named in the path, if it is the caller's replay. */
+  public Optional<Recording> findRecording(ApiCall call) {
+    return services
+        .replays()
+        .find(runId(call))
+        .filter(it -> it.owner().equals(call.caller().id()))
+        .map(ReplayStore.Replay::recording);
+  }
+
+  /**
+   * Opens a job explicitly. Its task is the one trusted text, so it can never be replaced. An agent
+   * that opens a replay as it would a real job gets the replay, with the recorded task.
+   */
+  RunView open(ApiCall call, Optional<String> task) {
     RunView job = openOrCreate(call, task);
-    if (task.isPresent() && !task.get().equals(job.input().path(JobFacts.TASK).textValue())) {
+    if (task.isPresent()
+        && !job.labels().containsKey(ReplayMode.LABEL)
+        && !task.get().equals(job.input().path(JobFacts.TASK).textValue())) {
       throw ProblemException.conflict(
               "This job was opened with another task or without one. Use a new name for this task.")
           .withCode(ErrorCode.JOB_IN_USE);
@@ -115,32 +127,53 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
   }
 
   private RunView openOrCreate(ApiCall call, Optional<String> task) {
+    RunStarter.StartRequest request = startRequest(call, call.path(JobRequest.JOB), task);
+    try {
+      // The name of a replay never starts a real job, even after its run has been deleted.
+      return isReplay(call) ? requireOpen(call) : Blocking.await(starter.start(call, request));
+    } catch (ProblemException problem) {
+      if (problem.status() == 404) {
+        throw ended();
+      }
+      if (problem.status() != 409) {
+        throw problem;
+      }
+      return requireOpen(call);
+    }
+  }
+
+  private RunView requireOpen(ApiCall call) {
+    RunView job = requireOwned(call);
+    if (job.status().ended()) {
+      throw ended();
+    }
+    return job;
+  }
+
+  static ProblemException ended() {
+    return ProblemException.conflict("This job has ended. Use a new name to start another job.")
+        .withCode(ErrorCode.JOB_ENDED);
+  }
+
+  static RunStarter.StartRequest startRequest(ApiCall call, String name, Optional<String> task) {
     Duration idle = durationParameter(call, "idle", MAX_IDLE_TIMEOUT).orElse(DEFAULT_IDLE_TIMEOUT);
     ObjectNode input = Json.object().put("idle", idle.toString()).put("owner", call.caller().id());
     task.ifPresent(it -> input.put(JobFacts.TASK, it));
-    try {
-      return Blocking.await(
-          starter.start(
-              call,
-              new RunStarter.StartRequest(
-                  MessageOrigin.SYSTEM_NAMESPACE,
-                  JobRequest.JOB,
-                  Optional.empty(),
-                  input,
-                  Map.of(JobRequest.JOB, call.path(JobRequest.JOB)),
-                  Optional.of(runId(call).id()),
-                  false)));
-    } catch (ProblemException conflict) {
-      if (conflict.status() != 409) {
-        throw conflict;
-      }
-      RunView job = requireOwned(call);
-      if (job.status().ended()) {
-        throw ProblemException.conflict("This job has ended. Use a new name to start another job.")
-            .withCode(ErrorCode.JOB_ENDED);
-      }
-      return job;
-    }
+    return new RunStarter.StartRequest(
+        MessageOrigin.SYSTEM_NAMESPACE,
+        JobRequest.JOB,
+        Optional.empty(),
+        input,
+        Map.of(JobRequest.JOB, name),
+        Optional.of(runId(call.tenant(), name).id()),
+        false);
+  }
+
+  /** Returns whether the run is a job that the caller has opened. */
+  static boolean isOwnedBy(RunView run, ApiCall call) {
+    return run.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && run.workflow().name().equals(JobRequest.JOB)
+        && run.input().path("owner").asText().equals(call.caller().id());
   }
 
   /**
@@ -157,7 +190,7 @@ public record JobService(ModuleClients modules, RunStarter starter, ClientConnec
     return job;
   }
 
-  private ApiResponse end(ApiCall call) {
+  ApiResponse end(ApiCall call) {
     if (!requireOwned(call).status().ended()) {
       Blocking.await(
           modules

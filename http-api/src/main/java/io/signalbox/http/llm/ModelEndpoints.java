@@ -12,6 +12,7 @@ import io.signalbox.http.llm.exchange.HeldReplyTenants;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.http.llm.exchange.ModelExchangeService;
 import io.signalbox.http.runs.FreezeGuard;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -112,11 +113,18 @@ public final class ModelEndpoints {
     return new AdmittedRequest(
         resolved,
         parsed.form(),
-        ThreadHeaders.threadName(call),
+        threadName(call),
         ThreadHeaders.tags(call),
         rules.keepsContent(parsed.request().model()),
         Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
             .filter(_ -> resolved != parsed.request()));
+  }
+
+  /** A replay has a thread of its own, even if its agent names that of the real conversation. */
+  private Optional<String> threadName(ApiCall call) {
+    Optional<String> name = ThreadHeaders.threadName(call);
+    Optional<String> job = Optional.ofNullable(call.path().get(JobRequest.JOB));
+    return job.isPresent() && !job.equals(name) && exchanges.jobs().isReplay(call) ? job : name;
   }
 
   /** Clients that try a WebSocket first, such as Codex, switch to HTTP on this status. */

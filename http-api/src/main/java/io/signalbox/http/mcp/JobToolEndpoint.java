@@ -11,11 +11,9 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.jobs.JobService;
-import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -147,7 +145,7 @@ record JobToolEndpoint(
 
   /** Omits output schemas, because clients would validate a "not done yet" result against them. */
   private JsonNode listTools(ApiCall call) {
-    ArrayNode tools = Blocking.await(catalog.tools(call));
+    ArrayNode tools = new JobToolResolver(catalog, jobs).list(call);
     tools.forEach(it -> ((ObjectNode) it).remove(List.of("execution", "outputSchema")));
     return McpVersionAdapter.adaptList(
         call.header(VERSION_HEADER).orElse(McpJsonRpc.VERSIONS.getLast()),
@@ -172,36 +170,23 @@ record JobToolEndpoint(
     JobRequest.ToolClient client =
         new JobRequest.ToolClient(
             callId(params), JsonDigest.of(id), Instant.now().plus(hold), Optional.empty());
-    String name =
-        Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     JsonNode arguments =
         params.path("arguments").isObject() ? params.path("arguments") : Json.object();
-    RunStarter.StartRequest startRequest =
-        Blocking.await(
-                McpCallHandler.planTool(
-                    catalog, call, JobService.runId(call).id(), name, arguments))
-            .startRequest();
-    boolean isDirectToolCall =
-        startRequest.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-            && startRequest.name().equals("call-tool");
+    JobToolResolver.Target target =
+        new JobToolResolver(catalog, jobs).find(call, params, arguments);
     JobRequest.Tool request =
         new JobRequest.Tool(
-            name,
+            target.name(),
             params.path("name").asText(),
             arguments,
-            isDirectToolCall ? Optional.empty() : Optional.of(startRequest.toChildWorkflowJson()),
+            target.child(),
             Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
                 .map(HexDigests::sha256),
             Optional.of(client),
             Optional.empty());
     PendingJobToolCall pending =
         new PendingJobToolCall(
-            jobs,
-            call,
-            request,
-            McpTasks.isRaw(startRequest.labels()),
-            deadline,
-            interrupts(call, params));
+            jobs, call, request, target.raw(), deadline, interrupts(call, params));
     Optional<JsonNode> earlyResult =
         pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL);
     if (earlyResult.isPresent()) {

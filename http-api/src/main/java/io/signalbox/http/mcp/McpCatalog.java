@@ -265,7 +265,7 @@ final class McpCatalog {
     return tool;
   }
 
-  private static JsonNode objectSchema(JsonNode schema) {
+  static JsonNode objectSchema(JsonNode schema) {
     return schema.path("type").asText().equals("object")
         ? schema
         : Json.object().put("type", "object");

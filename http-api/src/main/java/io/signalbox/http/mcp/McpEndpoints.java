@@ -1,7 +1,6 @@
 package io.signalbox.http.mcp;
 
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
-import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ApprovalDecisionService;
@@ -38,6 +37,7 @@ public record McpEndpoints(
   public List<HttpEndpoint> endpoints(
       ModuleClients modules,
       RunStarter starter,
+      JobService jobs,
       ApprovalDecisionService decisions,
       LongLivedConnectionLimiter streamLimiter) {
     McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
@@ -63,11 +63,7 @@ public record McpEndpoints(
                     stateless,
                     catalog)
                 .endpoints().stream(),
-            new JobToolEndpoint(
-                    new McpOriginPolicy(host, settings),
-                    catalog,
-                    new JobService(modules, starter, ClientConnections.of(system)),
-                    streamLimiter)
+            new JobToolEndpoint(new McpOriginPolicy(host, settings), catalog, jobs, streamLimiter)
                 .endpoints().stream())
         .toList();
   }

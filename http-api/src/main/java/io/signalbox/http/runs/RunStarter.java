@@ -13,6 +13,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
@@ -131,6 +132,26 @@ public final class RunStarter {
    */
   public CompletionStage<RunView> startAs(
       ApiCall call, RunId run, StartRequest startRequest, Optional<Duration> maxWait) {
+    return findWorkflow(call, startRequest)
+        .thenCompose(found -> startRun(call, run, startRequest, found, maxWait));
+  }
+
+  /** Starts a run as part of a replay whose recording is already stored. */
+  public CompletionStage<RunView> startReplay(
+      ApiCall call, RunId run, StartRequest startRequest, ReplayMode mode) {
+    return findWorkflow(call, startRequest)
+        .thenCompose(
+            found ->
+                modules
+                    .runs()
+                    .ask(
+                        run,
+                        command(call, startRequest, found).inReplay(mode),
+                        RunCommand.Start::new));
+  }
+
+  private CompletionStage<CatalogReply.Found> findWorkflow(
+      ApiCall call, StartRequest startRequest) {
     return modules
         .catalog()
         .ask(
@@ -141,8 +162,24 @@ public final class RunStarter {
                     startRequest.namespace(),
                     startRequest.name(),
                     startRequest.version(),
-                    replyTo))
-        .thenCompose(found -> startRun(call, run, startRequest, found, maxWait));
+                    replyTo));
+  }
+
+  private static StartRun command(
+      ApiCall call, StartRequest startRequest, CatalogReply.Found found) {
+    InputDepthGuard.requireShallow(startRequest);
+    CatalogResource workflow = found.resource();
+    return new StartRun(
+        new WorkflowRef(workflow.namespace(), workflow.name(), workflow.version()),
+        workflow.digest(),
+        startRequest.input(),
+        startRequest.labels(),
+        call.caller().id(),
+        startRequest.hidden(),
+        Optional.empty(),
+        Optional.of(call.caller().caller()),
+        found.catalog(),
+        call.request().getAttribute(ApiCall.SPAN));
   }
 
   private CompletionStage<RunView> startRun(
@@ -151,20 +188,7 @@ public final class RunStarter {
       StartRequest startRequest,
       CatalogReply.Found found,
       Optional<Duration> maxWait) {
-    InputDepthGuard.requireShallow(startRequest);
-    CatalogResource workflow = found.resource();
-    StartRun command =
-        new StartRun(
-            new WorkflowRef(workflow.namespace(), workflow.name(), workflow.version()),
-            workflow.digest(),
-            startRequest.input(),
-            startRequest.labels(),
-            call.caller().id(),
-            startRequest.hidden(),
-            Optional.empty(),
-            Optional.of(call.caller().caller()),
-            found.catalog(),
-            call.request().getAttribute(ApiCall.SPAN));
+    StartRun command = command(call, startRequest, found);
     boolean isRepeatable = startRequest.id().isEmpty() && call.seed().isPresent();
     return maxWait
         .map(it -> modules.runs().awaitSettled(run, command, it))

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.List;
 import java.util.Optional;
@@ -12,9 +14,14 @@ import java.util.Optional;
  * @param root the topmost ancestor run, if any
  * @param trace the span of the message, which is the parent of its model calls; absent in old
  *     journals
+ * @param replay present if the run is part of a replay
  */
 public record MessageOrigin(
-    List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
+    List<String> namespaces,
+    String startedBy,
+    Optional<String> root,
+    Optional<SpanId> trace,
+    Optional<ReplayMode.ModelTarget> replay) {
   /**
    * The namespace of the built-in workflows. They run the requests that arrive directly over HTTP,
    * such as model calls, tool calls and jobs.
@@ -24,7 +31,14 @@ public record MessageOrigin(
   /** The label of a run whose input was written by an agent or a tool instead of its caller. */
   public static final String UNTRUSTED_INPUT_LABEL = "untrusted-input";
 
+  @JsonCreator
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);
+  }
+
+  /** Creates the origin of a message outside a replay. */
+  public MessageOrigin(
+      List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
+    this(namespaces, startedBy, root, trace, Optional.empty());
   }
 }

@@ -6,6 +6,8 @@ import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
+import io.signalbox.protocol.recording.RecordingReader;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -21,4 +23,6 @@ public record SharedAgentServices(
     CallLog callLog,
     ThreadActivity threadActivity,
     IncidentSearch incidents,
-    PolicyLinter policyLinter) {}
+    PolicyLinter policyLinter,
+    ReplayStore replays,
+    RecordingReader recordings) {}

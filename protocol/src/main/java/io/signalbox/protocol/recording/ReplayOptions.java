@@ -21,8 +21,7 @@ public record ReplayOptions(String model, List<StandIn> standIns, boolean liveRe
 
   private static final int MAX_STAND_INS = 200;
   private static final Pattern MODEL =
-      Pattern.compile(
-          "[\\x21-\\x7e]{1,128}/[\\x21-\\x7e]{1,128}|live|recorded|route:[\\x21-\\x7e]{1,128}");
+      Pattern.compile("[\\x21-\\x7e]{1,128}/[\\x21-\\x7e]{1,128}|live|recorded");
 
   public ReplayOptions {
     standIns = List.copyOf(standIns);
@@ -47,7 +46,7 @@ public record ReplayOptions(String model, List<StandIn> standIns, boolean liveRe
     }
     return new ReplayOptions(
         fields
-            .matching("model", MODEL, "must be live, recorded, PROVIDER/MODEL or route:NAME")
+            .matching("model", MODEL, "must be live, recorded, PROVIDER/MODEL or route/NAME")
             .orElse(LIVE),
         standIns.stream().map(ReplayOptions::readStandIn).toList(),
         fields.flag("liveReads", false));

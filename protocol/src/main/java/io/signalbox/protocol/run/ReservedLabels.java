@@ -1,5 +1,6 @@
 package io.signalbox.protocol.run;
 
+import io.signalbox.protocol.recording.ReplayMode;
 import java.util.Set;
 
 /** The labels that only the gateway sets, because it relies on them to find a caller's tasks. */
@@ -12,7 +13,7 @@ public final class ReservedLabels {
   public static final String MCP_RESULT = "mcp.result";
 
   private static final Set<String> ALL =
-      Set.of(A2A_OWNER, A2A_CONTEXT, A2A_SKILL, MCP_OWNER, MCP_TOOL, MCP_RESULT);
+      Set.of(A2A_OWNER, A2A_CONTEXT, A2A_SKILL, MCP_OWNER, MCP_TOOL, MCP_RESULT, ReplayMode.LABEL);
 
   private ReservedLabels() {}
 

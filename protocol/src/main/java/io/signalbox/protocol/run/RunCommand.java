@@ -14,6 +14,7 @@ import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.recording.ReplayNote;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -162,9 +163,26 @@ public interface RunCommand extends Sent {
   record Deliver(String subscription, CloudEvent event, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
-  /** The answer to a {@link Perform}, or an agent's reply. */
-  record Performed(String key, int attempt, Outcome outcome, Optional<GuardrailReport> guarded)
+  /**
+   * The answer to a {@link Perform}, or an agent's reply.
+   *
+   * @param replayed present if a replay answered in place of an executor
+   */
+  record Performed(
+      String key,
+      int attempt,
+      Outcome outcome,
+      Optional<GuardrailReport> guarded,
+      Optional<ReplayNote> replayed)
       implements RunCommand {
+    @JsonCreator
+    public Performed {}
+
+    /** Creates an executor's answer. */
+    public Performed(String key, int attempt, Outcome outcome, Optional<GuardrailReport> guarded) {
+      this(key, attempt, outcome, guarded, Optional.empty());
+    }
+
     /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
       this(key, attempt, outcome, Optional.empty());

@@ -20,6 +20,8 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayNote;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -101,6 +103,8 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "callHeld", value = RunEvent.CallHeld.class),
   @JsonSubTypes.Type(name = "jobAsked", value = RunEvent.JobAsked.class),
   @JsonSubTypes.Type(name = "jobRecalled", value = RunEvent.JobRecalled.class),
+  @JsonSubTypes.Type(name = "replayStarted", value = RunEvent.ReplayStarted.class),
+  @JsonSubTypes.Type(name = "callReplayed", value = RunEvent.CallReplayed.class),
 })
 public sealed interface RunEvent {
   /** Returns how many history numbers this event occupies. */
@@ -1007,4 +1011,13 @@ public sealed interface RunEvent {
       return facts.flatMap(JobRequestFacts::notice);
     }
   }
+
+  /**
+   * The run is part of a replay. This directly follows {@link RunStarted}, and is no field of it so
+   * that an earlier version, which would act for real, cannot read the run.
+   */
+  record ReplayStarted(ReplayMode replay) implements RunEvent {}
+
+  /** A replay answered the call without executing it. The next event has the outcome. */
+  record CallReplayed(long id, String task, ReplayNote note) implements RunEvent {}
 }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.Optional;
  * @param catalog the minimum catalog version; a node with older tools and rules reloads them
  * @param trace the parent span; without one the run has its own trace
  * @param replaces the children of earlier attempts of the parent's task, newest first
+ * @param replay present if the run is part of a replay
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -32,7 +35,8 @@ public record StartRun(
     Optional<Caller> caller,
     Optional<Long> catalog,
     Optional<SpanId> trace,
-    Optional<List<String>> replaces) {
+    Optional<List<String>> replaces,
+    Optional<ReplayMode> replay) {
   @JsonCreator
   public StartRun {
     labels = Map.copyOf(labels);
@@ -62,6 +66,7 @@ public record StartRun(
         caller,
         catalog,
         trace,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -78,7 +83,8 @@ public record StartRun(
         caller,
         catalog,
         trace,
-        Optional.of(runs));
+        Optional.of(runs),
+        replay);
   }
 
   /** Returns a copy that requires at least this version of the tools and rules. */
@@ -94,7 +100,8 @@ public record StartRun(
         caller,
         Optional.of(catalogVersion),
         trace,
-        replaces);
+        replaces,
+        replay);
   }
 
   /** Returns a copy whose caller may do only what the limit also allows. */
@@ -114,14 +121,34 @@ public record StartRun(
         Optional.of(limited),
         catalog,
         trace,
-        replaces);
+        replaces,
+        replay);
+  }
+
+  /** Returns a copy that is part of this replay, and has its label. */
+  public StartRun inReplay(ReplayMode mode) {
+    Map<String, String> all = new HashMap<>(labels);
+    all.put(ReplayMode.LABEL, mode.id());
+    return new StartRun(
+        workflow,
+        digest,
+        input,
+        all,
+        startedBy,
+        hidden,
+        parent,
+        caller,
+        catalog,
+        trace,
+        replaces,
+        Optional.of(mode));
   }
 
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
     return new StartRun(
-        workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span,
-        replaces);
+        workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span, replaces,
+        replay);
   }
 
   /**
@@ -146,7 +173,6 @@ public record StartRun(
         hidden,
         parent,
         caller,
-        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

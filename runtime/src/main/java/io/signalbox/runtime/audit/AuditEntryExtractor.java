@@ -24,7 +24,13 @@ final class AuditEntryExtractor {
 
   /** Events that are audited although they name no actor. */
   private static final Set<String> AUDITED_WITHOUT_ACTOR =
-      Set.of("callUnknown", "approvalRequested", "approvalExpired", "runFaulted");
+      Set.of(
+          "callUnknown",
+          "approvalRequested",
+          "approvalExpired",
+          "runFaulted",
+          "replayStarted",
+          "callReplayed");
 
   /** Events that are never audited. They make up most of a journal. */
   static final Set<Class<? extends RunEvent>> NEVER_AUDITED =

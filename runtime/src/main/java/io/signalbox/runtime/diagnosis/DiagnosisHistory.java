@@ -98,6 +98,7 @@ public final class DiagnosisHistory {
       case RunEvent.JobAsked it when it.id() == seq ->
           begin(it.id(), it.parent(), it.task(), at, it.about(), false);
       case RunEvent.JobAsked _, RunEvent.JobRecalled _ -> {}
+      case RunEvent.ReplayStarted _, RunEvent.CallReplayed _ -> {}
       case RunEvent.TaskCompleted it -> completed(it, seq, at);
       case RunEvent.ItemCompleted it -> end(it.id(), at);
       case RunEvent.CompensationCompleted it -> end(it.id(), at);

@@ -10,6 +10,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.JournalRemover.Requester;
+import io.signalbox.runtime.recording.ReplayTable;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -64,20 +65,23 @@ record RunContentEraser(
     return Optional.empty();
   }
 
+  private RunReply control(RunId run, RunCommand.Verb verb, Requester requester) {
+    return Blocking.await(
+        sharding
+            .entityRefFor(RunCommand.KEY, run.text())
+            .<RunReply>ask(
+                to ->
+                    new RunCommand.Control(
+                        verb,
+                        requester.by(),
+                        Optional.of(requester.reason()),
+                        Optional.empty(),
+                        to),
+                TIMEOUT));
+  }
+
   private Optional<String> recordErasure(RunId run, Requester requester) {
-    RunReply reply =
-        Blocking.await(
-            sharding
-                .entityRefFor(RunCommand.KEY, run.text())
-                .<RunReply>ask(
-                    to ->
-                        new RunCommand.Control(
-                            RunCommand.Verb.ERASE,
-                            requester.by(),
-                            Optional.of(requester.reason()),
-                            Optional.empty(),
-                            to),
-                    TIMEOUT));
+    RunReply reply = control(run, RunCommand.Verb.ERASE, requester);
     return reply instanceof RunReply.Refused refused
             && !database.callOrRefuse(it -> new JournalMetadata(it).isErasedOrDeleted(run))
         ? Optional.of(refused.refusal().detail())
@@ -106,6 +110,7 @@ record RunContentEraser(
       deleteIfOnlyErasedRunsUsed(session, requester, result);
     }
     footprint.children().forEach(child -> erase(child, requester, result));
+    eraseReplays(run.tenant(), run.id(), requester, result);
   }
 
   void eraseSession(SessionId session, Requester requester, ObjectNode result) {
@@ -113,7 +118,21 @@ record RunContentEraser(
         .removeSession(session, journals.use(session), requester, Optional.empty())
         .ifPresentOrElse(
             refusal -> ContentEraser.refuse(result, "session", name(session), refusal.detail()),
-            () -> result.withArray("erased").addObject().put("session", name(session)));
+            () -> {
+              result.withArray("erased").addObject().put("session", name(session));
+              eraseReplays(session.tenant(), ReplayTable.sourceOf(session), requester, result);
+            });
+  }
+
+  /** A replay holds copies of its source's content. It has no effects, so it can be cancelled. */
+  private void eraseReplays(String tenant, String source, Requester requester, ObjectNode result) {
+    for (RunId replay :
+        database.callOrRefuse(it -> new ReplayTable(it).eraseCopiesOf(tenant, source))) {
+      if (database.callOrRefuse(it -> keys.isErased(it, "run|" + replay.text())).isPresent()) {
+        var _ = control(replay, RunCommand.Verb.CANCEL, requester);
+        erase(replay, requester, result);
+      }
+    }
   }
 
   /** The session is deleted instead of erased, because its callers may use the name again. */

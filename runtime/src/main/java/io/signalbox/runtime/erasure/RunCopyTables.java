@@ -7,6 +7,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.runtime.recording.ReplayTable;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallTagEraser;
 import java.sql.Connection;
@@ -53,6 +54,7 @@ record RunCopyTables(Connection connection, RunId run) {
   /** Removes the copies that neither an erased nor a deleted run may leave. */
   void removeCopies() throws SQLException {
     scrubResponses(RESPONSES, run.id());
+    new ReplayTable(connection).erase(run);
 
     Sql.update(
         connection, "delete from a2a_push where tenant = ? and task = ?", run.tenant(), run.id());

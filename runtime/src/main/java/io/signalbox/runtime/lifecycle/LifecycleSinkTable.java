@@ -31,6 +31,9 @@ final class LifecycleSinkTable {
   private static final WorkflowRef UNKNOWN_WORKFLOW =
       new WorkflowRef("unknown", "unknown", "0.0.0");
 
+  /** Stands for the workflow of a replay, whose events no sink receives. */
+  private static final WorkflowRef REPLAY = new WorkflowRef("", "", "");
+
   private LifecycleSinkTable() {}
 
   /** A position in the journal. */
@@ -120,7 +123,9 @@ final class LifecycleSinkTable {
               workflow = started.isPresent() ? started.get() : workflowOf(connection, id);
               workflows.put(id, workflow);
             }
-            rows.add(new RunBatch(position, run, workflow, eventBatch));
+            if (!workflow.equals(REPLAY)) {
+              rows.add(new RunBatch(position, run, workflow, eventBatch));
+            }
           }
         }
       }
@@ -150,6 +155,9 @@ final class LifecycleSinkTable {
   }
 
   private static Optional<WorkflowRef> startedWorkflow(RunEventBatch eventBatch) {
+    if (eventBatch.facts().stream().anyMatch(RunEvent.ReplayStarted.class::isInstance)) {
+      return Optional.of(REPLAY);
+    }
     return eventBatch.facts().stream()
         .filter(RunEvent.RunStarted.class::isInstance)
         .map(it -> ((RunEvent.RunStarted) it).workflow())

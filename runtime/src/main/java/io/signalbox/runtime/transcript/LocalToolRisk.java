@@ -1,5 +1,7 @@
 package io.signalbox.runtime.transcript;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
@@ -13,7 +15,7 @@ import java.util.regex.Pattern;
  * Infers the risk of a local tool from its name and arguments. A tool has effects unless its name
  * begins with a verb that only reads. Its description is not used, because any server can write it.
  */
-final class LocalToolRisk {
+public final class LocalToolRisk {
 
   private static final Pattern WORD_BOUNDARY =
       Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
@@ -107,6 +109,12 @@ final class LocalToolRisk {
   private static final Set<String> DELEGATING = Set.of("task", "agent", "spawnagent");
 
   private LocalToolRisk() {}
+
+  /** Returns whether a call with these arguments may have an effect. */
+  public static boolean hasEffect(String name, JsonNode arguments) {
+    return infer(new OfferedTool(name, "", Json.object().set("properties", arguments)))
+        != ToolRisk.READ;
+  }
 
   static ToolRisk infer(OfferedTool tool) {
     String joined = String.join("", words(tool.name()));

@@ -70,6 +70,9 @@ public final class HistoryEventMapper {
           .put("run", inherited.run())
           .put("calls", inherited.calls().size());
     }
+    if (event instanceof RunEvent.ReplayStarted) {
+      data.withObjectProperty("replay").remove(List.of("tools", "agents"));
+    }
     // Only the approvals that guardrails request name a call and have no terms.
     if (event instanceof RunEvent.ApprovalRequested it
         && it.tool().isPresent()
@@ -153,6 +156,8 @@ public final class HistoryEventMapper {
       case RunEvent.JobRecalled it when it.recordedNotice().isPresent() -> "job.noticed";
       case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";
       case RunEvent.CallHeld _ -> "tool.held";
+      case RunEvent.ReplayStarted _ -> "replay.started";
+      case RunEvent.CallReplayed _ -> "tool.replayed";
       case RunEvent.RunMigrated _ -> "workflow.migrated";
       case RunEvent.RunForked _ -> "workflow.forked";
     };

@@ -87,6 +87,8 @@ final class OpenTaskTracker {
           RunEvent.CallJudged _,
           RunEvent.CallGuarded _,
           RunEvent.JobRecalled _,
+          RunEvent.ReplayStarted _,
+          RunEvent.CallReplayed _,
           RunEvent.RunLabelled _,
           RunEvent.RunCompensating _,
           RunEvent.RunMigrated _,

@@ -142,6 +142,12 @@ final class RunTraceBuilder {
               new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
         }
       }
+      case RunEvent.ReplayStarted _ -> {}
+      case RunEvent.CallReplayed it ->
+          calls
+              .getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id()))
+              .attributes()
+              .put("replayed", true);
       case RunEvent.JobRecalled it
           when it.recordsDelivery() || it.recordedNotice().isPresent() -> {}
       case RunEvent.JobRecalled it ->

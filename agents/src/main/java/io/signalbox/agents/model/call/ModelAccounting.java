@@ -22,6 +22,8 @@ import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +51,7 @@ public record ModelAccounting(
     Duration maxCallDuration,
     ModelFallbackRouter router,
     AgentCallLogger callLogger,
+    ReplayStore replays,
     InstantSource clock) {
   private static final Duration FREEZE_RETRY_AFTER = Duration.ofMillis(500);
 
@@ -65,6 +68,10 @@ public record ModelAccounting(
   /** Returns the model's answer, or a failure that states why the model was not called. */
   public ModelAnswer callWithinBudget(
       String key, MessageReceived message, ModelRequest request, ModelClient client) {
+    Optional<ReplayMode.ModelTarget> replay = message.origin().flatMap(MessageOrigin::replay);
+    if (replay.filter(ReplayMode.ModelTarget::usesRecording).isPresent()) {
+      return new ReplayedModelCalls(replays).answer(replay.get(), message, request.call());
+    }
     ModelClient model = callLogger.logging(message, client);
     String tenant = message.run().tenant();
     ModelCallRules tenantRules;

@@ -18,6 +18,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
@@ -88,7 +89,19 @@ final class ModelCallAttempts {
   }
 
   ModelCallResult run(ModelResponseCache cache) {
-    String name = context.request().model();
+    return new ReplayedModelCalls(accounts.replays())
+        .answer(context, accounts.clock().instant(), log::add)
+        .orElseGet(() -> askModels(cache));
+  }
+
+  private ModelCallResult askModels(ModelResponseCache cache) {
+    String name =
+        context
+            .origin()
+            .replay()
+            .flatMap(ReplayMode.ModelTarget::otherModel)
+            .filter(_ -> context.request().api() != ModelApi.EMBEDDINGS)
+            .orElse(context.request().model());
     boolean isRoute = name.startsWith(ModelRoute.PREFIX);
     ModelRoute named =
         rules.routes().get(isRoute ? name.substring(ModelRoute.PREFIX.length()) : name);

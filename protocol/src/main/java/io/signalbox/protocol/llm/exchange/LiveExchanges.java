@@ -36,8 +36,12 @@ public final class LiveExchanges implements Extension {
   /** The cluster role of every node whose exchanges apply the decisions on local tool calls. */
   public static final String LOCAL_CALLS_ROLE = "local-calls";
 
+  /** The cluster role of every node that keeps a replay from acting for real. */
+  public static final String REPLAY_ROLE = "replays";
+
   /** The roles that only tell the nodes of this version from earlier ones. */
-  public static final List<String> VERSION_ROLES = List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE);
+  public static final List<String> VERSION_ROLES =
+      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -94,6 +98,11 @@ public final class LiveExchanges implements Extension {
     boolean staysHere =
         reference.delivery() == ModelCallReference.Delivery.ONCE && reference.node().equals(node);
     return staysHere || allNodesGovernLocalCalls();
+  }
+
+  /** Returns whether no node would execute a replay's calls for real. */
+  public boolean allNodesConfineReplays() {
+    return members().allMatch(it -> it.hasRole(REPLAY_ROLE) || isSelf(it));
   }
 
   /** Returns whether every node reports, decides and rewrites local tool calls. */

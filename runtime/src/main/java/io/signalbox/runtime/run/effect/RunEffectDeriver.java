@@ -15,6 +15,7 @@ import io.signalbox.runtime.run.interpreter.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.interpreter.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.ModelCallHandler;
+import io.signalbox.runtime.run.interpreter.ReplayRules;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
@@ -35,18 +36,23 @@ public final class RunEffectDeriver {
   /** Returns the effects of newly journalled events, given the state before and after them. */
   public static List<RunEffect> of(
       RunId run, TenantRules rules, List<RunEvent> events, RunState before, RunState after) {
+    TenantRules own = ReplayRules.of(rules, after.replay());
     List<RunEffect> effects = new ArrayList<>();
     for (RunEvent event : events) {
-      of(run, rules, event, before, after).forEach(effects::add);
+      of(run, own, event, before, after)
+          .flatMap(it -> ReplayEffects.confine(after, it))
+          .forEach(effects::add);
     }
     return effects;
   }
 
   /** Returns the effects that must be repeated after recovery. All of them are idempotent. */
   public static List<RunEffect> pending(RunId run, TenantRules rules, RunState state) {
+    TenantRules own = ReplayRules.of(rules, state.replay());
     return state.live().values().stream()
         .sorted(Comparator.comparingLong(TaskExecution::id))
-        .flatMap(execution -> pending(run, rules, state, execution))
+        .flatMap(execution -> pending(run, own, state, execution))
+        .flatMap(it -> ReplayEffects.confine(state, it))
         .toList();
   }
 
@@ -175,6 +181,7 @@ public final class RunEffectDeriver {
       case RunEvent.ApprovalDelegated _, RunEvent.GrantUsed _ -> Stream.of();
       case RunEvent.ItemStarted _, RunEvent.ItemCompleted _, RunEvent.ItemFaulted _ -> Stream.of();
       case RunEvent.CallJudged _ -> Stream.of();
+      case RunEvent.ReplayStarted _, RunEvent.CallReplayed _ -> Stream.of();
       case RunEvent.RunLabelled _, RunEvent.RunCompensating _, RunEvent.CompensationStarted _ ->
           Stream.of();
       case RunEvent.CompensationCompleted _, RunEvent.CompensationFaulted _ -> Stream.of();

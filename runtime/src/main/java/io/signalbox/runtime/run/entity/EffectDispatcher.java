@@ -2,15 +2,19 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.cluster.UnjournalledCalls;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
@@ -18,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -105,7 +110,22 @@ final class EffectDispatcher {
    * @param effect the effect as it was journalled
    */
   void execute(RunEffect resolved, RunEffect effect) {
+    if (extendsReplay(resolved)
+        && !LiveExchanges.of(context.getSystem()).allNodesConfineReplays()) {
+      context
+          .getLog()
+          .warn("Run {} is a replay and waits, because a node has an earlier version.", run);
+      timers.startSingleTimer(effect, new InternalRunCommand.RetryEffect(effect), RETRY_DELAY);
+      return;
+    }
     switch (resolved) {
+      case RunEffect.AnswerFromRecording answer -> answerFromRecording(answer, effect);
+      case RunEffect.SkipPublication skipped ->
+          context
+              .getSelf()
+              .tell(
+                  new RunCommand.Performed(
+                      skipped.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE)));
       case RunEffect.SendCall send ->
           dependencies
               .inlineExecutor()
@@ -133,6 +153,34 @@ final class EffectDispatcher {
               .entityRefFor(RunCommand.KEY, report.parent().text())
               .tell(new RunCommand.Performed(report.key(), 1, report.outcome()));
     }
+  }
+
+  /** An earlier version would ignore that the child run or the message belongs to a replay. */
+  private static boolean extendsReplay(RunEffect effect) {
+    return (effect instanceof RunEffect.StartChild start && start.order().replay().isPresent())
+        || (effect instanceof RunEffect.SendToSession(SessionId _, SessionCommand.Converse message)
+            && message.origin().flatMap(MessageOrigin::replay).isPresent());
+  }
+
+  private void answerFromRecording(RunEffect.AnswerFromRecording asked, RunEffect effect) {
+    context.pipeToSelf(
+        Blocking.runOnVirtualThread(
+            () -> dependencies.replays().answerCall(asked.replay(), asked.key(), asked.call())),
+        (answer, failure) -> {
+          if (failure != null) {
+            return new InternalRunCommand.EffectBlobsUnavailable(effect);
+          }
+          if (answer.isPresent()) {
+            return new RunCommand.Performed(
+                asked.key(),
+                asked.attempt(),
+                answer.get().outcome(),
+                Optional.empty(),
+                Optional.of(answer.get().note()));
+          }
+          RunEffect live = new RunEffect.SendCall(asked.live().orElseThrow());
+          return new InternalRunCommand.ExecuteEffect(live, live);
+        });
   }
 
   private void deliverOutcome(RunCommand.Performed performed) {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -35,6 +36,7 @@ public record RunDependencies(
     BlobStore blobs,
     InstantSource clock,
     RunJournalReader journal,
+    ReplayStore replays,
     SlowDecisionExecutor slowDecisions,
     CrashLoopDetector crashLoopDetector,
     RunMemoryAccounting memoryAccounting,

@@ -59,7 +59,11 @@ final class RunInputMapper {
 
   static RunInput toInput(RunCommand.Performed performed) {
     return new RunInput.Performed(
-        performed.key(), performed.attempt(), performed.outcome(), performed.guarded());
+        performed.key(),
+        performed.attempt(),
+        performed.outcome(),
+        performed.guarded(),
+        performed.replayed());
   }
 
   static RunInput toInput(RunCommand.Noticed findings) {

@@ -15,6 +15,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -82,7 +83,8 @@ public final class AgentMessageBuilder {
                                 FreezeRules.namespaces(startInfo),
                                 startInfo.startedBy(),
                                 startInfo.parent().flatMap(it -> it.root()),
-                                Optional.of(startInfo.span(run, call.key())))),
+                                Optional.of(startInfo.span(run, call.key())),
+                                startInfo.replay().map(ReplayMode::modelTarget))),
                         Optional.of(messageContext(run, state, execution, agent, call))
                             .filter(it -> !it.equals(MessageContext.NONE)))));
   }

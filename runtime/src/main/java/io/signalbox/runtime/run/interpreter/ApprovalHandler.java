@@ -16,6 +16,7 @@ import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,10 @@ public final class ApprovalHandler {
 
   /** Starts a {@code call: approval} task. */
   void request(TaskExecution execution, JsonNode with) {
+    if (context.replays.isActive()) {
+      context.replays.dispatchApprovalTask(execution, with);
+      return;
+    }
     // A question grants no permission, so the principal that started the run may answer it.
     boolean isQuestion = with.path("question").asBoolean(false);
     List<Escalation> steps = new ArrayList<>();
@@ -115,18 +120,20 @@ public final class ApprovalHandler {
       continueHeldCall(execution, approval);
       return;
     }
-    Optional<Vote> last =
-        approval.decisions().isEmpty()
-            ? Optional.empty()
-            : Optional.of(approval.decisions().getLast());
+    context.complete(
+        execution, taskOutput(approval.decisions(), context.now), false, Optional.empty());
+  }
+
+  /** Returns the output of a {@code call: approval} task that ended with these votes. */
+  public static JsonNode taskOutput(List<Vote> votes, Instant now) {
+    Optional<Vote> last = votes.isEmpty() ? Optional.empty() : Optional.of(votes.getLast());
     var output =
         Json.object()
             .put("decision", last.map(Vote::decision).orElse("expire"))
             .put("by", last.map(Vote::by).orElse("system"))
             .put("reason", last.flatMap(Vote::reason).orElse(""))
-            .put("at", last.map(Vote::at).orElse(context.now).toString());
-    output.set("decisions", Json.tree(approval.decisions()));
-    context.complete(execution, output, false, Optional.empty());
+            .put("at", last.map(Vote::at).orElse(now).toString());
+    return output.set("decisions", Json.tree(votes));
   }
 
   private void continueHeldCall(TaskExecution execution, ApprovalView approval) {

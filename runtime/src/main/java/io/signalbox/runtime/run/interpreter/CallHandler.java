@@ -262,7 +262,7 @@ final class CallHandler {
             arguments,
             // A definition that is already in the journal is not written again.
             tool.filter(current -> !current.equals(context.state().tools().get(current.name()))),
-            policy,
+            context.replays.isActive() ? OnUnknownOutcome.IDEMPOTENT : policy,
             CallLeases.expiry(context, kind, tool),
             Optional.empty(),
             tool.map(ToolDefinition::risk),
@@ -440,6 +440,9 @@ final class CallHandler {
     } else if (execution.work() instanceof TaskState.Calling call
         && call.kind() == CallKind.WORKFLOW) {
       context.children.onOutcome(execution, call, answer.outcome());
+    } else if (execution.work() instanceof TaskState.Calling call
+        && answer.replayed().isPresent()) {
+      context.replays.onAnswer(execution, call, answer.outcome(), answer.replayed().get());
     } else if (execution.work() instanceof TaskState.Calling call) {
       boolean held =
           answer.guardrailReport().isPresent()

@@ -77,6 +77,7 @@ public final class DecisionContext {
   final CompensationHandler compensations = new CompensationHandler(this);
   final ChildRunHandler children = new ChildRunHandler(this);
   final ExtensionHandler extensions = new ExtensionHandler(this);
+  final ReplayHandler replays = new ReplayHandler(this);
 
   private final Predicate<String> secretExists;
   private final List<RunEvent> events = new ArrayList<>();
@@ -112,7 +113,18 @@ public final class DecisionContext {
     return state.nextSeq();
   }
 
+  /** In a replay, any approval that no recording decides expires at once and notifies no one. */
   void record(RunEvent event) {
+    if (event instanceof RunEvent.ApprovalRequested it && replays.isActive()) {
+      append(ReplayHandler.withoutNotifications(it));
+      append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
+      schedule(it.id());
+    } else {
+      append(event);
+    }
+  }
+
+  private void append(RunEvent event) {
     state = state.after(event, now);
     events.add(event);
     bytes = weight.add(event);
@@ -188,6 +200,7 @@ public final class DecisionContext {
             request.caller(),
             request.trace(),
             inherited));
+    request.replay().ifPresent(it -> record(new RunEvent.ReplayStarted(it)));
     error.ifPresentOrElse(
         failure -> record(new RunEvent.RunFaulted(failure)), () -> schedule(RunState.ROOT));
   }

@@ -180,7 +180,9 @@ public final class JobHandler {
             request.model(),
             RunCallers.recordIn(context, input, position.details()),
             Optional.of(facts)));
-    if (request.with().has("input")) {
+    if (request.with().has("input") && context.replays.isActive()) {
+      context.replays.dispatchAgentRequest(context.state().get(id), request.with().get("input"));
+    } else if (request.with().has("input")) {
       context.children.begin(context.state().get(id), request.with());
     } else {
       ModelCallHandler.begin(context, context.state().get(id), request.with());

@@ -209,7 +209,9 @@ final class JobToolCallHandler {
   /** Starts the child run that a job's call stands for, and returns whether there is one. */
   boolean startsChild(TaskExecution execution, JsonNode arguments) {
     Optional<JsonNode> child =
-        JobEventApplier.delivery(execution).map(it -> it.about().get(JobCall.CHILD));
+        JobEventApplier.delivery(execution)
+            .map(it -> it.about().get(JobCall.CHILD))
+            .filter(_ -> !context.replays.isActive());
     child.ifPresent(
         with -> {
           if (arguments.equals(execution.asked().orElseThrow().arguments())) {

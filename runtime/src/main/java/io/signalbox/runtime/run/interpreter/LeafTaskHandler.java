@@ -40,6 +40,8 @@ final class LeafTaskHandler {
                     execution.id(),
                     execution.task(),
                     CloudEventBuilder.build(context.run, execution, task, variables, context.now)));
+        case WorkflowTask.Listen _ when context.replays.isActive() ->
+            context.replays.refuseToListen(execution);
         case WorkflowTask.Listen task -> context.listeners.begin(execution, task, variables);
         case WorkflowTask.Call task -> context.calls.begin(execution, task, variables);
         case WorkflowTask.Do _,

@@ -9,6 +9,7 @@ import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.LocalTarget;
@@ -95,6 +96,14 @@ final class LocalCallAuthorizer {
               candidate,
               id,
               new PolicyDecision.Refused(LocalToolCheck.UNREADABLE_RULE, reason, held.notes()));
+        }
+        if (context.replays.isActive()) {
+          // The client would execute the call for real, and an approval is good for one execution.
+          String reason = "the call needs an approval, which a replay cannot give to a local tool";
+          yield refuse(
+              candidate,
+              id,
+              new PolicyDecision.Refused(ReplayMode.LOCAL_APPROVAL_RULE, reason, held.notes()));
         }
         Optional<Candidate> covered = useGrant(candidate, held);
         if (covered.isPresent()) {

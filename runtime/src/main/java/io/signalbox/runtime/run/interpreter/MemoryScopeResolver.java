@@ -105,6 +105,7 @@ final class MemoryScopeResolver {
         .abilities()
         .record()
         .map(it -> resolve(startInfo, Optional.of(session), it))
+        .filter(_ -> startInfo.replay().isEmpty())
         .filter(scope -> missingToRecord(startInfo, execution, scope).isEmpty());
   }
 

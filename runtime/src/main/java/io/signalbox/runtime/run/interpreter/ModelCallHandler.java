@@ -6,6 +6,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -87,6 +88,7 @@ public final class ModelCallHandler {
                 FreezeRules.namespaces(startInfo),
                 startInfo.startedBy(),
                 startInfo.parent().flatMap(ParentRun::root),
-                Optional.empty())));
+                Optional.empty(),
+                startInfo.replay().map(ReplayMode::modelTarget))));
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -66,7 +67,7 @@ final class RunForkHandler {
     // A fork is not a task of the caller that started its source.
     List<String> reserved =
         context.state().startInfo().labels().keySet().stream()
-            .filter(ReservedLabels::contains)
+            .filter(it -> ReservedLabels.contains(it) && !it.equals(ReplayMode.LABEL))
             .sorted()
             .toList();
     if (!reserved.isEmpty()) {

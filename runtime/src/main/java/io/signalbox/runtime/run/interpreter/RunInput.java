@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.recording.ReplayNote;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
@@ -51,8 +52,18 @@ public sealed interface RunInput {
       implements RunInput {}
 
   record Performed(
-      String key, int attempt, Outcome outcome, Optional<GuardrailReport> guardrailReport)
+      String key,
+      int attempt,
+      Outcome outcome,
+      Optional<GuardrailReport> guardrailReport,
+      Optional<ReplayNote> replayed)
       implements RunInput {
+    /** Creates an executor's answer. */
+    public Performed(
+        String key, int attempt, Outcome outcome, Optional<GuardrailReport> guardrailReport) {
+      this(key, attempt, outcome, guardrailReport, Optional.empty());
+    }
+
     /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
       this(key, attempt, outcome, Optional.empty());

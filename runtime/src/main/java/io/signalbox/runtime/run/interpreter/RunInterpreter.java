@@ -5,6 +5,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.expression.Expressions;
@@ -189,8 +190,20 @@ public final class RunInterpreter {
       RunInput input,
       Instant now,
       BooleanSupplier shouldYield) {
+    Optional<ReplayMode> replay =
+        input instanceof RunInput.Start start && state.begun().isEmpty()
+            ? start.command().replay()
+            : state.replay();
     DecisionContext context =
-        new DecisionContext(run, definition, rules, bounds, secretExists, state, now, shouldYield);
+        new DecisionContext(
+            run,
+            definition,
+            ReplayRules.of(rules, replay),
+            bounds,
+            secretExists,
+            state,
+            now,
+            shouldYield);
     FreezeRules.applyFreezes(context);
     return switch (input) {
       case RunInput.Start start -> start(context, start);

@@ -41,6 +41,10 @@ final class ToolApprovalHandler {
    */
   void hold(
       TaskExecution execution, PolicyDecision.Held held, JsonNode arguments, Set<String> granted) {
+    if (context.replays.isActive()) {
+      context.replays.dispatchHeld(execution, held, arguments);
+      return;
+    }
     ToolDefinition tool = held.tool();
     PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
     String agent = context.policy.agent(execution);

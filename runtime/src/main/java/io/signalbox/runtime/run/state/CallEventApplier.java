@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
@@ -231,6 +232,16 @@ public final class CallEventApplier {
         .filter(_ -> !wasExecuted && execution.asked().isPresent())
         .map(it -> voted.put(execution.withEditedArguments(it)))
         .orElse(voted);
+  }
+
+  /** A replayed call keeps the recorded edit, so that its result names it as the original did. */
+  static RunState replayed(RunState state, RunEvent.CallReplayed event) {
+    return event
+        .note()
+        .approval()
+        .flatMap(RecordedStep.Approval::edited)
+        .map(it -> state.put(state.get(event.id()).withEditedArguments(it)))
+        .orElse(state);
   }
 
   /** Updates the approval that the task execution waits for. */

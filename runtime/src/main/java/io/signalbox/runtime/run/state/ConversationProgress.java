@@ -92,9 +92,13 @@ public record ConversationProgress(String key, String name, long position) {
 
   /**
    * Returns the session that a name refers to in this run. A fork never uses a session of its
-   * source run.
+   * source run, and a replay uses only its own.
    */
   public static String sessionName(RunId run, RunState state, String name) {
+    Optional<String> suffix = state.replay().map(it -> "." + it.id());
+    if (suffix.isPresent() && !name.equals(run.id()) && !name.endsWith(suffix.get())) {
+      return sessionName(run, state, name + suffix.get());
+    }
     if (state.startInfo().forkedFrom().isEmpty() || wholeWord(run.id()).matcher(name).find()) {
       return name;
     }

@@ -5,14 +5,28 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.StartRun;
 import java.util.List;
+import java.util.Optional;
 
 /** Describes an external action that is executed after the event that causes it is journalled. */
 public sealed interface RunEffect {
   record SendCall(Perform perform) implements RunEffect {}
+
+  /**
+   * Answers a call from a replay's recording.
+   *
+   * @param live the call to send if nothing answers it; present only for a permitted live read
+   */
+  record AnswerFromRecording(
+      RunId replay, String key, int attempt, ReplayedCall call, Optional<Perform> live)
+      implements RunEffect {}
+
+  /** Reports an event of a replay as published, without publishing it. */
+  record SkipPublication(String key) implements RunEffect {}
 
   record SendToSession(SessionId session, SessionCommand command) implements RunEffect {}
 

@@ -40,7 +40,8 @@ final class RunForkEventApplier {
                     event.caller(),
                     Optional.empty(),
                     startInfo.spoken(),
-                    startInfo.ancestorNamespaces()))
+                    startInfo.ancestorNamespaces(),
+                    startInfo.replay()))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

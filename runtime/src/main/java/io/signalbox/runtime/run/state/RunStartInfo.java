@@ -5,6 +5,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunView.ForkedFrom;
 import io.signalbox.protocol.trace.SpanId;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param spoken the run's progress in its conversations and named sessions, from which a fork
  *     continues
  * @param inherited the ancestors' namespaces of the child run from which this run was forked
+ * @param replay present if the run is part of a replay
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -40,7 +42,8 @@ public record RunStartInfo(
     Optional<Caller> caller,
     Optional<SpanId> trace,
     Optional<Map<String, ConversationProgress>> spoken,
-    Optional<List<String>> inherited) {
+    Optional<List<String>> inherited,
+    Optional<ReplayMode> replay) {
   public RunStartInfo {
     labels = Map.copyOf(labels);
   }
@@ -78,7 +81,27 @@ public record RunStartInfo(
         caller,
         trace,
         spoken,
-        inherited);
+        inherited,
+        replay);
+  }
+
+  RunStartInfo inReplay(ReplayMode mode) {
+    return new RunStartInfo(
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        at,
+        deadline,
+        parent,
+        secretTag,
+        forkedFrom,
+        caller,
+        trace,
+        spoken,
+        inherited,
+        Optional.of(mode));
   }
 
   RunStartInfo erased() {
@@ -96,7 +119,8 @@ public record RunStartInfo(
         caller,
         trace,
         Optional.empty(),
-        inherited);
+        inherited,
+        Optional.empty());
   }
 
   RunStartInfo migrated(WorkflowRef other, String otherDigest) {
@@ -114,7 +138,8 @@ public record RunStartInfo(
         caller,
         trace,
         spoken,
-        inherited);
+        inherited,
+        replay);
   }
 
   RunStartInfo withConversationProgress(Map<String, ConversationProgress> progress) {
@@ -132,6 +157,7 @@ public record RunStartInfo(
         caller,
         trace,
         Optional.of(progress),
-        inherited);
+        inherited,
+        replay);
   }
 }

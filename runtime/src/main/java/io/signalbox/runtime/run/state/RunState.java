@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -178,6 +179,8 @@ public record RunState(
       case RunEvent.JobRecalled recalled -> JobEventApplier.recalled(this, recalled, at);
       case RunEvent.CallResolved resolved -> CallEventApplier.resolved(this, resolved.id());
       case RunEvent.CallGuarded _ -> this;
+      case RunEvent.ReplayStarted started -> with(startInfo().inReplay(started.replay()));
+      case RunEvent.CallReplayed replayed -> CallEventApplier.replayed(this, replayed);
       case RunEvent.ApprovalRequested requested ->
           JobEventApplier.approvalAsked(this, requested.id())
               .withTaskState(
@@ -297,6 +300,11 @@ public record RunState(
 
   public RunStartInfo startInfo() {
     return begun.orElseThrow(() -> new IllegalStateException("The run has not started."));
+  }
+
+  /** Returns the replay that the run is part of, if it is part of one. */
+  public Optional<ReplayMode> replay() {
+    return begun.flatMap(RunStartInfo::replay);
   }
 
   RunState plusUsage(Usage consumed) {

@@ -42,6 +42,7 @@ public final class TaskEventApplier {
                 event.caller(),
                 event.trace(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty())),
         state.context(),
         state.live().plus(RunState.ROOT, root),

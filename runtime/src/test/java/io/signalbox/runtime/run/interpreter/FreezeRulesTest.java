@@ -104,6 +104,7 @@ class FreezeRulesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     var rules =
         new TenantRules(

@@ -1,0 +1,113 @@
+package io.signalbox.agents.model.call;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.llm.codec.ClientResponses;
+import io.signalbox.protocol.llm.codec.ProviderToolFinder;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.recording.RecordedReply;
+import io.signalbox.protocol.recording.RecordedToolMatcher;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayStore;
+import io.signalbox.protocol.recording.RequestFeatures;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallReference;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Answers the model calls of replays from their recordings. Methods block. */
+record ReplayedModelCalls(ReplayStore replays) {
+  private static final String MISSING =
+      "The recording has no reply to this model request. Replay it with a live model.";
+
+  /** The tools of a provider that change nothing outside the response. */
+  private static final Pattern HARMLESS_PROVIDER_TOOL =
+      Pattern.compile(
+          "(?i)(web|file|tool|google).?(search|fetch).*|url.?context|code.?(interpreter|execution)|image_generation|fallbacks");
+
+  /** Returns the recorded reply to a message of one of the gateway's agents. */
+  ModelAnswer answer(ReplayMode.ModelTarget replay, MessageReceived message, int call) {
+    return replays
+        .findAgentReply(
+            new RunId(message.run().tenant(), replay.replay()),
+            message.key() + "/" + call,
+            message.agent().name(),
+            message.withResolvedMessage().message())
+        .map(RecordedReply::toAnswer)
+        .orElseGet(() -> new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED));
+  }
+
+  /**
+   * Returns the result of a replay's call, or nothing if a model is to be asked.
+   *
+   * @param log receives the entry of a recorded reply for the call log
+   */
+  Optional<ModelCallResult> answer(
+      ModelCallContext context, Instant now, Consumer<ModelCallAttempts.LoggedAttempt> log) {
+    Optional<ReplayMode.ModelTarget> replay = context.origin().replay();
+    if (replay.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!replay.get().usesRecording()) {
+      return refuseProviderTools(context.request());
+    }
+    ClientRequest request = context.request();
+    Optional<RecordedReply> found =
+        replays.findReply(
+            new RunId(context.tenant(), replay.get().replay()),
+            context.call().key(),
+            RequestFeatures.of(request.api(), request.body().tree()));
+    if (found.isEmpty() || found.get().step().response().isEmpty()) {
+      return Optional.of(
+          failed(
+              found.flatMap(it -> it.step().outcome()).orElse(null)
+                      instanceof Outcome.Failed recorded
+                  ? recorded
+                  : RecordedToolMatcher.notRecorded(MISSING)));
+    }
+    String id = context.reference().map(ModelCallReference::exchange).orElse(context.call().key());
+    ObjectNode body = found.get().bodyFor(request, new ResponseIdentity(id, request.model(), now));
+    log.accept(
+        new ModelCallAttempts.LoggedAttempt(
+            RecordedReply.MODEL,
+            new ModelCallRecord.Result(
+                200, Optional.empty(), now, Duration.ZERO, Optional.empty(), false),
+            Optional.empty()));
+    return Optional.of(
+        new ModelCallResult.Answered(
+            body,
+            ClientResponses.decode(request.api(), body),
+            Optional.empty(),
+            Map.of(),
+            Json.object().set(RecordedReply.FIELD, Json.tree(found.get().match())),
+            Usage.NONE));
+  }
+
+  /** A provider would execute such a tool for real, for example by calling an MCP server. */
+  private static Optional<ModelCallResult> refuseProviderTools(ClientRequest request) {
+    return ProviderToolFinder.find(request.api(), request.body()).stream()
+        .filter(it -> !HARMLESS_PROVIDER_TOOL.matcher(it).matches())
+        .findFirst()
+        .map(
+            it ->
+                failed(
+                    RecordedToolMatcher.notRecorded(
+                        "The request uses %s, which the provider would execute for real. Replay it with the recorded model."
+                            .formatted(it))));
+  }
+
+  private static ModelCallResult failed(Outcome.Failed outcome) {
+    return new ModelCallResult.Failed(outcome, Map.of(), Optional.empty());
+  }
+}

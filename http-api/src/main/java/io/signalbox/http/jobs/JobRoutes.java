@@ -1,0 +1,131 @@
+package io.signalbox.http.jobs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayComparison;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * The routes that open, read and end jobs, and that read recordings and comparisons. A job belongs
+ * to the caller that opened it, and needs no permissions beyond those for the calls it makes.
+ *
+ * @param suiteCases finds the recording that {@code {"suite", "case"}} names
+ */
+public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording> suiteCases) {
+  private static final int MAX_TASK_LENGTH = 8_000;
+  private static final List<String> REPLAY_OPTIONS = List.of("model", "standIns", "liveReads");
+  private static final String SOURCE_FORMS =
+      "must be a job's name, or an object with run, thread, recording, or suite and case";
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.put(JobService.PATH, json(this::open)).requiresPermission("mcp:write"),
+        HttpEndpoint.get(JobService.PATH, json(call -> describe(call, jobs.requireOwned(call))))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.delete(JobService.PATH, HttpEndpoint.blocking(jobs::end))
+            .requiresPermission("mcp:write"),
+        HttpEndpoint.get(
+                JobService.PATH + "/recording",
+                json(call -> recordings().ofJob(call, call.path(JobRequest.JOB))))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.get(
+                JobService.PATH + "/comparison",
+                json(call -> compare(call, JobService.runId(call))))
+            .requiresPermission("mcp:read"),
+        HttpEndpoint.get(
+            "/v1/runs/{id}/recording", json(call -> recordings().ofRun(call, call.path("id")))),
+        HttpEndpoint.get(
+            "/v1/runs/{id}/comparison",
+            json(call -> compare(call, new RunId(call.tenant(), call.path("id"))))));
+  }
+
+  private static HttpEndpoint.Handler json(Function<ApiCall, Object> handler) {
+    return HttpEndpoint.blocking(call -> ApiResponse.ok(handler.apply(call)));
+  }
+
+  private RecordingLoader recordings() {
+    return jobs.replays().recordings();
+  }
+
+  private JsonNode describe(ApiCall call, RunView job) {
+    return jobs.replays().describe(call.tenant(), job);
+  }
+
+  private ReplayComparison compare(ApiCall call, RunId run) {
+    var _ = recordings().requireReadable(call, run);
+    return jobs.replays().compare(run.tenant(), run.id());
+  }
+
+  /** A request that was meant as a replay in any way is refused before a real job can start. */
+  private JsonNode open(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    if (JobService.parameter(call, "replay").isPresent()) {
+      fields.addError("replay", "must be in the body, not in the query or a header");
+    }
+    Optional<String> task = fields.text(JobFacts.TASK);
+    if (task.filter(it -> it.isBlank() || it.length() > MAX_TASK_LENGTH).isPresent()) {
+      fields.addError(JobFacts.TASK, "must have from 1 to " + MAX_TASK_LENGTH + " characters");
+    }
+    Optional<JsonNode> source = fields.any("replay");
+    if (source.isEmpty()) {
+      REPLAY_OPTIONS.stream()
+          .filter(it -> fields.any(it).isPresent())
+          .forEach(
+              it -> fields.addError(it, "is an option of a replay, so it needs the field replay"));
+      fields.validate();
+      return describe(call, jobs.open(call, task));
+    }
+    ReplayOptions options = ReplayOptions.read(fields);
+    if (task.isPresent()) {
+      fields.addError(JobFacts.TASK, "cannot be given, because a replay has its recording's task");
+    }
+    if (!isSource(source.get())) {
+      fields.addError("replay", SOURCE_FORMS);
+    }
+    fields.validate();
+    jobs.replays().requireSupport();
+    return describe(
+        call,
+        jobs.replays().openJob(call, call.path(JobRequest.JOB), load(call, source.get()), options));
+  }
+
+  private static boolean isSource(JsonNode source) {
+    return isName(source)
+        || (source.size() == 1
+            && (isName(source.path("run"))
+                || isName(source.path("thread"))
+                || source.has("recording")))
+        || (source.size() == 2 && isName(source.path("suite")) && isName(source.path("case")));
+  }
+
+  private static boolean isName(JsonNode value) {
+    return value.isTextual() && !value.textValue().isBlank();
+  }
+
+  private Recording load(ApiCall call, JsonNode source) {
+    if (source.isTextual()) {
+      return recordings().ofJob(call, source.textValue());
+    }
+    if (source.has("run")) {
+      return recordings().ofRun(call, source.get("run").textValue());
+    }
+    if (source.has("thread")) {
+      return recordings().ofThread(call, source.get("thread").textValue());
+    }
+    return source.has("recording")
+        ? Recording.parse(source.get("recording"))
+        : suiteCases.apply(call, source);
+  }
+}

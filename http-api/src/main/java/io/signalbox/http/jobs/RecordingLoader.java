@@ -1,0 +1,140 @@
+package io.signalbox.http.jobs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.recording.RecordedToolNames;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads recordings for a caller. A job's owner may read its recording. Any other reader needs the
+ * permissions to read the run and the content of its model calls. Methods block.
+ */
+public record RecordingLoader(ModuleClients modules, SharedAgentServices services) {
+  private static final int MAX_UNUSED_TOOLS = 200;
+
+  public Recording ofJob(ApiCall call, String name) {
+    return ofRun(call, JobService.runId(call.tenant(), name).id());
+  }
+
+  /** Reads any run with its child runs. */
+  public Recording ofRun(ApiCall call, String id) {
+    RunId run = new RunId(call.tenant(), id);
+    var _ = requireReadable(call, run);
+    return withListedTools(call, services.recordings().readRuns(List.of(run), Set.of()));
+  }
+
+  /** Returns the run if the caller may read all of its content. */
+  RunView requireReadable(ApiCall call, RunId run) {
+    RunView view = Blocking.await(modules.runs().get(run));
+    if (JobService.isOwnedBy(view, call)) {
+      return view;
+    }
+    Permissions rights = call.caller().rights();
+    String namespace = view.workflow().namespace();
+    if (!rights.allowsIn(namespace, "run:read")) {
+      throw ProblemException.notFound("There is no run " + run.id() + ".")
+          .withCode(ErrorCode.RUN_NOT_FOUND);
+    }
+    if (!rights.allowsIn(namespace, "thread:read")) {
+      throw ProblemException.notPermitted("thread:read");
+    }
+    return view;
+  }
+
+  public Recording ofThread(ApiCall call, String idOrName) {
+    if (!call.caller().rights().allowsInAnyNamespace("thread:read")) {
+      throw ProblemException.notPermitted("thread:read");
+    }
+    CallLog.Transcript found =
+        services
+            .callLog()
+            .readThread(
+                CallLog.Visibility.of(call.caller(), "thread:read"),
+                idOrName,
+                call.caller().id(),
+                new CallLog.PageRequest(1, Optional.empty()))
+            .orElseThrow(() -> ProblemException.notFound("There is no thread " + idOrName + "."));
+    return withListedTools(
+        call, services.recordings().readThread(call.tenant(), found.thread().path("id").asText()));
+  }
+
+  /** Reads a session. Its tool calls are in its runs, so the caller must be able to read those. */
+  public Recording ofSession(ApiCall call, String agent, String session) {
+    if (!call.caller().rights().allowsInAnyNamespace("agent:read")) {
+      throw ProblemException.notPermitted("agent:read");
+    }
+    Recording recording =
+        services
+            .recordings()
+            .readSession(
+                new SessionId(
+                    call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session)));
+    recording.source().runs().forEach(it -> requireReadable(call, new RunId(call.tenant(), it)));
+    return withListedTools(call, recording);
+  }
+
+  /**
+   * Adds the registered tools that the agent knew but no executor was asked for. If its requests
+   * offer no tools, its code may look up any of those that the caller may use.
+   */
+  private Recording withListedTools(ApiCall call, Recording recording) {
+    Set<String> names = new HashSet<>();
+    recording
+        .modelSteps()
+        .forEach(
+            step ->
+                step.request()
+                    .fields()
+                    .ifPresent(it -> names.addAll(RecordedToolNames.offeredIn(it).keySet())));
+    boolean takesAll = names.isEmpty() && recording.source().kind().equals("job");
+    recording.toolSteps().forEach(it -> names.add(it.tool()));
+    Map<String, Recording.Tool> tools = new TreeMap<>();
+    recording.tools().forEach(it -> tools.put(it.name(), it));
+    for (CatalogResource it :
+        Blocking.await(new CatalogLister(modules, call.tenant()).listAll("tool"))) {
+      JsonNode body = it.body();
+      boolean isWanted =
+          names.stream().anyMatch(name -> RecordedToolNames.refersTo(name, it.name()))
+              || (takesAll
+                  && tools.size() < MAX_UNUSED_TOOLS
+                  && !body.path("kind").asText().equals("builtin"));
+      if (isWanted && (names.contains(it.name()) || maySee(call, it.name()))) {
+        tools.putIfAbsent(
+            it.name(),
+            new Recording.Tool(
+                it.name(),
+                body.path("description").asText(),
+                body.has("parameters") ? body.get("parameters") : Json.object(),
+                ToolRisk.parse(body.path("risk").asText("write")),
+                body.path("kind").asText().equals("mcp")));
+      }
+    }
+    return recording.withTools(List.copyOf(tools.values()));
+  }
+
+  private static boolean maySee(ApiCall call, String tool) {
+    return call.caller().rights().allowsInAnyNamespace("tool:read")
+        || call.caller().rights().allowsInAnyNamespace("tool:" + tool + ":call");
+  }
+}

@@ -1,0 +1,303 @@
+package io.signalbox.http.jobs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.RecordingComparator;
+import io.signalbox.protocol.recording.ReplayComparison;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.recording.ReplayStore;
+import io.signalbox.protocol.recording.ReplayWarning;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Starts jobs and other runs as replays of a recording, and compares them with it. The recording is
+ * stored before its run starts. Methods block.
+ */
+public record ReplayService(JobService jobs) {
+  private ReplayStore store() {
+    return jobs.services().replays();
+  }
+
+  public RecordingLoader recordings() {
+    return new RecordingLoader(jobs.modules(), jobs.services());
+  }
+
+  /** Fails if a node of the cluster would execute a replay for real. */
+  public void requireSupport() {
+    if (!jobs.exchanges().allNodesConfineReplays()) {
+      throw ProblemException.conflict(
+              "A node of this cluster has an earlier version, which would execute the replay for"
+                  + " real. Finish the upgrade first.")
+          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
+    }
+  }
+
+  /** Opens a replay job. Opening the same replay again returns the same job until it has ended. */
+  public RunView openJob(ApiCall call, String name, Recording recording, ReplayOptions options) {
+    RunId run = JobService.runId(call.tenant(), name);
+    RunView job =
+        startRun(
+            call,
+            run.id(),
+            JobService.startRequest(
+                call, name, Optional.ofNullable(recording.input().path("task").textValue())),
+            recording,
+            options,
+            List.of());
+    if (job.status().ended()) {
+      throw JobService.ended();
+    }
+    return job;
+  }
+
+  /**
+   * Starts a deployed workflow or crew as a replay.
+   *
+   * @param drafts the agents that replace the tenant's, for this replay only
+   */
+  public RunView startRun(
+      ApiCall call,
+      String id,
+      RunStarter.StartRequest request,
+      Recording recording,
+      ReplayOptions options,
+      List<AgentDefinition> drafts) {
+    return start(call, id, request, prepare(call, List.of(id), recording, options, drafts));
+  }
+
+  /**
+   * Sends each recorded message to a new session of an agent, and waits for the replies. It stops
+   * at the first message that fails, or cancels it when the time is up. Returns the replay's id.
+   */
+  public String runAgent(
+      ApiCall call,
+      String id,
+      String agent,
+      Recording recording,
+      ReplayOptions options,
+      List<AgentDefinition> drafts,
+      Duration timeout) {
+    List<JsonNode> messages = recording.input().path("messages").valueStream().toList();
+    if (messages.isEmpty() || !messages.stream().allMatch(JsonNode::isObject)) {
+      throw ProblemException.invalid("The recording has no message to an agent.");
+    }
+    List<String> runs =
+        IntStream.range(0, messages.size())
+            .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
+            .toList();
+    ReplayMode mode = prepare(call, runs, recording, options, drafts);
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (int i = 0; i < runs.size(); i++) {
+      ObjectNode input = Json.object().set("data", Json.object());
+      input.setAll((ObjectNode) messages.get(i));
+      input.put("agent", agent).put("session", "replay");
+      var _ = start(call, runs.get(i), RunStarter.StartRequest.builtin("ask-agent", input), mode);
+      if (!awaitCompletion(call, new RunId(call.tenant(), runs.get(i)), deadline)) {
+        break;
+      }
+    }
+    return id;
+  }
+
+  private boolean awaitCompletion(ApiCall call, RunId run, long deadline) {
+    RunEntityClient runs = jobs.modules().runs();
+    while (System.nanoTime() < deadline) {
+      RunStatus status = Blocking.await(runs.awaitSettled(run, Duration.ofSeconds(2))).status();
+      if (status.ended()) {
+        return status == RunStatus.COMPLETED;
+      }
+      Blocking.pause(Duration.ofMillis(50));
+    }
+    var _ = runs.cancel(run, call.caller().id(), "The replay took too long.");
+    return false;
+  }
+
+  /**
+   * Stores a replay, and returns the mode with which its runs must start.
+   *
+   * @param runs the ids of the runs that the caller will start; the first is the replay's id
+   */
+  public ReplayMode prepare(
+      ApiCall call,
+      List<String> runs,
+      Recording recording,
+      ReplayOptions options,
+      List<AgentDefinition> drafts) {
+    requireSupport();
+    RunId id = new RunId(call.tenant(), runs.getFirst());
+    ReplayMode mode =
+        new ReplayMode(
+            id.id(), options.model(), options.liveReads(), tools(recording, options), drafts);
+    mode.modelTarget()
+        .otherModel()
+        .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
+        .ifPresent(
+            it -> {
+              throw ProblemException.notPermitted(ModelPermissions.permission(it));
+            });
+    if (findRun(id).filter(it -> !isReplay(it, id.id())).isPresent()) {
+      throw inUse(id);
+    }
+    ReplayStore.Replay replay =
+        new ReplayStore.Replay(call.caller().id(), runs, options, recording);
+    if (!store().create(call.tenant(), replay)
+        && !store().find(id).map(ReplayService::identity).equals(Optional.of(identity(replay)))) {
+      throw inUse(id);
+    }
+    return mode;
+  }
+
+  /** The source may have gone on since the first request, so its steps do not count. */
+  private static List<Object> identity(ReplayStore.Replay replay) {
+    Recording.Source source = replay.recording().source();
+    return List.of(
+        replay.owner(), source.kind(), source.id(), JsonDigest.of(Json.tree(replay.options())));
+  }
+
+  /** A job lists its tools from the stored recording, so its run needs only their risks. */
+  private static List<ToolDefinition> tools(Recording recording, ReplayOptions options) {
+    boolean isForAgents = !Set.of("job", "thread").contains(recording.source().kind());
+    Map<String, Recording.Tool> tools = new TreeMap<>();
+    for (Recording.Tool it : recording.tools()) {
+      tools.put(it.name(), isForAgents ? it : bare(it.name(), it.risk()));
+    }
+    recording
+        .toolSteps()
+        .filter(
+            it ->
+                !it.local()
+                    && !it.tool().contains(":")
+                    && !it.refusedBy().equals(Optional.of("tool-known")))
+        .forEach(
+            it ->
+                tools.putIfAbsent(
+                    it.tool(), bare(it.tool(), it.effect() ? ToolRisk.WRITE : ToolRisk.READ)));
+    options.standIns().forEach(it -> tools.putIfAbsent(it.tool(), bare(it.tool(), ToolRisk.WRITE)));
+    return tools.values().stream().map(ReplayMode::define).toList();
+  }
+
+  private static Recording.Tool bare(String name, ToolRisk risk) {
+    return new Recording.Tool(name, "", Json.object().put("type", "object"), risk, false);
+  }
+
+  private RunView start(ApiCall call, String id, RunStarter.StartRequest request, ReplayMode mode) {
+    RunId run = new RunId(call.tenant(), id);
+    try {
+      return Blocking.await(jobs.starter().startReplay(call, run, request, mode));
+    } catch (ProblemException conflict) {
+      if (conflict.status() != 409) {
+        throw conflict;
+      }
+      RunView existing = findRun(run).orElseThrow(() -> inUse(run));
+      if (isReplay(existing, mode.id())) {
+        return existing;
+      }
+      if (id.equals(mode.id())) {
+        store().discard(run);
+      }
+      throw inUse(run);
+    }
+  }
+
+  private static boolean isReplay(RunView run, String replay) {
+    return replay.equals(run.labels().get(ReplayMode.LABEL));
+  }
+
+  private Optional<RunView> findRun(RunId run) {
+    try {
+      return Optional.of(Blocking.await(jobs.modules().runs().get(run)));
+    } catch (ProblemException problem) {
+      if (problem.status() == 404) {
+        return Optional.empty();
+      }
+      throw problem;
+    }
+  }
+
+  private static ProblemException inUse(RunId run) {
+    return ProblemException.conflict(
+            "The name of run %s is taken by something other than this replay. Use a new name."
+                .formatted(run.id()))
+        .withCode(ErrorCode.JOB_IN_USE);
+  }
+
+  private ReplayStore.Replay require(String tenant, String id) {
+    RunId run = new RunId(tenant, id);
+    return store()
+        .find(run)
+        .orElseThrow(
+            () ->
+                store().exists(run)
+                    ? ProblemException.conflict("The recording of this replay was erased.")
+                        .withCode(ErrorCode.CONTENT_ERASED)
+                    : ProblemException.notFound(
+                        "Run " + id + " is not the first run of a replay."));
+  }
+
+  /** Returns what a replay has done so far. It checks no permissions. */
+  public Recording replayed(String tenant, String id) {
+    return replayed(tenant, require(tenant, id));
+  }
+
+  private Recording replayed(String tenant, ReplayStore.Replay replay) {
+    Recording recorded = replay.recording();
+    Set<String> gatewayTools =
+        recorded
+            .toolSteps()
+            .filter(it -> !it.local())
+            .map(RecordedStep.ToolStep::tool)
+            .collect(Collectors.toSet());
+    return jobs.services()
+        .recordings()
+        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), gatewayTools);
+  }
+
+  /** Compares a replay with its recording. It checks no permissions. */
+  public ReplayComparison compare(String tenant, String id) {
+    ReplayStore.Replay replay = require(tenant, id);
+    return RecordingComparator.compare(replay.recording(), replayed(tenant, replay));
+  }
+
+  /** Returns a job's view. That of a replay has the field that confirms the replay mode. */
+  public JsonNode describe(String tenant, RunView job) {
+    ObjectNode view = (ObjectNode) Json.tree(job);
+    if (isReplay(job, job.id())) {
+      ReplayStore.Replay replay = require(tenant, job.id());
+      ObjectNode confirmation =
+          view.putObject("replay")
+              .put("of", replay.recording().source().id())
+              .put("model", replay.options().model())
+              .put("liveReads", replay.options().liveReads());
+      replay.recording().prompt().ifPresent(it -> confirmation.put("input", it));
+      confirmation.set(
+          "warnings",
+          Json.tree(ReplayWarning.ofLocalTools(replay.recording().localTools()).stream().toList()));
+    }
+    return view;
+  }
+}

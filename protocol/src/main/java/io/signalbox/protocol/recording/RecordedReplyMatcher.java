@@ -1,0 +1,132 @@
+package io.signalbox.protocol.recording;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Finds the recorded reply to a replay's model request. A request that differs from every recorded
+ * one gets the reply from the same place in the conversation, so that a reworded prompt or another
+ * framework version changes nothing. Thread-safe and pure.
+ */
+public final class RecordedReplyMatcher {
+  private static final double MIN_SIMILARITY = 0.6;
+
+  private final Recording recording;
+  private final Supplier<List<Candidate>> candidates = Suppliers.memoize(this::index);
+
+  private record Candidate(int index, RecordedStep.ModelStep step, RequestFeatures features) {}
+
+  public RecordedReplyMatcher(Recording recording) {
+    this.recording = recording;
+  }
+
+  private List<Candidate> index() {
+    List<Candidate> all = new ArrayList<>();
+    Map<String, Integer> responses = new HashMap<>();
+    for (int i = 0; i < recording.steps().size(); i++) {
+      if (recording.steps().get(i) instanceof RecordedStep.ModelStep it
+          && it.outcome().isPresent()) {
+        ObjectNode request = withHistory(recording.request(i), responses);
+        all.add(new Candidate(i, it, RequestFeatures.of(it.api(), request)));
+        if (it.api() == ModelApi.RESPONSES && it.response().isPresent()) {
+          int index = i;
+          ResponsesHistory.clientIds(it.response().get()).forEach(id -> responses.put(id, index));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** A provider held the history of some requests. No provider holds that of a replay. */
+  private ObjectNode withHistory(ObjectNode request, Map<String, Integer> responses) {
+    if (responses.isEmpty()) {
+      return request;
+    }
+    try {
+      return ResponsesHistory.expand(
+              RawJson.of(request),
+              id -> {
+                int index =
+                    Optional.ofNullable(responses.get(id))
+                        .orElseThrow(() -> RefusalException.notFound("There is no response " + id));
+                return new ResponsesHistory.Past(
+                    RawJson.of(recording.request(index)),
+                    ((RecordedStep.ModelStep) recording.steps().get(index))
+                        .response()
+                        .orElseThrow());
+              })
+          .tree();
+    } catch (RefusalException _) {
+      return request;
+    }
+  }
+
+  /** Finds the reply to a client's request, preferring the steps that no other request has used. */
+  public Optional<RecordedReply> find(RequestFeatures request, Set<Integer> used) {
+    List<Candidate> all =
+        candidates.get().stream()
+            .filter(it -> it.features.isEmbedding() == request.isEmbedding())
+            .filter(it -> it.features.isWaiting() == request.isWaiting())
+            .toList();
+    List<Candidate> answered = all.stream().filter(it -> it.step.response().isPresent()).toList();
+    List<Candidate> unused = answered.stream().filter(it -> !used.contains(it.index)).toList();
+    Predicate<RequestFeatures> isEqual = it -> it.digest().equals(request.digest());
+    Predicate<RequestFeatures> continuesSameReply =
+        it -> !it.previous().isEmpty() && it.previous().equals(request.previous());
+    Predicate<RequestFeatures> hasSameDepth = it -> it.depth() == request.depth();
+    return closest(unused, request, isEqual)
+        .or(() -> closest(unused, request, continuesSameReply.and(hasSameDepth)))
+        .or(() -> closest(answered, request, isEqual))
+        // A failure is repeated only if the agent never got an answer to that request.
+        .or(() -> closest(all, request, isEqual))
+        .or(() -> closest(unused, request, continuesSameReply))
+        .or(() -> closest(unused, request, hasSameDepth))
+        .or(
+            () ->
+                closest(
+                    unused,
+                    request,
+                    it -> !it.isEmbedding() && it.similarity(request) >= MIN_SIMILARITY))
+        .map(it -> reply(it, isEqual.test(it.features) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
+  }
+
+  /** Of equally close steps, the first one wins. */
+  private static Optional<Candidate> closest(
+      List<Candidate> steps, RequestFeatures request, Predicate<RequestFeatures> condition) {
+    return steps.stream()
+        .filter(it -> condition.test(it.features))
+        .max(Comparator.comparingDouble(it -> it.features.similarity(request)));
+  }
+
+  /** Finds the next reply of one of the gateway's agents, preferring one to the same message. */
+  public Optional<RecordedReply> findForAgent(String agent, String message, Set<Integer> used) {
+    List<Candidate> unused =
+        candidates.get().stream()
+            .filter(it -> it.step.agent().equals(Optional.of(agent)))
+            .filter(it -> it.step.response().isPresent() && !used.contains(it.index))
+            .toList();
+    return unused.stream()
+        .filter(
+            it -> recording.request(it.index).at("/messages/0/content").asText().equals(message))
+        .findFirst()
+        .map(it -> reply(it, ReplayMatch.EXACT))
+        .or(() -> unused.stream().findFirst().map(it -> reply(it, ReplayMatch.SIMILAR)));
+  }
+
+  private RecordedReply reply(Candidate found, ReplayMatch match) {
+    return new RecordedReply(found.index, found.step, recording.request(found.index), match);
+  }
+}

@@ -1,0 +1,25 @@
+package io.signalbox.protocol.recording;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads recordings from journals and threads, as they are at this moment. It checks no permissions.
+ * Methods block, and refuse content that was erased or never stored.
+ */
+public interface RecordingReader {
+  /**
+   * Reads runs with their child runs and their agents' model calls, as one recording.
+   *
+   * @param gatewayTools names that are known to belong to the gateway's tools
+   */
+  Recording readRuns(List<RunId> runs, Set<String> gatewayTools);
+
+  /** Reads the model calls of the thread with this id. All of its tool calls count as local. */
+  Recording readThread(String tenant, String thread);
+
+  /** Reads the messages of a session with all the work that they caused. */
+  Recording readSession(SessionId session);
+}

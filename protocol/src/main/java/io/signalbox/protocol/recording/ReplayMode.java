@@ -1,0 +1,73 @@
+package io.signalbox.protocol.recording;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Marks a run as part of a replay. It is journalled with the run's start, and every child run and
+ * fork inherits it.
+ *
+ * @param id the id of the replay's first run, under which its recording is stored
+ * @param model as in {@link ReplayOptions}
+ * @param tools the recording's tools, which count as registered unless the tenant has its own
+ * @param agents the definitions that replace the tenant's agents of the same names
+ */
+public record ReplayMode(
+    String id,
+    String model,
+    boolean liveReads,
+    List<ToolDefinition> tools,
+    List<AgentDefinition> agents) {
+  /** The label of every run of a replay. Its value is the replay's id. */
+  public static final String LABEL = "signalbox.replay";
+
+  /** The kind of a tool that only the recording defines. No executor handles it. */
+  public static final String TOOL_KIND = "recorded";
+
+  /** A call that needs an approval is dispatched as cleared by this prefix and the rule. */
+  public static final String APPROVAL_PREFIX = "replay:";
+
+  /** The rule that denies a local call which needs an approval. */
+  public static final String LOCAL_APPROVAL_RULE = "replay-local-approval";
+
+  public ReplayMode {
+    tools = List.copyOf(tools);
+    agents = List.copyOf(agents);
+  }
+
+  /** What the executor of a model call needs to know about the replay. */
+  public record ModelTarget(String replay, String model) {
+    public boolean usesRecording() {
+      return model.equals(ReplayOptions.RECORDED);
+    }
+
+    /** Returns the model that replaces the requested one, if there is one. */
+    public Optional<String> otherModel() {
+      return Optional.of(model).filter(it -> !usesRecording() && !it.equals(ReplayOptions.LIVE));
+    }
+  }
+
+  public ModelTarget modelTarget() {
+    return new ModelTarget(id, model);
+  }
+
+  /** Returns the definition under which a recorded tool is called where it is not registered. */
+  public static ToolDefinition define(Recording.Tool tool) {
+    return new ToolDefinition(
+        tool.name(),
+        TOOL_KIND,
+        tool.description(),
+        tool.parameters(),
+        Optional.empty(),
+        tool.risk(),
+        OnUnknownOutcome.IDEMPOTENT,
+        Duration.ofSeconds(30),
+        List.of(),
+        Json.object());
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.protocol.recording;
+
+import io.signalbox.protocol.RunId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores the recording of each replay, and which of its steps have answered which calls. A call
+ * that asks again under its key gets the same answer, on any node. Methods block.
+ */
+public interface ReplayStore {
+  /**
+   * One replay.
+   *
+   * @param owner the principal that opened it
+   * @param runs the ids of the runs that its caller starts; the first is the replay's id
+   */
+  record Replay(String owner, List<String> runs, ReplayOptions options, Recording recording) {
+    public Replay {
+      runs = List.copyOf(runs);
+    }
+  }
+
+  /** Stores a replay under the id of its first run, and returns false if that id was ever used. */
+  boolean create(String tenant, Replay replay);
+
+  /** Removes a replay whose run could not start because another run has its id. */
+  void discard(RunId id);
+
+  /** Returns whether a replay ever had this id. It stays true when the replay is deleted. */
+  boolean exists(RunId id);
+
+  /** Loads a replay, unless it does not exist or its recording has been erased. */
+  Optional<Replay> find(RunId id);
+
+  /** Answers a call, or returns nothing if it is to be executed as a live read. */
+  Optional<RecordedToolMatcher.Answer> answerCall(RunId replay, String key, ReplayedCall call);
+
+  /** Finds the recorded reply to a client's model request. */
+  Optional<RecordedReply> findReply(RunId replay, String key, RequestFeatures request);
+
+  /** Finds the next recorded reply of one of the gateway's agents to a message. */
+  Optional<RecordedReply> findAgentReply(RunId replay, String key, String agent, String message);
+}

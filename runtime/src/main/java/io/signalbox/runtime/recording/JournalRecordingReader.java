@@ -1,0 +1,169 @@
+package io.signalbox.runtime.recording;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.RecordingReader;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.activity.ActivityStores;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.thread.ThreadCallReader;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads recordings from the journal and the threads, never from views that may lag behind. */
+public record JournalRecordingReader(ActivityStores stores, SessionJournalReader journals)
+    implements RecordingReader {
+  private static final List<String> MESSAGE_FIELDS = List.of("message", "data", "attachments");
+
+  private AgentTurnReader turns() {
+    return new AgentTurnReader(journals, stores.blobs());
+  }
+
+  @Override
+  public Recording readRuns(List<RunId> runs, Set<String> gatewayTools) {
+    RunRecorder recorder = new RunRecorder(stores, turns(), gatewayTools);
+    RunId first = runs.getFirst();
+    RunEvent.RunStarted start =
+        recorder
+            .read(first)
+            .start()
+            .orElseThrow(
+                () ->
+                    RefusalException.notFound("There is no run " + first.id() + ".")
+                        .withCode(ErrorCode.RUN_NOT_FOUND));
+    runs.forEach(it -> recorder.include(it, RunState.ROOT));
+    String builtIn =
+        start.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+            ? start.workflow().name()
+            : "";
+    ObjectNode input = Json.object();
+    if (builtIn.equals(JobRequest.JOB)) {
+      Optional.ofNullable(start.input().get("task")).ifPresent(it -> input.set("task", it));
+      return recorder.build(
+          "job", start.labels().getOrDefault(JobRequest.JOB, first.id()), input, Optional.empty());
+    }
+    if (builtIn.equals("ask-agent")) {
+      ArrayNode messages =
+          input.put("agent", start.input().path("agent").asText()).putArray("messages");
+      runs.forEach(
+          it -> recorder.read(it).start().ifPresent(each -> messages.add(message(each.input()))));
+    } else {
+      input
+          .put("namespace", start.workflow().namespace())
+          .put("name", start.workflow().name())
+          .set("input", start.input());
+    }
+    return recorder.build("run", first.id(), input, recorder.read(runs.getLast()).output());
+  }
+
+  private static ObjectNode message(JsonNode arguments) {
+    ObjectNode message = Json.object();
+    MESSAGE_FIELDS.stream()
+        .filter(arguments::hasNonNull)
+        .forEach(it -> message.set(it, arguments.get(it)));
+    return message;
+  }
+
+  @Override
+  public Recording readSession(SessionId session) {
+    Map<String, RunId> received = new LinkedHashMap<>();
+    turns()
+        .forEachEvent(
+            session,
+            (event, _) -> {
+              if (event instanceof SessionEvent.MessageReceived it) {
+                received.put(it.key(), it.run());
+              }
+            });
+    if (received.isEmpty()) {
+      throw RefusalException.notFound("There is no session " + session.session() + ".")
+          .withCode(ErrorCode.SESSION_NOT_FOUND);
+    }
+    RunRecorder recorder = new RunRecorder(stores, turns(), Set.of());
+    ObjectNode input = Json.object().put("agent", session.agent());
+    ArrayNode messages = input.putArray("messages");
+    Optional<JsonNode> output = Optional.empty();
+    for (Map.Entry<String, RunId> it : received.entrySet()) {
+      long id = Long.parseLong(it.getKey().substring(it.getKey().lastIndexOf('-') + 1));
+      JournalledCall call =
+          recorder
+              .read(it.getValue())
+              .find(id)
+              .orElseThrow(
+                  () ->
+                      RecordingBuilder.unavailable(
+                          "Run %s, which sent a message to this session, was deleted."
+                              .formatted(it.getValue().id())));
+      recorder.include(it.getValue(), id);
+      messages.add(message(call.arguments));
+      output =
+          call.outcome.orElse(null) instanceof Outcome.Succeeded ok
+              ? Optional.of(ok.result())
+              : Optional.empty();
+    }
+    return recorder.build("session", session.agent() + "/" + session.session(), input, output);
+  }
+
+  @Override
+  public Recording readThread(String tenant, String thread) {
+    RecordingBuilder builder = new RecordingBuilder();
+    Set<String> runs = new LinkedHashSet<>();
+    new ThreadCallReader(stores.database(), stores.keys())
+        .read(
+            tenant,
+            thread,
+            Recording.MAX_STEPS + 1,
+            past -> {
+              past.call().origin().run().ifPresent(runs::add);
+              add(builder, past);
+            });
+    return builder.build(
+        new Recording.Source("thread", thread, List.copyOf(runs), List.of(thread)),
+        Json.object(),
+        List.of(),
+        Optional.empty());
+  }
+
+  private static void add(RecordingBuilder builder, ThreadStore.PastCall past) {
+    ModelCallRecord call = past.call();
+    if (past.request().isEmpty() || past.response().isEmpty()) {
+      throw RecordingBuilder.unavailable(
+          "The content of the call %s is not stored. It was erased, or only metadata is kept for it."
+              .formatted(call.id()));
+    }
+    ModelCallRecord.Result result = call.result();
+    int index =
+        builder.addModelCall(
+            new RecordingBuilder.ModelCall(
+                call.api(),
+                call.model(),
+                Optional.empty(),
+                past.request().get().body().tree(),
+                new Outcome.Succeeded(past.response().get(), Usage.NONE),
+                new Usage(
+                    1, call.usage().input(), call.usage().output(), call.costMicros().orElse(0L)),
+                Optional.empty()),
+            result.startedAt(),
+            result.latency().toMillis());
+    builder.addLocalCalls(index, result.startedAt().plus(result.latency()), _ -> true, Map.of());
+  }
+}

@@ -1,0 +1,146 @@
+package io.signalbox.runtime.recording;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The tables {@code replay} and {@code replay_claim}, within one transaction. */
+public record ReplayTable(Connection connection) {
+  private static final String ERASE =
+      """
+      with gone as (update replay set content = null where tenant = ? and %s returning tenant, id, runs),
+        claims as (delete from replay_claim c using gone g where (c.tenant, c.replay) = (g.tenant, g.id)),
+        keys as (delete from content_key k using gone g
+                 where k.persistence_id = 'replay|' || g.tenant || '|' || g.id)
+      select unnest(runs) from gone
+      """;
+
+  /** Returns the entry of {@code sources} for a session. No run's id has this form. */
+  public static String sourceOf(SessionId session) {
+    return "session " + session.agent() + "/" + session.session();
+  }
+
+  private static String keyId(RunId id) {
+    return "replay|" + id.text();
+  }
+
+  boolean insert(ContentKeyStore keys, RunId id, ReplayStore.Replay replay) throws SQLException {
+    Recording.Source source = replay.recording().source();
+    List<String> sources = new ArrayList<>(source.runs());
+    if (source.kind().equals("session")) {
+      sources.add("session " + source.id());
+    }
+    Optional<ContentCipher> cipher =
+        keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
+    byte[] plain = RawJson.serialize(Json.tree(replay));
+    int inserted =
+        Sql.update(
+            connection,
+            "insert into replay (tenant, id, runs, sources, content, encrypted)"
+                + " values (?, ?, ?, ?, ?, ?) on conflict do nothing",
+            id.tenant(),
+            id.id(),
+            Sql.textArray(connection, replay.runs(), it -> it),
+            Sql.textArray(connection, sources, it -> it),
+            cipher.map(it -> it.encrypt(plain)).orElse(plain),
+            cipher.isPresent());
+    if (inserted == 1 && cipher.isPresent()) {
+      keys.store(connection, keyId(id), cipher.get());
+    }
+    return inserted == 1;
+  }
+
+  boolean exists(RunId id) throws SQLException {
+    return !Sql.query(
+            connection,
+            "select 1 from replay where tenant = ? and id = ?",
+            _ -> true,
+            id.tenant(),
+            id.id())
+        .isEmpty();
+  }
+
+  /** Locks a replay, and returns when it was stored, unless its content has been erased. */
+  Optional<String> lock(RunId id) throws SQLException {
+    // The journal write that follows a claim waits for the disk, and so makes the claim durable.
+    return Sql.query(
+            connection,
+            "select created_at::text, set_config('synchronous_commit', 'off', true) from replay"
+                + " where tenant = ? and id = ? and content is not null for no key update",
+            row -> row.getString(1),
+            id.tenant(),
+            id.id())
+        .stream()
+        .findFirst();
+  }
+
+  /** Returns the content of a replay that this transaction has locked. */
+  byte[] content(ContentKeyStore keys, RunId id) throws SQLException {
+    Map.Entry<byte[], Boolean> stored =
+        Sql.query(
+                connection,
+                "select content, encrypted from replay where tenant = ? and id = ?",
+                row -> Map.entry(row.getBytes(1), row.getBoolean(2)),
+                id.tenant(),
+                id.id())
+            .getFirst();
+    return stored.getValue()
+        ? keys.of(connection, keyId(id)).orElseThrow().decrypt(stored.getKey())
+        : stored.getKey();
+  }
+
+  /** Returns the step that each call has used. */
+  Map<String, Integer> claims(RunId id) throws SQLException {
+    return Sql.query(
+            connection,
+            "select call, step from replay_claim where tenant = ? and replay = ?",
+            row -> Map.entry(row.getString(1), row.getInt(2)),
+            id.tenant(),
+            id.id())
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  void claim(RunId id, String call, int step) throws SQLException {
+    Sql.update(
+        connection,
+        "insert into replay_claim values (?, ?, ?, ?) on conflict do nothing",
+        id.tenant(),
+        id.id(),
+        call,
+        step);
+  }
+
+  /** Removes the recording of the replay that began with this run, if there is one. */
+  public void erase(RunId id) throws SQLException {
+    Sql.query(connection, ERASE.formatted("id = ?"), _ -> true, id.tenant(), id.id());
+  }
+
+  /** Removes every recording of a run or session, and returns the runs that replayed them. */
+  public List<RunId> eraseCopiesOf(String tenant, String source) throws SQLException {
+    return Sql.query(
+        connection,
+        ERASE.formatted("sources @> array[cast(? as text)]"),
+        row -> new RunId(tenant, row.getString(1)),
+        tenant,
+        source);
+  }
+
+  void delete(RunId id) throws SQLException {
+    erase(id);
+    Sql.update(connection, "delete from replay where tenant = ? and id = ?", id.tenant(), id.id());
+  }
+}

@@ -1,0 +1,276 @@
+package io.signalbox.runtime.recording;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobRequestFacts;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.recording.RecordedToolNames;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayMatch;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.activity.ActivityStores;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.storage.RunJournalReader;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Assembles one recording from the calls of runs, their child runs and their agents. It blocks. */
+final class RunRecorder {
+  private final ActivityStores stores;
+  private final AgentTurnReader turns;
+  private final Set<String> gatewayTools;
+  private final Map<RunId, JournalledCallCollector> runs = new LinkedHashMap<>();
+  private final List<JournalledCall> calls = new ArrayList<>();
+  private final RecordingBuilder builder = new RecordingBuilder();
+  private final Set<String> threads = new LinkedHashSet<>();
+
+  /** The index of each model step, by the identities under which tool calls refer to it. */
+  private final Map<Object, Integer> replies = new HashMap<>();
+
+  private record Pending(Instant at, Runnable addition) {}
+
+  RunRecorder(ActivityStores stores, AgentTurnReader turns, Set<String> gatewayTools) {
+    this.stores = stores;
+    this.turns = turns;
+    this.gatewayTools = new HashSet<>(gatewayTools);
+  }
+
+  /** Reads a run's journal. The run need not exist. */
+  JournalledCallCollector read(RunId run) {
+    JournalledCallCollector known = runs.get(run);
+    if (known != null) {
+      return known;
+    }
+    List<RunEventBatch> batches = new ArrayList<>();
+    Blocking.await(
+        new RunJournalReader(stores.database(), stores.keys()).read(run, 1, batches::add));
+    JournalledCallCollector collector = new JournalledCallCollector(run);
+    try {
+      batches.forEach(
+          it ->
+              collector.add(
+                  it.claims().isEmpty()
+                      ? it
+                      : Blocking.await(stores.blobs().resolve(run.tenant(), it))));
+    } catch (MissingBlobException _) {
+      throw erased(run);
+    }
+    if (collector.isErased()) {
+      throw erased(run);
+    }
+    runs.put(run, collector);
+    return collector;
+  }
+
+  private static RefusalException erased(RunId run) {
+    return RefusalException.conflict("The content of run " + run.id() + " was erased.")
+        .withCode(ErrorCode.CONTENT_ERASED);
+  }
+
+  /** Includes the calls of a task execution. A job's child runs count as single tool calls. */
+  void include(RunId run, long root) {
+    for (JournalledCall call : read(run).callsBelow(root)) {
+      calls.add(call);
+      if (calls.size() > 2 * Recording.MAX_STEPS) {
+        throw RecordingBuilder.unavailable("The work has too many calls to be recorded.");
+      }
+      call.child
+          .filter(it -> !call.isOfJob && !runs.containsKey(it))
+          .ifPresent(it -> include(it, RunState.ROOT));
+    }
+  }
+
+  Recording build(String kind, String id, JsonNode input, Optional<JsonNode> output) {
+    List<Pending> pending = new ArrayList<>();
+    Map<SessionId, Set<String>> messages = new LinkedHashMap<>();
+    Predicate<String> isLocal = localNames();
+    for (JournalledCall call : calls) {
+      switch (call.kind) {
+        case AGENT -> messages.computeIfAbsent(call.session(), _ -> new HashSet<>()).add(call.key);
+        case MODEL -> pending.add(new Pending(call.startedAt, () -> addModelCall(call, isLocal)));
+        case TOOL, HTTP, OPENAPI, A2A, PROCESS, APPROVAL -> {
+          if (!call.target.isEmpty()
+              && !Set.of(InternalTools.SAY, InternalTools.READ).contains(call.target)) {
+            pending.add(
+                new Pending(
+                    call.startedAt, () -> builder.add(call.toStep(askedBy(call)), call.startedAt)));
+          }
+        }
+        case WORKFLOW, JOB -> {}
+      }
+    }
+    messages.forEach(
+        (session, keys) ->
+            turns
+                .read(session, keys)
+                .forEach(it -> pending.add(new Pending(it.startedAt(), () -> addAgentReply(it)))));
+    pending.sort(Comparator.comparing(Pending::at));
+    pending.forEach(it -> it.addition.run());
+    List<String> sources =
+        runs.values().stream()
+            .filter(it -> it.start().isPresent())
+            .map(it -> it.run().id())
+            .toList();
+    return builder.build(
+        new Recording.Source(kind, id, sources, List.copyOf(threads)), input, tools(), output);
+  }
+
+  private List<Recording.Tool> tools() {
+    Map<String, Recording.Tool> tools = new TreeMap<>();
+    runs.values().stream()
+        .flatMap(it -> it.tools().stream())
+        .filter(it -> !it.kind().equals(ReplayMode.TOOL_KIND) && !InternalTools.isInternal(it))
+        .forEach(
+            it ->
+                tools.put(
+                    it.name(),
+                    new Recording.Tool(
+                        it.name(),
+                        it.description(),
+                        it.parameters(),
+                        it.risk(),
+                        it.kind().equals("mcp"))));
+    return List.copyOf(tools.values());
+  }
+
+  private Optional<Integer> askedBy(JournalledCall call) {
+    return call.slot
+        .<Object>map(it -> List.of(call.run, it.reply()))
+        .or(() -> call.askedAs)
+        .map(replies::get);
+  }
+
+  private void addAgentReply(AgentTurnReader.AgentReply reply) {
+    int index = builder.addModelCall(reply.call(), reply.startedAt(), reply.latencyMs());
+    reply.asked().forEach(it -> replies.put(it, index));
+  }
+
+  /**
+   * Returns the test whether a name in a reply is that of a local tool. A name belongs to the
+   * gateway if a call came from it, or if it fits a gateway tool that is known by no other name.
+   */
+  private Predicate<String> localNames() {
+    Set<String> linked = new HashSet<>();
+    calls.stream()
+        .filter(it -> it.kind == CallKind.TOOL)
+        .forEach(it -> gatewayTools.add(it.target));
+    for (JournalledCall call : calls) {
+      call.slot
+          .flatMap(it -> writtenName(call.run, it))
+          .ifPresent(
+              name -> {
+                linked.add(name);
+                gatewayTools.remove(call.target);
+              });
+    }
+    return name ->
+        !linked.contains(name)
+            && !RecordedToolNames.isTruncated(name)
+            && gatewayTools.stream().noneMatch(it -> RecordedToolNames.refersTo(name, it));
+  }
+
+  private Optional<String> writtenName(RunId run, JobRequestFacts.Slot slot) {
+    return read(run).find(slot.reply()).flatMap(it -> it.outcome).orElse(null)
+            instanceof Outcome.Succeeded reply
+        ? Optional.of(
+            reply
+                .result()
+                .at(ChatFormat.MESSAGE_POINTER)
+                .path("tool_calls")
+                .path(slot.index())
+                .at("/function/name")
+                .asText())
+        : Optional.empty();
+  }
+
+  private void addModelCall(JournalledCall call, Predicate<String> isLocal) {
+    if (call.outcome.isEmpty()) {
+      return;
+    }
+    JsonNode argument = call.arguments.path("request");
+    Optional<ModelCallReference> reference = ModelCallReference.find(argument);
+    ModelApi api =
+        reference
+            .map(ModelCallReference::api)
+            .orElse(ChatFormat.isEmbeddingRequest(argument) ? ModelApi.EMBEDDINGS : ModelApi.CHAT);
+    Optional<ObjectNode> request =
+        reference.isPresent()
+            ? stores
+                .callLog()
+                .loadRequestOf(call.run, reference.get().stored())
+                .map(it -> it.body().tree())
+            : Optional.of(argument instanceof ObjectNode it ? it : Json.object());
+    reference.ifPresent(it -> threads.add(it.stored().thread()));
+    if (!(call.outcome.get() instanceof Outcome.Succeeded answered)) {
+      boolean isMissing =
+          call.outcome.get() instanceof Outcome.Failed it
+              && it.errorCode() == ErrorCode.NOT_RECORDED;
+      Optional<ReplayMatch> match = Optional.of(ReplayMatch.MISSING).filter(_ -> isMissing);
+      request.ifPresent(
+          it ->
+              builder.addModelCall(
+                  new RecordingBuilder.ModelCall(
+                      api,
+                      call.target,
+                      Optional.empty(),
+                      it,
+                      call.outcome.get(),
+                      Usage.NONE,
+                      match),
+                  call.startedAt,
+                  call.latencyMs()));
+      return;
+    }
+    Optional<CallLog.PastResponse> stored =
+        ModelCallReference.StoredResponse.find(answered.result())
+            .flatMap(it -> stores.callLog().loadResponseOf(call.run, it));
+    if (request.isEmpty() || (reference.isPresent() && stored.isEmpty())) {
+      throw RecordingBuilder.unavailable(
+          "The content of a model call in run %s is not stored. It was erased, or only metadata is kept for it."
+              .formatted(call.run.id()));
+    }
+    int index =
+        builder.addModelCall(
+            new RecordingBuilder.ModelCall(
+                api,
+                stored.map(it -> it.call().model()).orElse(call.target),
+                Optional.empty(),
+                request.get(),
+                new Outcome.Succeeded(
+                    stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE),
+                answered.usage(),
+                RecordingBuilder.matchIn(answered.result().path("signalbox"))),
+            call.startedAt,
+            call.latencyMs());
+    replies.put(List.of(call.run, call.id), index);
+    if (reference.isPresent()) {
+      builder.addLocalCalls(index, call.endedAt, isLocal, call.localCalls);
+    }
+  }
+}

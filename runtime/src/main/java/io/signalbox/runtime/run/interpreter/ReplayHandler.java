@@ -1,0 +1,122 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.recording.RecordedToolMatcher;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.recording.ReplayNote;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.ChangedEffectCheck;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes the decisions in which a replay differs from a real run. Policies decide its calls as
+ * usual, but no approval is ever left open, and the recording supplies the decisions.
+ */
+final class ReplayHandler {
+  private final DecisionContext context;
+
+  ReplayHandler(DecisionContext context) {
+    this.context = context;
+  }
+
+  boolean isActive() {
+    return context.state().replay().isPresent();
+  }
+
+  /** Dispatches a call that needs an approval, with the rule that requires it. */
+  void dispatchHeld(TaskExecution execution, PolicyDecision.Held held, JsonNode arguments) {
+    ToolDefinition tool = held.tool();
+    Optional<String> rule =
+        held.approvals().stream()
+            .map(PolicyCheckResult.RequireApproval::rule)
+            .filter(it -> !it.equals(ChangedEffectCheck.RULE))
+            .findFirst();
+    (InternalTools.isInternal(tool)
+            ? BuiltInToolCalls.prepare(context, execution, tool, arguments)
+            : Optional.of(arguments))
+        .ifPresent(
+            it ->
+                context.calls.dispatch(
+                    execution,
+                    CallKind.TOOL,
+                    tool.name(),
+                    it,
+                    Optional.of(tool),
+                    OnUnknownOutcome.IDEMPOTENT,
+                    rule.map(ReplayMode.APPROVAL_PREFIX::concat)));
+  }
+
+  /** Dispatches a {@code call: approval} task, whose recorded decision becomes its result. */
+  void dispatchApprovalTask(TaskExecution execution, JsonNode with) {
+    ObjectNode arguments =
+        Json.object().put("title", with.path("title").asText("Approval of " + execution.task()));
+    arguments.set("details", with.has("details") ? with.get("details") : Json.object());
+    context.calls.dispatch(
+        execution,
+        CallKind.APPROVAL,
+        "approval",
+        arguments,
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT,
+        Optional.of(ReplayMode.APPROVAL_PREFIX + "workflow-definition"));
+  }
+
+  /** Dispatches a job's model request to an agent as a call of that agent's tool. */
+  void dispatchAgentRequest(TaskExecution execution, JsonNode input) {
+    context.calls.dispatch(
+        execution,
+        CallKind.TOOL,
+        "agent." + input.path("agent").asText(),
+        Json.object().set("message", input.get("message")),
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  /** A subscription would take real events, and a recording has none. */
+  void refuseToListen(TaskExecution execution) {
+    context.faults.raise(
+        execution,
+        context.error(
+            execution, RecordedToolMatcher.notRecorded("A replay cannot wait for events.")),
+        Optional.empty());
+  }
+
+  /** Returns the request without the people and channels that it would notify. */
+  static RunEvent.ApprovalRequested withoutNotifications(RunEvent.ApprovalRequested it) {
+    return new RunEvent.ApprovalRequested(
+        it.id(),
+        it.task(),
+        it.approvalId(),
+        it.title(),
+        it.details(),
+        it.tool(),
+        it.arguments(),
+        it.argumentsHash(),
+        it.risk(),
+        it.requestedBy(),
+        it.approvers(),
+        it.quorum(),
+        it.expires(),
+        List.of(),
+        List.of(),
+        it.terms());
+  }
+
+  /** Settles a call with a recorded outcome, which is final even if it is unknown. */
+  void onAnswer(TaskExecution execution, TaskState.Calling call, Outcome outcome, ReplayNote note) {
+    context.record(new RunEvent.CallReplayed(execution.id(), execution.task(), note));
+    context.calls.settle(context.state().get(execution.id()), call, outcome, "replay");
+  }
+}
