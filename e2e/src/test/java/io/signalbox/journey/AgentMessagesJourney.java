@@ -163,8 +163,7 @@ class AgentMessagesJourney {
         "it is listed",
         () -> crews.items("mailboxes").findValuesAsText("why"),
         it -> it.contains("undelivered"));
-    MODEL.answers(
-        it -> StubOpenAiModel.says(it.body().contains("tool_call_id") ? "went on" : "next"));
+    MODEL.answers(it -> StubOpenAiModel.says(it.body().contains(": two") ? "next" : "went on"));
     crews.steer("flaky", "lost", "{action: step, key: " + letter.path("key") + "}");
     client.completed("lost");
     assertThat(replies("flaky", "lost")).containsExactly("went on", "next");

@@ -4409,7 +4409,21 @@ components:
         record: {type: string}
         knowledge: {type: array, items: {type: string}}
         guardrails: {type: array, items: {type: string}}
-        window: {type: object, properties: {exchanges: {type: integer}, summarise: {type: boolean}, pin: {type: boolean}}}
+        window:
+          type: object
+          description: The part of a session that the model sees.
+          properties:
+            tokens: {type: integer, minimum: 2000, maximum: 1000000, description: "The estimated size of the prompt above which the history is compacted, 100,000 by default."}
+            exchanges: {type: integer, minimum: 1, maximum: 1000}
+            summarise: {type: boolean, description: Whether the model summarises old turns. It does by default unless `exchanges` is set.}
+            pin: {type: boolean}
+        handoffFilter:
+          type: object
+          description: The part of the conversation that the agent's handoffs carry.
+          additionalProperties: false
+          properties:
+            tools: {type: boolean, description: "Whether tool calls and results are included, which they are by default."}
+            turns: {type: integer, minimum: 0, maximum: 1000, description: The number of newest earlier turns. All are included by default.}
         whenBusy: {enum: [queue, interrupt, reject]}
         planning: {type: boolean}
         stream: {type: boolean}

@@ -317,6 +317,10 @@ public enum ErrorCode {
       Category.CALLS,
       "The model provider returned no usable response.",
       "Read the detail. Retry, or add a fallback model."),
+  CONTEXT_LENGTH_EXCEEDED(
+      Category.CALLS,
+      "An agent's prompt does not fit the model's context, even after its history was compacted.",
+      "Send a shorter message, give the agent fewer tools, or use a model with a larger context."),
   MODEL_REFUSED(
       Category.CALLS, "The model declined to answer.", "Change the prompt, or use another model."),
   PROVIDER_QUOTA_EXHAUSTED(

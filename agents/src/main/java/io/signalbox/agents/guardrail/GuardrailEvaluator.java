@@ -158,6 +158,17 @@ public final class GuardrailEvaluator {
     /** Inspects all texts in one piece of content. */
     public Evaluation evaluate(
         GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+      return evaluate(stage, guardrails, content, false);
+    }
+
+    /** Inspects the texts, and treats a further part that is unreadable as a finding. */
+    public Evaluation evaluateWithUnreadable(
+        GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
+      return evaluate(stage, guardrails, content, true);
+    }
+
+    private Evaluation evaluate(
+        GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content, boolean unreadable) {
       if (!guardrails.inspects(stage)) {
         return Evaluation.CLEAN;
       }
@@ -172,7 +183,7 @@ public final class GuardrailEvaluator {
           if (check.on().contains(stage) && detectors.inspectsContent(check)) {
             isConclusive &=
                 runCheck(stage, rule, check, texts.all(), scope, source, found, failures);
-            if (!texts.complete()) {
+            if (unreadable || !texts.complete()) {
               found.add(uninspectedFinding(rule, check, stage, ""));
             }
           }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -120,14 +121,83 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /** Returns the first of the agent's models that has not failed. */
   Optional<String> model() {
+    return modelOf(Integer.MAX_VALUE);
+  }
+
+  /** Returns the model that gets the call with this number. */
+  Optional<String> modelOf(int call) {
     return Stream.concat(
             Stream.of(received.agent().model()), received.agent().abilities().fallbacks().stream())
         .skip(
-            repliesSinceResume().stream()
-                .filter(
-                    it -> it.answer() instanceof ModelAnswer.Failed && purpose(it.call()).isEmpty())
+            countedReplies()
+                .filter(it -> it.call() < call && it.answer() instanceof ModelAnswer.Failed)
                 .count())
         .findFirst();
+  }
+
+  /**
+   * Returns the replies that count as model calls. Plans and summaries do not, and neither does an
+   * overflow that led to a compaction.
+   */
+  Stream<ModelReplied> countedReplies() {
+    return repliesSinceResume().stream()
+        .filter(it -> purpose(it.call()).isEmpty())
+        .filter(
+            it ->
+                !(it.answer() instanceof ModelAnswer.Failed)
+                    || compaction(it.call() + 1).flatMap(ContextCompaction::modelLimit).isEmpty());
+  }
+
+  /** Returns whether the model call in flight is the last that the agent's limit allows. */
+  boolean isLastCall() {
+    return purpose(asked).isEmpty()
+        && countedReplies().count() + 1 >= received.agent().limits().modelCalls();
+  }
+
+  /** Returns whether the model's last response was a reply that was sent back to it. */
+  boolean isRepairing() {
+    return countedReplies()
+        .map(ModelReplied::answer)
+        .filter(it -> !(it instanceof ModelAnswer.Failed))
+        .reduce((_, last) -> last)
+        .filter(ModelAnswer.Text.class::isInstance)
+        .isPresent();
+  }
+
+  /** Returns whether a call of this tool becomes the reply. */
+  boolean endsTurn(String tool) {
+    return (tool.equals(InternalTools.HANDOFF) || tool.equals(InternalTools.FINISH))
+        && offeredTool(tool).isPresent();
+  }
+
+  Stream<ContextCompaction> compactions() {
+    return modelRequests().flatMap(it -> it.compaction().stream());
+  }
+
+  /** Returns the compaction that preceded a model call. */
+  Optional<ContextCompaction> compaction(int call) {
+    return modelRequests()
+        .filter(it -> it.call() == call)
+        .flatMap(it -> it.compaction().stream())
+        .findFirst();
+  }
+
+  private Stream<SessionEvent.ModelAsked> modelRequests() {
+    return steps.stream()
+        .filter(SessionEvent.ModelAsked.class::isInstance)
+        .map(SessionEvent.ModelAsked.class::cast);
+  }
+
+  /** Returns the memories that were recalled for the message. */
+  Optional<JsonNode> recalled() {
+    return modelReplies().flatMap(it -> it.recalled().stream()).findFirst();
+  }
+
+  /** Returns whether the call in flight is the first that shows the message to a model. */
+  boolean needsRecall() {
+    Optional<String> summary = Optional.of(SessionStepPlanner.SUMMARY);
+    return !purpose(asked).equals(summary)
+        && modelReplies().allMatch(it -> purpose(it.call()).equals(summary));
   }
 
   /** Returns the agent's calls in earlier attempts of the same task. */
@@ -184,7 +254,7 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
                         + (it.call().tool().equals(InternalTools.ASK)
                                 && it.outcome() instanceof Outcome.Succeeded ok
                             ? ok.result().path("message")
-                            : SessionText.describe(it.outcome())))
+                            : SessionText.describeWithoutFiles(it.outcome())))
             .collect(Collectors.joining("\n"));
     return earlierCalls().isEmpty()
         ? current

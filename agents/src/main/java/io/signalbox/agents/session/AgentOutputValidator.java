@@ -51,13 +51,49 @@ final class AgentOutputValidator {
       Matcher fenced = FENCED.matcher(text);
       value = UntrustedJson.STRICT_READER.readTree(fenced.matches() ? fenced.group(1) : text);
     } catch (JsonProcessingException e) {
-      return new Verdict.Invalid(List.of("not one JSON value: " + e.getOriginalMessage()));
+      return findInProse(schema.get(), JsonReplyParser.withoutReasoning(text))
+          .orElseGet(
+              () -> new Verdict.Invalid(List.of("not one JSON value: " + e.getOriginalMessage())));
     }
     if (value.isMissingNode()) {
       return new Verdict.Invalid(List.of("not one JSON value: empty"));
     }
     List<String> errors = schemaErrors(schema.get(), value);
     return errors.isEmpty() ? new Verdict.Valid(Optional.of(value)) : new Verdict.Invalid(errors);
+  }
+
+  /**
+   * Takes the value that ends the text after some prose, because earlier ones are drafts. Otherwise
+   * exactly one of the text's values must satisfy the schema.
+   */
+  private static Optional<Verdict> findInProse(JsonNode schema, String text) {
+    List<JsonReplyParser.Candidate> all = JsonReplyParser.candidates(text);
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    JsonReplyParser.Candidate last = all.getLast();
+    boolean isConclusion =
+        all.size() == 1
+            || (!hasWords(text.substring(last.end()))
+                && hasWords(text.substring(all.get(all.size() - 2).end(), last.start()))
+                && !last.value().isArray());
+    List<JsonNode> valid =
+        (isConclusion ? List.of(last) : all)
+            .stream()
+                .map(JsonReplyParser.Candidate::value)
+                .distinct()
+                .filter(it -> schemaErrors(schema, it).isEmpty())
+                .toList();
+    if (valid.size() == 1) {
+      return Optional.of(new Verdict.Valid(Optional.of(valid.getFirst())));
+    }
+    return isConclusion
+        ? Optional.of(new Verdict.Invalid(schemaErrors(schema, last.value())))
+        : Optional.empty();
+  }
+
+  private static boolean hasWords(String text) {
+    return text.replace("```json", "").chars().anyMatch(Character::isLetter);
   }
 
   private static List<String> schemaErrors(JsonNode schema, JsonNode value) {

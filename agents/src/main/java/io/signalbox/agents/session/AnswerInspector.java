@@ -44,9 +44,10 @@ record AnswerInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceive
     return report.verdict() == Verdict.BLOCKED
         ? withheld(answer.metadata(), inspection, answer.usage())
         : new ModelAnswer.Text(
-            inspection.content().path(TEXT).asText(),
-            metadata(answer.metadata(), inspection, report),
-            answer.usage());
+                inspection.content().path(TEXT).asText(),
+                metadata(answer.metadata(), inspection, report),
+                answer.usage())
+            .withAttachments(answer.attachments());
   }
 
   /** No approval can be requested in the middle of a turn, so held content is blocked. */

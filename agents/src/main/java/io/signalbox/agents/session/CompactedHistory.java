@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.ContextCompaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,12 +13,27 @@ import java.util.stream.Stream;
  * @param summary the summary that the model wrote
  * @param gists excerpts of the exchanges that no summary covers; the first is never dropped
  * @param leftOut the number of exchanges of which nothing is kept
+ * @param opening an excerpt of the first exchange, which usually states the task and so outlives
+ *     every summary
+ * @param sensitive present if any of these exchanges had read sensitive data
+ * @param modelLimit what the last overflow has shown about the model's context
  */
 record CompactedHistory(
-    int turns, String summary, List<String> gists, int leftOut, List<String> pinned) {
-  static final CompactedHistory EMPTY = new CompactedHistory(0, "", List.of(), 0, List.of());
+    int turns,
+    String summary,
+    List<String> gists,
+    int leftOut,
+    List<String> pinned,
+    Optional<String> opening,
+    Optional<Boolean> sensitive,
+    Optional<ContextCompaction.ModelLimit> modelLimit) {
+
+  static final CompactedHistory EMPTY =
+      new CompactedHistory(
+          0, "", List.of(), 0, List.of(), Optional.empty(), Optional.empty(), Optional.empty());
   static final int MAX_PINNED = 50;
   private static final int MAX_EXCERPTS = 60;
+  private static final int MAX_SUMMARY_LENGTH = 12_000;
 
   CompactedHistory {
     gists = List.copyOf(gists);
@@ -25,42 +41,67 @@ record CompactedHistory(
   }
 
   CompactedHistory withNextTurn() {
-    return new CompactedHistory(turns + 1, summary, gists, leftOut, pinned);
+    return new CompactedHistory(
+        turns + 1, summary, gists, leftOut, pinned, opening, sensitive, modelLimit);
   }
 
   CompactedHistory withPinned(String fact) {
+    List<String> facts = Stream.concat(pinned.stream(), Stream.of(fact)).distinct().toList();
+    return new CompactedHistory(
+        turns, summary, gists, leftOut, facts, opening, sensitive, modelLimit);
+  }
+
+  CompactedHistory withModelLimit(ContextCompaction.ModelLimit limit) {
+    return new CompactedHistory(
+        turns, summary, gists, leftOut, pinned, opening, sensitive, Optional.of(limit));
+  }
+
+  /** Returns the history with a summary that covers it and the given turns. */
+  CompactedHistory withSummary(String text, List<RememberedTurn> covered, boolean keepsOpening) {
+    Optional<String> first =
+        Stream.concat(gists.stream(), covered.stream().map(it -> it.excerpt(true)))
+            .findFirst()
+            .filter(_ -> keepsOpening && summary.isEmpty());
+    return new CompactedHistory(
+        turns,
+        SessionText.truncate(text, MAX_SUMMARY_LENGTH),
+        List.of(),
+        leftOut,
+        pinned,
+        opening.or(() -> first),
+        sensitiveWith(covered),
+        modelLimit);
+  }
+
+  /** Returns the history with excerpts of these turns. All excerpts share {@code maxTokens}. */
+  CompactedHistory withExcerpts(List<RememberedTurn> removed, int maxTokens) {
+    List<String> excerpts = new ArrayList<>(gists);
+    removed.forEach(it -> excerpts.add(it.excerpt(excerpts.isEmpty())));
+    int count = excerpts.size();
+    int tokens = excerpts.stream().mapToInt(PromptTokens::of).sum();
+    while (excerpts.size() > MAX_EXCERPTS || (excerpts.size() > 1 && tokens > maxTokens)) {
+      tokens -= PromptTokens.of(excerpts.remove(1));
+    }
     return new CompactedHistory(
         turns,
         summary,
-        gists,
-        leftOut,
-        Stream.concat(pinned.stream(), Stream.of(fact)).distinct().toList());
+        excerpts,
+        leftOut + count - excerpts.size(),
+        pinned,
+        opening,
+        sensitiveWith(removed),
+        modelLimit);
   }
 
-  CompactedHistory withSummary(String text) {
-    return new CompactedHistory(
-        turns, SessionText.truncate(text, 8_000), List.of(), leftOut, pinned);
-  }
-
-  CompactedHistory withExchange(String message, String reply, Optional<String> calls) {
-    List<String> excerpts = new ArrayList<>(gists);
-    excerpts.add(
-        "Asked: "
-            + SessionText.truncate(message, gists.isEmpty() ? 2_000 : 120)
-            + " Answered: "
-            + SessionText.truncate(reply, 120)
-            + calls.map(it -> " Calls: " + SessionText.truncate(it, 600)).orElse(""));
-    boolean full = excerpts.size() > MAX_EXCERPTS;
-    if (full) {
-      excerpts.remove(1);
-    }
-    return new CompactedHistory(turns, summary, excerpts, leftOut + (full ? 1 : 0), pinned);
+  private Optional<Boolean> sensitiveWith(List<RememberedTurn> added) {
+    return added.stream().anyMatch(RememberedTurn::sensitive) ? Optional.of(true) : sensitive;
   }
 
   /** Returns the history as prompt text, which is empty if there is no history. */
   String text() {
     List<String> lines = new ArrayList<>();
     pinned.forEach(it -> lines.add("Pinned: " + it));
+    opening.ifPresent(it -> lines.add("The first exchange: " + it));
     lines.add(summary);
     lines.addAll(gists);
     if (leftOut > 0) {

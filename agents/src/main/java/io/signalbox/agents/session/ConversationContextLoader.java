@@ -1,23 +1,13 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageContext;
-import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
-import io.signalbox.protocol.guardrail.AppliedGuardrails;
-import io.signalbox.protocol.guardrail.GuardrailStage;
-import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.conversation.Remark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,35 +15,25 @@ import java.util.stream.Stream;
  * Loads the context that an agent receives besides its message. It blocks, so call it on a virtual
  * thread.
  */
-record ConversationContextLoader(
-    SharedAgentServices services, BlobStore blobs, GuardrailEnforcer guardrails) {
-  private static final int MAX_MESSAGES = 150;
+record ConversationContextLoader(SharedAgentServices services, HandoffLoader handoffs) {
+  private static final int MAX_MESSAGES = 400;
 
-  /**
-   * The number of characters of the newest messages that are shown in full. Older messages are
-   * truncated.
-   */
-  private static final int FULL_TEXT_BUDGET = 80_000;
-
-  private static final int EXCERPT_LENGTH = 200;
+  /** A message is left out rather than cut to less than this. */
+  private static final int MIN_MESSAGE_TOKENS = 400;
 
   /** The maximum number of consecutive handoffs whose work is shown, newest first. */
   private static final int MAX_HANDOFFS = 8;
 
   static boolean isNeeded(AgentExchange exchange) {
     return exchange.messageContext().conversationAccess().isPresent()
-        || handoffSource(exchange).isPresent();
+        || HandoffLoader.source(exchange).isPresent();
   }
 
-  private static Optional<MessageContext.MessageRef> handoffSource(AgentExchange exchange) {
-    return exchange
-        .messageContext()
-        .hop()
-        .filter(it -> it.kind().equals("handoff"))
-        .map(MessageContext.Hop::from);
-  }
-
-  ConversationContext load(AgentExchange exchange) {
+  /** Returns the context within about this many tokens. */
+  ConversationContext load(AgentExchange exchange, int maxTokens) {
+    if (!isNeeded(exchange)) {
+      return ConversationContext.EMPTY;
+    }
     List<ConversationStore.Entry> entries = new ArrayList<>();
     long leftOut =
         exchange
@@ -79,18 +59,6 @@ record ConversationContextLoader(
                     && visiblePositions
                         .filter(named -> !named.contains(it.position()))
                         .isPresent()));
-    List<ConversationContext.ShownMessage> lines = new ArrayList<>();
-    int remainingCharacters = FULL_TEXT_BUDGET;
-    for (ConversationStore.Entry entry : entries.reversed()) {
-      String text =
-          SessionText.truncate(
-              entry.remark().text(),
-              entry.position() == 1
-                  ? FULL_TEXT_BUDGET / 2
-                  : Math.max(EXCERPT_LENGTH, remainingCharacters));
-      remainingCharacters -= text.length();
-      lines.addFirst(new ConversationContext.ShownMessage(entry.remark(), text));
-    }
     Stream<MessageContext.MessageRef> chain =
         entries.reversed().stream()
             .map(ConversationStore.Entry::remark)
@@ -98,13 +66,49 @@ record ConversationContextLoader(
             .takeWhile(it -> it.kind().equals("handoff"))
             .limit(MAX_HANDOFFS)
             .map(it -> new MessageContext.MessageRef(it.session().orElseThrow(), it.key()));
+    HandedConversation handed =
+        handoffs.load(exchange, chain.toList(), entries.isEmpty() ? maxTokens : maxTokens / 2);
+    int room =
+        maxTokens
+            - PromptTokens.of(handed.work() + handed.notes())
+            - handed.turns().stream().mapToInt(PlainTurn::tokens).sum();
+    List<ConversationContext.ShownMessage> shown =
+        fit(entries.stream().map(ConversationStore.Entry::remark).toList(), room);
     return new ConversationContext(
-        lines,
-        leftOut,
-        Stream.concat(handoffSource(exchange).stream(), chain)
-            .map(this::describeHandoffWork)
-            .collect(Collectors.joining()),
-        sensitive);
+        shown, leftOut + entries.size() - shown.size(), handed, sensitive);
+  }
+
+  /**
+   * Returns the first message and as many of the newest as fit. The newest one may take a third of
+   * the room, and the long ones among the others share the rest equally.
+   */
+  static List<ConversationContext.ShownMessage> fit(List<Remark> all, int maxTokens) {
+    if (all.isEmpty()) {
+      return List.of();
+    }
+    List<Remark> kept = new ArrayList<>(all.subList(0, all.size() - 1));
+    int others =
+        kept.stream().mapToInt(it -> PromptTokens.of(it.text()) + PromptTokens.OVERHEAD).sum();
+    String newest =
+        PromptTokens.shorten(
+            all.getLast().text(), Math.max(Math.max(1, maxTokens / 3), maxTokens - others));
+    int room = maxTokens - PromptTokens.of(newest);
+    int needed = kept.stream().mapToInt(ConversationContextLoader::minTokens).sum();
+    while (needed > room && kept.size() > 1) {
+      needed -= minTokens(kept.remove(1));
+    }
+    List<String> texts =
+        TokenShares.shorten(
+            kept.stream().map(Remark::text).toList(), room - kept.size() * PromptTokens.OVERHEAD);
+    return Stream.concat(
+            IntStream.range(0, kept.size())
+                .mapToObj(i -> new ConversationContext.ShownMessage(kept.get(i), texts.get(i))),
+            Stream.of(new ConversationContext.ShownMessage(all.getLast(), newest)))
+        .toList();
+  }
+
+  private static int minTokens(Remark remark) {
+    return PromptTokens.OVERHEAD + Math.min(MIN_MESSAGE_TOKENS, PromptTokens.of(remark.text()));
   }
 
   /**
@@ -133,57 +137,5 @@ record ConversationContextLoader(
     }
 
     return leftOut;
-  }
-
-  /**
-   * Describes the work of the agent that handed off, and of its predecessors, from their journals.
-   */
-  private String describeHandoffWork(MessageContext.MessageRef point) {
-    List<SessionEvent> events =
-        Blocking.await(
-            blobs.resolve(point.session().tenant(), services.journals().eventsOf(point)));
-    if (events.isEmpty() || !(events.getFirst() instanceof SessionEvent.MessageReceived received)) {
-      return "";
-    }
-    AgentExchange previous = new AgentExchange(received.withResolvedMessage(), 0, events);
-    return handoffSource(previous).map(this::describeHandoffWork).orElse("")
-        + "%s was asked: %s %s\n%s\n"
-            .formatted(
-                point.session().agent(),
-                previous.received().message(),
-                received.data().isEmpty() ? "" : received.data(),
-                SessionText.truncate(previous.toolResultsText(), FULL_TEXT_BUDGET / 2));
-  }
-
-  /** Applies the agent's input guardrails to the context, because it is input like the message. */
-  ConversationContext applyGuardrails(AgentExchange exchange, ConversationContext context) {
-    Optional<AppliedGuardrails> guards =
-        exchange.received().guards().filter(it -> it.inspects(GuardrailStage.INPUT));
-    if (guards.isEmpty()) {
-      return context;
-    }
-    ObjectNode content = Json.object().put("handed", context.handoffWork());
-    context.messages().forEach(it -> content.withArrayProperty("conversation").add(it.text()));
-    // An approval of the message does not cover this context.
-    var inspection =
-        guardrails.inspect(
-            exchange.received().run(),
-            GuardrailStage.INPUT,
-            new AppliedGuardrails(guards.get().where(), guards.get().rules(), false),
-            content);
-    if (!inspection.passed()) {
-      throw new RefusalException(new Refusal.NotAllowed(inspection.reason(), "guardrail"));
-    }
-    return new ConversationContext(
-        IntStream.range(0, context.messages().size())
-            .mapToObj(
-                i ->
-                    new ConversationContext.ShownMessage(
-                        context.messages().get(i).remark(),
-                        inspection.content().path("conversation").path(i).asText()))
-            .toList(),
-        context.leftOut(),
-        inspection.content().path("handed").asText(),
-        context.sensitive());
   }
 }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -34,7 +35,7 @@ import java.util.Optional;
  */
 record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnforcer guardrails) {
   /** Stores the reply and returns the outcome for the run. Throws if a retry may succeed. */
-  Outcome store(SessionId session, AgentExchange offloaded) {
+  Outcome store(SessionId session, AgentExchange offloaded, boolean hasSensitiveHistory) {
     AgentExchange exchange =
         Blocking.await(blobs.resolve(session.tenant(), offloaded)).withResolvedMessage();
     ObjectNode result =
@@ -51,13 +52,20 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       exchange
           .messageContext()
           .conversationAccess()
-          .ifPresent(floor -> appendToConversation(session, floor, exchange, result));
+          .ifPresent(
+              floor -> appendToConversation(session, floor, exchange, result, hasSensitiveHistory));
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.TooBusy) {
         throw e;
       }
       return SessionStepPlanner.failed(
           "validation", 422, "The reply cannot be stored: " + e.refusal().detail());
+    }
+    new ReplyAttachments(guardrails, exchange).addTo(result);
+    if (result.has(Attachment.FIELD)) {
+      result.set(
+          Attachment.FIELD,
+          Blocking.await(blobs.externalize(session.tenant(), result.path(Attachment.FIELD))));
     }
     return new Outcome.Succeeded(result, exchange.usage());
   }
@@ -98,7 +106,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       SessionId session,
       MessageContext.ConversationAccess floor,
       AgentExchange exchange,
-      ObjectNode result) {
+      ObjectNode result,
+      boolean hasSensitiveHistory) {
     var id = new ConversationId(exchange.received().run(), floor.conversation());
     exchange
         .messageContext()
@@ -121,7 +130,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                             false),
                         ""));
     Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
-    boolean sensitive = exchange.readSensitiveData();
+    boolean sensitive = hasSensitiveHistory || exchange.readSensitiveData();
     var entry =
         new Remark(
             exchange.key(),

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The state from which a forked or rewound session continues. */
 record SessionCheckpoint(
-    List<SessionState.Remembered> memory,
+    List<RememberedTurn> memory,
     CompactedHistory earlier,
     List<SessionView.Entry> transcript,
     Optional<List<String>> home) {

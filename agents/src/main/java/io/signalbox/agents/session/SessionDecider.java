@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides the next step of a session's loop of message, model call, tool calls and reply, without
@@ -107,6 +109,14 @@ record SessionDecider(int maxQueue) {
   }
 
   Decision modelReplied(SessionState state, SessionCommand.ModelReplied reply, Instant at) {
+    return modelReplied(state, reply, Optional.empty(), at);
+  }
+
+  Decision modelReplied(
+      SessionState state,
+      SessionCommand.ModelReplied reply,
+      Optional<JsonNode> recalled,
+      Instant at) {
     boolean awaited =
         state
             .active()
@@ -116,19 +126,43 @@ record SessionDecider(int maxQueue) {
     if (!awaited) {
       return Decision.NOTHING;
     }
-    var replied =
-        new SessionEvent.ModelReplied(
-            reply.key(), reply.call(), ToolCallIds.assign(reply.answer(), reply.call()));
+    AgentExchange exchange = state.active().orElseThrow();
+    ModelAnswer answer = ToolCallIds.assign(reply.answer(), reply.call());
+    if (answer instanceof ModelAnswer.ToolCalls
+        && exchange.purpose(reply.call()).equals(Optional.of(SessionStepPlanner.SUMMARY))) {
+      answer =
+          new ModelAnswer.Failed(
+              502, "The model called a tool instead of writing a summary.", answer.usage());
+    }
+    var replied = new SessionEvent.ModelReplied(reply.key(), reply.call(), answer, recalled);
+    if (!(answer instanceof ModelAnswer.ToolCalls requested)) {
+      return advance(state, at, replied);
+    }
     // This is a safe point to interrupt: the answer is recorded, and none of its tool calls has
     // started.
-    return replied.answer() instanceof ModelAnswer.ToolCalls
-            && new SessionStepPlanner(state, state.active().orElseThrow()).isInterrupted()
-        ? advance(
-            state,
-            at,
-            replied,
-            new SessionEvent.Replied(reply.key(), SessionStepPlanner.INTERRUPTED))
-        : advance(state, at, replied);
+    if (new SessionStepPlanner(state, exchange).isInterrupted()) {
+      return advance(
+          state,
+          at,
+          replied,
+          new SessionEvent.Replied(reply.key(), SessionStepPlanner.INTERRUPTED));
+    }
+    // No model would read the results of the last call, so its tools run only beside a reply.
+    boolean unread =
+        exchange.isLastCall()
+            && requested.calls().stream().noneMatch(it -> exchange.endsTurn(it.tool()));
+    Outcome refusal =
+        SessionStepPlanner.failed("runtime", 409, "The agent has reached its limit of model calls.")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+    return advance(
+        state,
+        at,
+        Stream.<SessionEvent>concat(
+                Stream.of(replied),
+                requested.calls().stream()
+                    .filter(_ -> unread)
+                    .map(it -> new SessionEvent.ToolSettled(reply.key(), it.id(), refusal)))
+            .toArray(SessionEvent[]::new));
   }
 
   /** Handles recovery. A model call that was in flight is journalled as repeated. */

@@ -15,9 +15,34 @@ public record SessionDependencies(
     RunCommandSender runs,
     GuardrailEnforcer guardrails,
     BlobStore blobs,
-    SharedAgentServices services) {
+    SharedAgentServices services,
+    TurnRecall recall,
+    SessionReplayCache sessions) {
+
+  /** Creates the dependencies of sessions that recall no memories. */
+  public SessionDependencies(
+      SessionSettings settings,
+      ModelClient model,
+      ModelAccounting accounts,
+      RunCommandSender runs,
+      GuardrailEnforcer guardrails,
+      BlobStore blobs,
+      SharedAgentServices services) {
+    this(
+        settings,
+        model,
+        accounts,
+        runs,
+        guardrails,
+        blobs,
+        services,
+        TurnRecall.NONE,
+        new SessionReplayCache());
+  }
+
   ConversationContextLoader contextLoader() {
-    return new ConversationContextLoader(services, blobs, guardrails);
+    return new ConversationContextLoader(
+        services, new HandoffLoader(services.journals(), blobs, sessions));
   }
 
   ReplyRecorder replyRecorder() {

@@ -1,40 +1,24 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JournalDeletion;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.blob.BlobExternalizer;
-import io.signalbox.protocol.blob.BlobReference;
-import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
-import io.signalbox.protocol.trace.SpanContentGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -49,7 +33,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
-import org.apache.pekko.persistence.typed.javadsl.EffectBuilder;
+import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
@@ -60,8 +44,6 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * The event-sourced entity of one agent session. It journals the decisions of {@link
  * SessionDecider} and then calls the model, requests tools from the run, or replies to the sender.
  * Work that was in flight when it stopped is repeated when it starts.
- *
- * <p>Longer than 300 lines because every command of a session is handled here.
  */
 public final class SessionEntity
     extends EventSourcedBehaviorWithEnforcedReplies<
@@ -70,60 +52,16 @@ public final class SessionEntity
   private static final SessionCommand WAKE = new SessionCommand.Wake(Long.MAX_VALUE);
 
   private final ActorContext<SessionCommand> context;
-  private final TimerScheduler<SessionCommand> timers;
   private final SessionId id;
   private final SessionSettings settings;
   private final SessionDecider decider;
-  private final SessionModelService modelService;
   private final RunCommandSender runs;
-  private final SessionGuardrails sessionGuardrails;
-  private final SessionDependencies dependencies;
   private final ActorRef<ShardCommand> shard;
   private final EntityEncryption cipher;
   private final RecoveryGuard<SessionEventBatch> recovery;
-  private Optional<PendingModelCall> pendingCall = Optional.empty();
-  private Optional<String> limitingRule = Optional.empty();
-  private String incarnationId = "";
-  private StreamedOutput streamedOutput = new StreamedOutput();
-
-  /** Whether the journal contains a model call that an earlier incarnation started. */
-  private boolean hasInheritedCall;
-
-  /** The model call that this incarnation has in flight or is waiting to retry. */
-  private record PendingModelCall(
-      String key, int call, int attempt, CompletableFuture<ModelAnswer> answer) {
-    boolean matches(String otherKey, int otherCall) {
-      return key.equals(otherKey) && call == otherCall;
-    }
-  }
-
-  /** One attempt of a model call has ended. */
-  private record ModelCallCompleted(String key, int call, int attempt, ModelAnswer answer)
-      implements SessionCommand {}
-
-  /** The delay before the next attempt of a model call has passed. */
-  private record RetryModelCall(String key, int call, int attempt) implements SessionCommand {}
-
-  /** The input guardrails have checked a message. {@code checked} is empty if the check failed. */
-  private record InputChecked(
-      SessionCommand.Converse request, Optional<SessionGuardrails.CheckedMessage> checked)
-      implements SessionCommand {}
-
-  /** The input guardrails have checked an operator's edit of a message from this run. */
-  private record EditChecked(
-      RunId run, SessionGuardrails.CheckedEdit checked, ActorRef<SessionCommand.Heeded> replyTo)
-      implements SessionCommand {}
-
-  /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
-  private record ReplyStored(String key, Optional<Outcome> outcome) implements SessionCommand {}
-
-  /** The checkpoint from which a session in a forked run starts has been looked up. */
-  private record SeedLoaded(SessionCommand.Converse message, Optional<JsonNode> checkpoint)
-      implements SessionCommand {}
-
-  /** The checkpoint for a fork or rewind has been looked up. */
-  private record CheckpointLoaded(SessionCommand.Continue command, Optional<JsonNode> checkpoint)
-      implements SessionCommand {}
+  private final SessionModelCaller models;
+  private final SessionJournalWriter writer;
+  private final SessionInputHandler inputs;
 
   private enum Idle implements SessionCommand {
     IDLE
@@ -148,19 +86,20 @@ public final class SessionEntity
         PersistenceId.ofUniqueId("session|" + id.text()),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(20), 0.2));
     this.context = context;
-    this.timers = timers;
     this.id = id;
-    this.dependencies = dependencies;
     this.settings = dependencies.settings();
     this.decider = new SessionDecider(settings.maxQueue());
-    this.modelService =
-        new SessionModelService(dependencies.model(), dependencies.accounts(), settings);
     this.runs = dependencies.runs();
-    this.sessionGuardrails = new SessionGuardrails(dependencies.guardrails(), dependencies.blobs());
-
     this.shard = shard;
     this.cipher =
         new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
+    this.models = new SessionModelCaller(context, timers, dependencies);
+    this.writer =
+        new SessionJournalWriter(
+            new EffectFactories<>(),
+            cipher,
+            new SessionEffectExecutor(context, dependencies, models));
+    this.inputs = new SessionInputHandler(context, dependencies, writer);
     this.recovery =
         new RecoveryGuard<>(
             Adapter.toClassic(context.getSystem()),
@@ -199,8 +138,8 @@ public final class SessionEntity
         runs.tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), failure));
         yield Effect().noReply();
       }
-      case InputChecked it -> onStackOverflow(state, it.request(), error);
-      case ModelCallCompleted it ->
+      case SessionInputHandler.InputChecked it -> onStackOverflow(state, it.request(), error);
+      case SessionModelCaller.ModelCallCompleted it ->
           onStackOverflow(
               state, new SessionCommand.ModelReplied(it.key(), it.call(), it.answer()), error);
       case SessionCommand.ModelReplied it -> {
@@ -226,7 +165,7 @@ public final class SessionEntity
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistFailure(
       SessionState state, Supplier<SessionDecider.Decision> decision, Instant now) {
     try {
-      return persistDecision(state, decision.get(), now);
+      return writer.persistDecision(state, decision.get(), now);
     } catch (StackOverflowError e) {
       throw new IllegalStateException("The session's state is nested too deeply.", e);
     }
@@ -241,254 +180,34 @@ public final class SessionEntity
       return Effect().noReply();
     }
     return switch (command) {
-      case SessionCommand.Converse it
-          when state.earlier().isEmpty()
-              && !state.erased()
-              && it.brief().flatMap(MessageContext::seed).isPresent() ->
-          loadCheckpoint(
-              it.brief().flatMap(MessageContext::seed).orElseThrow(),
-              checkpoint -> new SeedLoaded(it, checkpoint));
-      case SeedLoaded it -> onSeedLoaded(state, it, now);
-      case SessionCommand.Continue it ->
-          loadCheckpoint(it.from(), checkpoint -> new CheckpointLoaded(it, checkpoint));
-      case CheckpointLoaded it -> onCheckpointLoaded(state, it, now);
       case SessionCommand.GetMailbox it ->
           Effect().reply(it.replyTo(), MailboxOperations.of(state));
-      case SessionCommand.Steer it ->
-          SessionGuardrails.findGuardedTarget(state, it.act())
-              .map(target -> checkEdit(target, it))
-              .orElseGet(() -> steer(state, it.act(), it.replyTo(), now));
-      case EditChecked it -> onEditChecked(state, it, now);
       case SessionCommand.Listen it ->
-          Effect()
-              .reply(
-                  it.replyTo(),
-                  new SessionCommand.Live(
-                      lastSequenceNumber(context),
-                      pendingCall.map(_ -> streamedOutput.text()).orElse(""),
-                      pendingCall.map(_ -> streamedOutput.reasoning()).orElse("")));
-      case ReplyStored it -> onReplyStored(state, it, now);
-      case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
-      case InputChecked it -> onInputChecked(state, it, now);
-      case SessionCommand.Converse it ->
-          persistDecision(state, decider.converse(state, it, now), now);
+          Effect().reply(it.replyTo(), models.live(lastSequenceNumber(context)));
+      case SessionEffectExecutor.ReplyStored it -> onReplyStored(state, it, now);
       case SessionCommand.ModelReplied it ->
-          persistDecision(state, decider.modelReplied(state, it, now), now);
+          writer.persistDecision(state, decider.modelReplied(state, it, now), now);
       case SessionCommand.ToolSettled it ->
-          persistDecision(state, decider.toolSettled(state, it, now), now);
+          writer.persistDecision(state, decider.toolSettled(state, it, now), now);
       case SessionCommand.Abandon it ->
-          persistDecision(state, decider.abandon(state, it, now), now);
+          writer.persistDecision(state, decider.abandon(state, it, now), now);
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
-      case ModelCallCompleted it -> onModelCallCompleted(state, it, now);
-      case RetryModelCall it -> retryModelCall(state, it);
+      case SessionModelCaller.ModelCallCompleted it -> onModelCallCompleted(state, it, now);
+      case SessionModelCaller.RetryModelCall it -> {
+        models.retry(state, it);
+        yield Effect().noReply();
+      }
       case Idle _ -> onIdle();
-      default -> Effect().unhandled().thenNoReply();
+      default -> inputs.handle(state, command, now);
     };
-  }
-
-  /** A message that the session already knows was checked when it first arrived. */
-  private static boolean needsInputCheck(SessionState state, SessionCommand.Converse message) {
-    return SessionGuardrails.hasInputGuardrails(message)
-        && state.answered(message.key()).isEmpty()
-        && state.open(message.key()).isEmpty();
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
-      SessionCommand.Converse it) {
-    context.pipeToSelf(
-        sessionGuardrails.checkInputAsync(it),
-        (checked, failure) -> {
-          if (failure != null) {
-            context
-                .getSystem()
-                .log()
-                .error("The guardrails failed while checking message {}.", it.key(), failure);
-          }
-          return new InputChecked(it, Optional.ofNullable(checked));
-        });
-    return Effect().noReply();
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
-      SessionState state, InputChecked inputChecked, Instant now) {
-    if (inputChecked.checked().isEmpty()) {
-      var failure =
-          new Outcome.Failed(
-              "runtime",
-              500,
-              "The guardrails could not check the message. See the gateway's log for the cause.",
-              Optional.empty());
-      runs.tell(
-          inputChecked.request().run(),
-          new RunCommand.Performed(
-              inputChecked.request().key(), inputChecked.request().attempt(), failure));
-      return Effect().noReply();
-    }
-    inputChecked
-        .checked()
-        .get()
-        .runCommand()
-        .ifPresent(runCommand -> runs.tell(inputChecked.request().run(), runCommand));
-    return inputChecked
-        .checked()
-        .get()
-        .message()
-        .map(message -> persistDecision(state, decider.converse(state, message, now), now))
-        .orElseGet(() -> Effect().noReply());
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkEdit(
-      SessionEvent.MessageReceived target, SessionCommand.Steer command) {
-    context.pipeToSelf(
-        sessionGuardrails.checkEditAsync(
-            target.run(), target.guards().orElseThrow(), command.act()),
-        (checked, failure) -> {
-          if (failure == null) {
-            return new EditChecked(target.run(), checked, command.replyTo());
-          }
-          context
-              .getSystem()
-              .log()
-              .error("The guardrails failed while checking an edit of {}.", target.key(), failure);
-          var refusal =
-              new Refusal.TooBusy(
-                  "The guardrails could not check the edit. See the gateway's log for the cause.",
-                  Duration.ofSeconds(5));
-          return new EditChecked(
-              target.run(),
-              SessionGuardrails.CheckedEdit.refused(command.act(), refusal),
-              command.replyTo());
-        });
-    return Effect().noReply();
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onEditChecked(
-      SessionState state, EditChecked it, Instant now) {
-    SessionEvent.Steered edit = it.checked().edit();
-    Optional<Refusal> refusal =
-        it.checked().refusal().or(() -> MailboxOperations.findRefusal(state, edit));
-    if (refusal.isPresent()) {
-      return Effect().reply(it.replyTo(), new SessionCommand.Heeded(refusal));
-    }
-    it.checked().notice().ifPresent(notice -> runs.tell(it.run(), notice));
-    return steer(state, edit, it.replyTo(), now);
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> steer(
-      SessionState state,
-      SessionEvent.Steered action,
-      ActorRef<SessionCommand.Heeded> replyTo,
-      Instant now) {
-    return applyOperatorCommand(
-        state,
-        MailboxOperations.findRefusal(state, action),
-        () -> MailboxOperations.applyAction(state, action, now),
-        replyTo,
-        now);
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistDecision(
-      SessionState state, SessionDecider.Decision decision, Instant now) {
-    return decisionEffect(state, decision, now).thenNoReply();
-  }
-
-  private EffectBuilder<JournalRow<SessionEventBatch>, SessionState> decisionEffect(
-      SessionState state, SessionDecider.Decision decision, Instant now) {
-    if (decision.events().isEmpty()) {
-      decision.effects().forEach(effect -> executeEffect(state, effect));
-      return Effect().none();
-    }
-    SessionState after = state;
-    for (var event : decision.events()) {
-      after = after.after(event, now);
-    }
-    var blobReferences =
-        BlobExternalizer.findReferences(decision.events()).stream()
-            .map(BlobReference::digest)
-            .sorted()
-            .toList();
-    var row =
-        cipher.encrypt(
-            new SessionEventBatch(
-                now,
-                state.digest(),
-                decision.events(),
-                after.active().isPresent(),
-                blobReferences.isEmpty() ? Optional.empty() : Optional.of(blobReferences),
-                after.haltReason()),
-            state.digest().isEmpty());
-    return Effect()
-        .persist(row)
-        .thenRun(stored -> decision.effects().forEach(effect -> executeEffect(stored, effect)));
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> applyOperatorCommand(
-      SessionState state,
-      Optional<Refusal> refusal,
-      Supplier<SessionDecider.Decision> decision,
-      ActorRef<SessionCommand.Heeded> replyTo,
-      Instant now) {
-    return decisionEffect(
-            state, refusal.isPresent() ? SessionDecider.Decision.NOTHING : decision.get(), now)
-        .thenReply(replyTo, _ -> new SessionCommand.Heeded(refusal));
-  }
-
-  /**
-   * Loads a checkpoint from the journal. If the journal cannot be read, the sender repeats its
-   * request.
-   */
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> loadCheckpoint(
-      MessageContext.MessageRef point, Function<Optional<JsonNode>, SessionCommand> toCommand) {
-    context.pipeToSelf(
-        Blocking.runOnVirtualThread(
-            () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
-        (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
-    return Effect().noReply();
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onSeedLoaded(
-      SessionState state, SeedLoaded it, Instant now) {
-    MessageContext.MessageRef from =
-        it.message().brief().flatMap(MessageContext::seed).orElseThrow();
-    var event =
-        new SessionEvent.Continued(
-            from.session(),
-            from.key(),
-            "run:" + it.message().run().id(),
-            it.checkpoint().orElseGet(Json::object));
-    return decisionEffect(
-            state,
-            state.earlier().isPresent()
-                ? SessionDecider.Decision.NOTHING
-                : SessionDecider.advance(state, now, event),
-            now)
-        .thenReply(context.getSelf(), _ -> it.message());
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
-      SessionState state, CheckpointLoaded it, Instant now) {
-    MessageContext.MessageRef from = it.command().from();
-    return applyOperatorCommand(
-        state,
-        it.checkpoint().isEmpty()
-            ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
-            : MailboxOperations.findRefusal(state, from.session()),
-        () ->
-            SessionDecider.advance(
-                state,
-                now,
-                new SessionEvent.Continued(
-                    from.session(), from.key(), it.command().by(), it.checkpoint().orElseThrow())),
-        it.command().replyTo(),
-        now);
   }
 
   /** A reply that could not be stored is retried at the next wake-up, until its run abandons it. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onReplyStored(
-      SessionState state, ReplyStored it, Instant now) {
-    return persistDecision(
+      SessionState state, SessionEffectExecutor.ReplyStored it, Instant now) {
+    return writer.persistDecision(
         state,
         it.outcome()
             .map(outcome -> SessionDecider.replyStored(state, it.key(), outcome, now))
@@ -496,169 +215,11 @@ public final class SessionEntity
         now);
   }
 
-  /**
-   * Requests a tool call. The run evaluates its policies against everything that the agent has
-   * read.
-   */
-  private void requestTool(SessionState state, SessionEffect.RequestTool it) {
-    AgentExchange exchange = state.open(it.key()).orElseThrow();
-    var checked =
-        ConversationContextLoader.isNeeded(exchange)
-            ? Blocking.runOnVirtualThread(() -> dependencies.contextLoader().load(exchange))
-            : CompletableFuture.completedFuture(ConversationContext.EMPTY);
-    // If the context cannot be loaded, the tool is requested again at the next wake-up.
-    var _ =
-        checked.thenAccept(
-            conversationContext ->
-                runs.tell(
-                    it.run(),
-                    new RunCommand.RequestTool(
-                        id,
-                        it.key(),
-                        it.call().id(),
-                        it.call().tool(),
-                        it.call().arguments(),
-                        Optional.of(
-                                Stream.concat(
-                                        state.recalled().stream(), conversationContext.recalled())
-                                    .toList())
-                            .filter(all -> !all.isEmpty()))));
-  }
-
-  private void executeEffect(SessionState state, SessionEffect effect) {
-    switch (effect) {
-      case SessionEffect.CallModel modelCall
-          when pendingCall
-              .filter(it -> it.matches(modelCall.key(), modelCall.call()))
-              .isPresent() -> {}
-      case SessionEffect.CallModel modelCall ->
-          startModelCall(state, modelCall.key(), modelCall.call(), 1);
-      case SessionEffect.RequestTool it -> requestTool(state, it);
-      case SessionEffect.StoreReply(String key) ->
-          context.pipeToSelf(
-              Blocking.runOnVirtualThread(
-                  () -> dependencies.replyRecorder().store(id, state.open(key).orElseThrow())),
-              (outcome, failure) -> {
-                if (failure != null) {
-                  context
-                      .getSystem()
-                      .log()
-                      .warn("Could not store the reply to {}. It will be retried.", key, failure);
-                }
-                return new ReplyStored(key, Optional.ofNullable(outcome));
-              });
-      case SessionEffect.SendReply it -> runs.tell(it.run(), SessionGuardrails.toPerformed(it));
-      case SessionEffect.CancelModelCall ended -> cancelModelCall(ended.key());
-    }
-  }
-
-  private void startModelCall(SessionState state, String key, int call, int attempt) {
-    state
-        .active()
-        .ifPresent(
-            exchange -> {
-              CompletableFuture<ModelAnswer> answer = callModel(state, exchange, attempt);
-              pendingCall = Optional.of(new PendingModelCall(key, call, attempt, answer));
-              context.pipeToSelf(
-                  answer,
-                  (completed, failure) ->
-                      new ModelCallCompleted(
-                          key,
-                          call,
-                          attempt,
-                          failure == null ? completed : modelService.toFailure(failure)));
-            });
-  }
-
-  /**
-   * Calls the model. Values that are stored as blobs are loaded first, so that the prompt is
-   * complete.
-   */
-  private CompletableFuture<ModelAnswer> callModel(
-      SessionState state, AgentExchange exchange, int attempt) {
-    String billKey =
-        "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
-    hasInheritedCall = false;
-    streamedOutput = new StreamedOutput();
-    // Output is not streamed if a guardrail must check it first.
-    Optional<StreamedOutput> live =
-        Optional.of(streamedOutput)
-            .filter(
-                _ ->
-                    exchange.received().agent().abilities().stream()
-                        && exchange
-                            .received()
-                            .guards()
-                            .filter(it -> it.inspects(GuardrailStage.OUTPUT))
-                            .isEmpty());
-    SpanContentGate spans = new SpanContentGate();
-    return sessionGuardrails.checkOutputAsync(
-        exchange,
-        spans,
-        modelService.callAsync(
-            billKey,
-            exchange.received(),
-            spans,
-            () ->
-                PromptBuilder.build(
-                    state,
-                    Blocking.await(dependencies.blobs().resolve(id.tenant(), exchange))
-                        .withResolvedMessage(),
-                    ConversationContextLoader.isNeeded(exchange)
-                        ? dependencies
-                            .contextLoader()
-                            .applyGuardrails(exchange, dependencies.contextLoader().load(exchange))
-                        : ConversationContext.EMPTY,
-                    live)));
-  }
-
-  private void cancelModelCall(String key) {
-    pendingCall
-        .filter(it -> it.key().equals(key))
-        .ifPresent(
-            it -> {
-              timers.cancel(key);
-              it.answer().cancel(false);
-              pendingCall = Optional.empty();
-            });
-  }
-
-  /** Ignores the answers of calls that were cancelled or that an earlier incarnation made. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onModelCallCompleted(
-      SessionState state, ModelCallCompleted completed, Instant now) {
-    if (pendingCall
-        .filter(
-            it ->
-                it.matches(completed.key(), completed.call())
-                    && it.attempt() == completed.attempt())
-        .isEmpty()) {
+      SessionState state, SessionModelCaller.ModelCallCompleted completed, Instant now) {
+    if (!models.accept(completed)) {
       return Effect().noReply();
     }
-    limitingRule = Optional.empty();
-    Optional<Duration> limitDelay = SessionModelService.limitDelay(completed.answer());
-    if (limitDelay.isPresent()) {
-      limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
-      timers.startSingleTimer(
-          completed.key(),
-          new RetryModelCall(completed.key(), completed.call(), completed.attempt()),
-          limitDelay.get());
-      return Effect().noReply();
-    }
-    if (modelService.shouldRetry(completed.answer(), completed.attempt())) {
-      context
-          .getLog()
-          .info(
-              "Model call {} of message {} failed and will be retried: {}",
-              completed.call(),
-              completed.key(),
-              completed.answer());
-      timers.startSingleTimer(
-          completed.key(),
-          new RetryModelCall(completed.key(), completed.call(), completed.attempt() + 1),
-          modelService.retryDelay(completed.answer(), completed.attempt()));
-      return Effect().noReply();
-    }
-    pendingCall = Optional.empty();
     state
         .active()
         .ifPresent(
@@ -667,25 +228,18 @@ public final class SessionEntity
                     .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
     var reply =
         new SessionCommand.ModelReplied(completed.key(), completed.call(), completed.answer());
-    return persistDecision(state, decider.modelReplied(state, reply, now), now);
-  }
-
-  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> retryModelCall(
-      SessionState state, RetryModelCall retry) {
-    if (pendingCall.filter(it -> it.matches(retry.key(), retry.call())).isPresent()) {
-      startModelCall(state, retry.key(), retry.call(), retry.attempt());
-    }
-    return Effect().noReply();
+    return writer.persistDecision(
+        state, decider.modelReplied(state, reply, completed.recalled(), now), now);
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> wake(
       SessionState state, SessionCommand.Wake wake, Instant now) {
-    if (hasInheritedCall && pendingCall.isEmpty()) {
-      hasInheritedCall = false;
-      return persistDecision(state, SessionDecider.recovered(state, now), now);
+    if (models.takeInheritedCall()) {
+      return writer.persistDecision(state, SessionDecider.recovered(state, now), now);
     }
     if (lastSequenceNumber(context) <= wake.seenAt()) {
-      SessionEffectPlanner.inFlight(state).forEach(effect -> executeEffect(state, effect));
+      SessionEffectPlanner.inFlight(state)
+          .forEach(effect -> writer.executor().execute(state, effect));
     }
     return Effect().noReply();
   }
@@ -729,7 +283,7 @@ public final class SessionEntity
    * because the run's answer wakes the session.
    */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onIdle() {
-    if (pendingCall.isEmpty()) {
+    if (models.isIdle()) {
       shard.tell(new Passivate<>(context.getSelf()));
     }
     return Effect().noReply();
@@ -742,7 +296,7 @@ public final class SessionEntity
         state.busy() ? "busy" : "idle",
         SessionTranscript.limitForTransfer(state.transcript()),
         state.usage(),
-        limitingRule.filter(_ -> pendingCall.isPresent()));
+        models.limitingRule());
   }
 
   @Override
@@ -770,7 +324,7 @@ public final class SessionEntity
   public SignalHandler<SessionState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-        .onSignal(PostStop.instance(), _ -> pendingCall.ifPresent(it -> it.answer().cancel(false)))
+        .onSignal(PostStop.instance(), _ -> models.stop())
         .build();
   }
 
@@ -778,12 +332,8 @@ public final class SessionEntity
     ActorRef<SessionCommand> self = context.getSelf();
     recovery.onRecovered(() -> shard.tell(new Passivate<>(self)));
     context.setReceiveTimeout(settings.passivateAfter(), Idle.IDLE);
-    timers.cancelAll();
-    incarnationId = UUID.randomUUID().toString();
-    pendingCall.ifPresent(it -> it.answer().cancel(false));
-    pendingCall = Optional.empty();
-    hasInheritedCall = state.active().isPresent();
-    if (hasInheritedCall) {
+    models.onRecovered(state);
+    if (state.active().isPresent()) {
       context.getSelf().tell(WAKE);
     }
   }

@@ -8,7 +8,9 @@ import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand.Converse;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -67,6 +69,10 @@ final class SessionGuardrails {
     ObjectNode content = Json.object();
     content.set("message", messageText(resolved));
     content.set("data", resolved.data());
+    resolved
+        .brief()
+        .flatMap(MessageContext::attachments)
+        .ifPresent(it -> content.set(Attachment.FIELD, it));
     var ofMessage = guardrails.inspect(message.run(), GuardrailStage.INPUT, guards, content);
     ObjectNode schemas = MessageSchemas.of(resolved);
     var ofSchemas =
@@ -94,7 +100,9 @@ final class SessionGuardrails {
                         tenant,
                         MessageSchemas.replace(message, ofSchemas.content())
                             .withCheckedContent(
-                                allowed.path("message").asText(), allowed.path("data"))))),
+                                allowed.path("message").asText(),
+                                allowed.path("data"),
+                                Optional.ofNullable(allowed.get(Attachment.FIELD)))))),
         noticed);
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import org.slf4j.Logger;
@@ -40,12 +41,19 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
    * thread.
    *
    * @param key the unique key under which the call is counted
+   * @param finish changes the answer on the same thread
    */
   CompletableFuture<ModelAnswer> callAsync(
-      String key, MessageReceived message, SpanContentGate spans, Supplier<ModelRequest> prompt) {
+      String key,
+      MessageReceived message,
+      SpanContentGate spans,
+      Supplier<ModelRequest> prompt,
+      BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
     Thread thread =
-        Thread.ofVirtual().name("model").start(() -> call(key, message, spans, prompt, result));
+        Thread.ofVirtual()
+            .name("model")
+            .start(() -> call(key, message, spans, prompt, finish, result));
     var _ =
         result
             .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -58,6 +66,7 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
       MessageReceived message,
       SpanContentGate spans,
       Supplier<ModelRequest> prompt,
+      BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish,
       CompletableFuture<ModelAnswer> result) {
     try {
       ModelRequest request = prompt.get();
@@ -67,12 +76,13 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
               .flatMap(MessageOrigin::trace)
               .map(Traces::parent)
               .orElseGet(Kamon::currentSpan);
-      result.complete(
+      ModelAnswer answer =
           accounts.callWithinBudget(
               key,
               message,
               request,
-              it -> Kamon.runWithSpan(parent, false, () -> spans.apply(() -> model.generate(it)))));
+              it -> Kamon.runWithSpan(parent, false, () -> spans.apply(() -> model.generate(it))));
+      result.complete(finish.apply(request, answer));
     } catch (CancellationException e) {
       result.cancel(false);
     } catch (RefusalException e) {

@@ -6,6 +6,8 @@ import io.signalbox.agents.session.AgentOutputValidator.Verdict;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -64,20 +66,34 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         switch (answers.getLast().answer()) {
           case ModelAnswer.ToolCalls requested ->
               concludeByTool(requested).orElseGet(this::nextModelCall);
-          case ModelAnswer.Failed it when it.limited().isEmpty() && exchange.model().isPresent() ->
-              nextModelCall();
-          case ModelAnswer.Failed it ->
-              fail(
-                  new Outcome.Failed(
-                          errorKind(it.status()),
-                          it.status(),
-                          it.detail(),
-                          it.retryAfter(),
-                          Optional.empty(),
-                          it.limited())
-                      .withCode(it.errorCode()));
+          case ModelAnswer.Failed it -> afterFailure(it);
           case ModelAnswer.Text text -> conclude(text);
         });
+  }
+
+  /** An overflow gets another try with a smaller prompt, and any other failure the next model. */
+  private SessionEvent afterFailure(ModelAnswer.Failed it) {
+    Optional<ContextCompaction> compaction =
+        it.overflowed()
+            ? new CompactionPlanner(state, exchange).afterOverflow(it)
+            : Optional.empty();
+    if (compaction.isPresent()) {
+      return isInterrupted()
+          ? new SessionEvent.Replied(exchange.key(), INTERRUPTED)
+          : exceededSpending().map(this::fail).orElseGet(() -> modelCall(compaction));
+    }
+    if (it.limited().isEmpty() && exchange.model().isPresent()) {
+      return nextModelCall();
+    }
+    return fail(
+        new Outcome.Failed(
+                errorKind(it.status()),
+                it.status(),
+                it.detail(),
+                it.retryAfter(),
+                Optional.empty(),
+                it.limited())
+            .withCode(it.errorCode()));
   }
 
   /** Returns whether a waiting message interrupts the current one. */
@@ -95,61 +111,77 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     }
     return exceededLimit()
         .map(this::fail)
-        .orElseGet(
-            () ->
-                new SessionEvent.ModelAsked(
-                    exchange.key(), exchange.asked() + 1, purpose(), false));
+        .orElseGet(() -> modelCall(new CompactionPlanner(state, exchange).beforeCall()));
   }
 
-  private Optional<String> purpose() {
-    boolean windowFull =
-        agent()
-            .abilities()
-            .window()
-            .filter(it -> it.summarise() && state.memory().size() >= it.exchanges())
-            .isPresent();
-    if (exchange.asked() == 0 && windowFull && !agent().model().startsWith("scripted/")) {
-      return Optional.of(SUMMARY);
-    }
-    boolean first =
-        exchange.asked() == 0 || exchange.purpose(exchange.asked()).equals(Optional.of(SUMMARY));
-    return Optional.of(PLAN).filter(_ -> first && agent().abilities().planning());
+  private SessionEvent modelCall(Optional<ContextCompaction> compaction) {
+    boolean summarises =
+        compaction
+            .map(it -> it.summarisedTurns() > 0)
+            .orElseGet(
+                () ->
+                    exchange.asked() == 0
+                        && summarises(agent())
+                        && state.memory().size() >= ContextWindow.of(agent()).exchanges());
+    boolean plans =
+        agent().abilities().planning()
+            && exchange
+                .modelReplies()
+                .allMatch(it -> exchange.purpose(it.call()).equals(Optional.of(SUMMARY)));
+    Optional<String> purpose =
+        summarises ? Optional.of(SUMMARY) : Optional.of(PLAN).filter(_ -> plans);
+    return new SessionEvent.ModelAsked(
+        exchange.key(), exchange.asked() + 1, purpose, false, compaction);
+  }
+
+  /** Returns whether the agent's model writes summaries, which a script or a proxy cannot. */
+  static boolean summarises(AgentDefinition agent) {
+    return ContextWindow.of(agent).summarise()
+        && !agent.model().startsWith("scripted/")
+        && !agent.model().startsWith("a2a/");
+  }
+
+  /** Returns the text of a summary call's answer, if it is usable. */
+  static Optional<String> summaryOf(ModelAnswer answer) {
+    return answer instanceof ModelAnswer.Text it && !it.declined()
+        ? Optional.of(JsonReplyParser.withoutReasoning(it.content()))
+            .filter(text -> !text.isBlank())
+        : Optional.empty();
   }
 
   /** Returns a failure if one of the agent's limits forbids another model call. */
   private Optional<Outcome> exceededLimit() {
+    long calls = exchange.countedReplies().count();
+    return calls >= agent().limits().modelCalls()
+        ? Optional.of(limitFailure(calls + " model calls"))
+        : exceededSpending();
+  }
+
+  private Optional<Outcome> exceededSpending() {
     AgentDefinition.Limits limits = agent().limits();
-    long calls =
-        exchange.repliesSinceResume().stream()
-            .filter(it -> exchange.purpose(it.call()).isEmpty())
-            .count();
     Usage used =
         exchange.repliesSinceResume().stream()
             .map(SessionEvent::consumedUsage)
             .reduce(Usage.NONE, Usage::plus);
-    return Optional.of(calls + " model calls")
-        .filter(_ -> calls >= limits.modelCalls())
-        .or(
-            () ->
-                limits
-                    .tokens()
-                    .filter(it -> used.inputTokens() + used.outputTokens() >= it)
-                    .map(it -> it + " tokens"))
+    return limits
+        .tokens()
+        .filter(it -> used.inputTokens() + used.outputTokens() >= it)
+        .map(it -> it + " tokens")
         .or(
             () ->
                 limits
                     .money()
                     .filter(it -> BigDecimal.valueOf(used.costMicros(), 6).compareTo(it) >= 0)
                     .map(it -> it + " dollars"))
-        .map(
-            it ->
-                failed(
-                        "runtime",
-                        500,
-                        "The agent gave no final reply within "
-                            + it
-                            + ", which is its limit for a message.")
-                    .withCode(ErrorCode.LIMIT_EXCEEDED));
+        .map(SessionStepPlanner::limitFailure);
+  }
+
+  private static Outcome limitFailure(String limit) {
+    return failed(
+            "runtime",
+            500,
+            "The agent gave no final reply within " + limit + ", which is its limit for a message.")
+        .withCode(ErrorCode.LIMIT_EXCEEDED);
   }
 
   private SessionEvent conclude(ModelAnswer.Text text) {
@@ -163,7 +195,15 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
               .withCode(ErrorCode.MODEL_REFUSED));
     }
     return switch (AgentOutputValidator.validate(agent().outputSchema(), text.content())) {
-      case Verdict.Valid valid -> reply(result(text.content(), valid.data(), text.metadata()));
+      case Verdict.Valid valid -> {
+        String message =
+            valid.data().isPresent()
+                ? JsonReplyParser.withoutReasoning(text.content())
+                : text.content();
+        ObjectNode result = result(message, valid.data(), text.metadata());
+        text.attachments().ifPresent(it -> result.set(Attachment.FIELD, it));
+        yield reply(result);
+      }
       case Verdict.Invalid _
           when exchange.textReplyCount() <= agent().limits().repairs().orElse(1)
               && exceededLimit().isEmpty() ->
@@ -180,8 +220,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   }
 
   private boolean endsTurn(ModelAnswer.Call call) {
-    return Set.of(InternalTools.HANDOFF, InternalTools.FINISH).contains(call.tool())
-        && exchange.offeredTool(call.tool()).isPresent();
+    return exchange.endsTurn(call.tool());
   }
 
   /** A successful handoff or finish call becomes the reply. */
@@ -229,6 +268,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   private SessionEvent reply(JsonNode result) {
     return exchange.messageContext().conversationAccess().isPresent()
             || exchange.messageContext().keepIn().isPresent()
+            || result.has(Attachment.FIELD)
+            || ReplyAttachments.mayExist(exchange)
         ? new SessionEvent.Concluded(exchange.key(), result)
         : new SessionEvent.Replied(exchange.key(), new Outcome.Succeeded(result, exchange.usage()));
   }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.EmbeddedFile;
 import io.signalbox.protocol.run.Outcome;
 
 /** Describes outcomes and truncates text for models and people to read. */
@@ -16,6 +17,14 @@ final class SessionText {
           "It is unknown whether the call took effect: " + unknown.detail();
       case Outcome.Absent _ -> "The call did not take effect.";
     };
+  }
+
+  /** Describes an outcome without the bytes of its images and files. */
+  static String describeWithoutFiles(Outcome outcome) {
+    return outcome instanceof Outcome.Succeeded it
+        ? EmbeddedFile.replace(it.result(), EmbeddedFile.findIn(it.result()), _ -> "[left out]")
+            .toString()
+        : describe(outcome);
   }
 
   static String truncate(String text, int maxLength) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionView.Entry;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Renders session events as a conversation. It keeps the newest entries and truncates long ones.
@@ -33,7 +35,13 @@ final class SessionTranscript {
     exchange.sender().ifPresent(it -> context.put("from", it));
     switch (event) {
       case SessionEvent.MessageReceived received ->
-          updated.add(entry(at, "user", received.message(), Optional.empty(), context));
+          updated.add(
+              entry(
+                  at,
+                  "user",
+                  received.message(),
+                  Optional.empty(),
+                  withFiles(context, exchange.messageContext().attachments())));
       case SessionEvent.ModelReplied replied ->
           updated.addAll(modelEntries(replied.answer(), at, withUsage(context, replied)));
       case SessionEvent.ToolSettled settled ->
@@ -41,7 +49,7 @@ final class SessionTranscript {
               entry(
                   at,
                   "tool",
-                  SessionText.describe(settled.outcome()),
+                  SessionText.describeWithoutFiles(settled.outcome()),
                   tool(exchange, settled.callId()),
                   resultMetadata(context, settled)));
       case SessionEvent.Replied(String _, Outcome.Failed failed, boolean _) ->
@@ -94,6 +102,25 @@ final class SessionTranscript {
     return transcript.subList(from, transcript.size());
   }
 
+  /** Names the attachments, as far as that is possible without their blobs. */
+  private static ObjectNode withFiles(ObjectNode metadata, Optional<JsonNode> attachments) {
+    for (JsonNode it :
+        attachments.stream()
+            .flatMap(list -> list.isArray() ? list.valueStream() : Stream.of(list))
+            .toList()) {
+      metadata
+          .withArrayProperty(Attachment.FIELD)
+          .add(
+              it.has("mediaType")
+                  ? SessionText.truncate(it.path("name").asText("a file"), 255)
+                      + " ("
+                      + it.path("mediaType").asText()
+                      + ")"
+                  : "several files");
+    }
+    return metadata;
+  }
+
   /** All entries of one model call have its number and its usage. */
   private static ObjectNode withUsage(ObjectNode context, SessionEvent.ModelReplied replied) {
     Usage usage = replied.answer().usage();
@@ -116,7 +143,11 @@ final class SessionTranscript {
       case ModelAnswer.Text text ->
           List.of(
               entry(
-                  at, "agent", text.content(), Optional.empty(), merge(context, text.metadata())));
+                  at,
+                  "agent",
+                  text.content(),
+                  Optional.empty(),
+                  withFiles(merge(context, text.metadata()), text.attachments())));
       case ModelAnswer.ToolCalls requested -> {
         List<Entry> entries = new ArrayList<>();
         JsonNode metadata = merge(context, requested.metadata());

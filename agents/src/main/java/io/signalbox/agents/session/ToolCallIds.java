@@ -27,10 +27,12 @@ final class ToolCallIds {
         .mapToObj(
             i ->
                 new ModelAnswer.Call(
-                    "m%04dt%03d".formatted(modelCall, i + 1),
-                    calls.get(i).tool(),
-                    calls.get(i).arguments()))
+                    of(modelCall, i + 1), calls.get(i).tool(), calls.get(i).arguments()))
         .toList();
+  }
+
+  static String of(int modelCall, int index) {
+    return "m%04dt%03d".formatted(modelCall, index);
   }
 
   /** Returns the position of the call within its model response, starting at 1. */

@@ -14,6 +14,7 @@ import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
@@ -46,18 +47,22 @@ class FailedTurnMemoryTest {
     for (SessionSimulator session :
         List.of(
             paid(agent()).model("k1", 2, new ModelAnswer.Failed(502, "secret reason")),
-            paid(agent(1, Optional.empty(), Optional.empty())),
+            paid(agent(2, Optional.empty(), Optional.empty()))
+                .model("k1", 2, wants(call("more", "{}"))),
             paid(agent()).model("k1", 2, blocked),
             paid(typed).model("k1", 2, text("secret")).model("k1", 3, text("secret")),
             paid(agent()).abandon("k1"))) {
       List<PromptMessage> messages = nextPrompt(session);
-      assertThat(messages).hasSize(3).startsWith(new PromptMessage.User("Review this"));
+      assertThat(messages).hasSize(3);
+      assertThat(((PromptMessage.User) messages.getFirst()).text()).startsWith("Review this");
       var remembered = (PromptMessage.Agent) messages.get(1);
       assertThat(remembered.calls()).isEmpty();
       assertThat(remembered.text())
-          .containsPattern("<outside-\\w+>\npay .*900.*R-7.*\n</outside-")
+          .containsPattern("<outside-\\w+>\npay .*900.*R-7.*\n(.*\n)?</outside-")
           .doesNotContain("secret");
-      assertThat(session.state().recalled().getFirst().rest()).contains("R-7");
+      assertThat(ShownContents.of(session.state().memory().getFirst(), true))
+          .anyMatch(
+              it -> it.kind() == ShownContent.Kind.MESSAGE && it.value().asText().contains("R-7"));
     }
   }
 

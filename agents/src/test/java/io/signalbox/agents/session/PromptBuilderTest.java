@@ -84,11 +84,11 @@ class PromptBuilderTest {
 
   @Test
   void earlierMessagesAreRemembered() {
-    play.converse(converse("k1", agent())).model("k1", 1, text("seven is risky"));
+    play.converse(converse("k1", agent()));
+    PromptMessage first = prompt().messages().getFirst();
+    play.model("k1", 1, text("seven is risky"));
     play.converse(converse("k2", agent()));
     assertThat(prompt().messages().subList(0, 2))
-        .containsExactly(
-            new PromptMessage.User("Review this"),
-            new PromptMessage.Agent("seven is risky", List.of()));
+        .containsExactly(first, new PromptMessage.Agent("seven is risky", List.of()));
   }
 }

@@ -146,9 +146,9 @@ class SessionDeciderTest {
   @Test
   void theLimitOfModelCallsEndsTheMessage() {
     play.converse(converse("k1", agent(1, Optional.empty(), Optional.empty())))
-        .model("k1", 1, wants(call("a", "{}")))
-        .tool("k1", "m0001t001", done("1"));
-    assertThat(play.factNames()).containsExactly("ToolSettled", "Replied");
+        .model("k1", 1, wants(call("a", "{}")));
+    assertThat(play.factNames()).containsExactly("ModelReplied", "ToolSettled", "Replied");
+    assertThat(play.effects()).noneMatch(SessionEffect.RequestTool.class::isInstance);
     var failed = (Outcome.Failed) play.told();
     assertThat(failed.kind()).isEqualTo("runtime");
     assertThat(failed.detail()).contains("1 model calls");

@@ -46,7 +46,8 @@ class SessionStateTest {
     assertThat(play.state().transcript()).hasSize(SessionTranscript.MAX_ENTRIES);
     assertThat(play.state().transcript().getLast().content()).contains("1000 characters left out");
     assertThat(play.state().answered()).hasSize(SessionState.MAX_ANSWERED);
-    assertThat(play.state().memory()).hasSize(SessionState.MAX_REMEMBERED);
+    assertThat(play.state().memory().stream().mapToInt(RememberedTurn::tokens).sum())
+        .isBetween(40_000, 102_000);
     assertThat(SessionTranscript.limitForTransfer(play.state().transcript()))
         .hasSizeBetween(20, 60);
   }

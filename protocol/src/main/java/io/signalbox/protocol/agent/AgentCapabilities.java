@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param record the memory scope that stores its messages and replies
  * @param knowledge document collections that it may search
  * @param guardrails guardrails that apply to it regardless of their own targets
+ * @param handoffFilter the part of the conversation that its handoffs carry
  * @param whenBusy {@code queue}, {@code interrupt} or {@code reject}
  * @param planning whether it writes a plan before it starts work
  * @param stream whether its model streams responses
@@ -34,6 +35,7 @@ public record AgentCapabilities(
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> knowledge,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> guardrails,
     Optional<Window> window,
+    Optional<HandoffFilter> handoffFilter,
     Optional<String> whenBusy,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean planning,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
@@ -50,6 +52,7 @@ public record AgentCapabilities(
           Optional.empty(),
           List.of(),
           List.of(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           false,
@@ -73,8 +76,23 @@ public record AgentCapabilities(
    * @param exchanges the number of exchanges shown in full
    * @param summarise whether the model summarises older exchanges; otherwise they are truncated
    * @param pin whether the agent may pin facts, which always stay in the window
+   * @param tokens the estimated size of the prompt above which the history is compacted
    */
-  public record Window(int exchanges, boolean summarise, boolean pin) {
-    public static final Window DEFAULT = new Window(20, false, false);
+  public record Window(int exchanges, boolean summarise, boolean pin, Optional<Integer> tokens) {
+    public static final int MAX_EXCHANGES = 1_000;
+    public static final int MIN_TOKENS = 2_000;
+    public static final int MAX_TOKENS = 1_000_000;
+    public static final int DEFAULT_TOKENS = 100_000;
+    public static final Window DEFAULT = new Window(MAX_EXCHANGES, true, false, Optional.empty());
+  }
+
+  /**
+   * The part of a conversation that an agent passes on with a handoff.
+   *
+   * @param tools whether its tool calls and their results are included
+   * @param turns the number of newest earlier turns; all, and their summary, if absent
+   */
+  public record HandoffFilter(boolean tools, Optional<Integer> turns) {
+    public static final HandoffFilter NONE = new HandoffFilter(true, Optional.empty());
   }
 }

@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,6 +33,7 @@ public record Attachment(
   private static final int MAX_NAME_LENGTH = 255;
   private static final int MAX_URL_LENGTH = 8_192;
   private static final String UNKNOWN_TYPE = "application/octet-stream";
+  private static final String PDF_START = "JVBERi0";
   private static final Set<String> FIELDS = Set.of("name", "mediaType", "data", "url");
   private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w.+-]{1,64}/[\\w.+*-]{1,127}");
   private static final Pattern URL = Pattern.compile("(?i)[a-z][a-z0-9+.-]*:\\S+");
@@ -138,6 +143,27 @@ public record Attachment(
     return (parameters < 0 ? mediaType : mediaType.substring(0, parameters))
         .strip()
         .toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns the content if it is text in UTF-8. The bytes decide, because the sender chooses the
+   * media type.
+   */
+  public Optional<String> text() {
+    if (data.isEmpty() || data.get().startsWith(PDF_START)) {
+      return Optional.empty();
+    }
+    try {
+      String text =
+          StandardCharsets.UTF_8
+              .newDecoder()
+              .decode(ByteBuffer.wrap(Base64.getDecoder().decode(data.get())))
+              .toString();
+      return Optional.of(text)
+          .filter(it -> it.chars().allMatch(c -> c >= ' ' || c == 27 || Character.isWhitespace(c)));
+    } catch (CharacterCodingException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /** Returns a description without the content, such as {@code a.png (image/png, 912 bytes)}. */

@@ -38,12 +38,27 @@ public sealed interface ModelAnswer extends Sent {
    *     no model was called, and {@code declined: true} if the text explains why the model declined
    * @param attached for an agent, provider-specific data that must be sent back with this text; for
    *     a request in OpenAI's format, the whole response in that format
+   * @param attachments the images and files that the model made, as a JSON list of {@link
+   *     Attachment}
    */
   record Text(
-      @ErasableContent String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached)
+      @ErasableContent String content,
+      JsonNode metadata,
+      Usage usage,
+      Optional<JsonNode> attached,
+      Optional<JsonNode> attachments)
       implements ModelAnswer {
     @JsonCreator
     public Text {}
+
+    public Text(String content, JsonNode metadata, Usage usage, Optional<JsonNode> attached) {
+      this(content, metadata, usage, attached, Optional.empty());
+    }
+
+    /** Returns a copy with other attachments. */
+    public Text withAttachments(Optional<JsonNode> others) {
+      return new Text(content, metadata, usage, attached, others);
+    }
 
     public Text(String content, JsonNode metadata, Usage usage) {
       this(content, metadata, usage, Optional.empty());
@@ -55,7 +70,7 @@ public sealed interface ModelAnswer extends Sent {
 
     @Override
     public Text withUsage(Usage other) {
-      return new Text(content, metadata, other, attached);
+      return new Text(content, metadata, other, attached, attachments);
     }
   }
 
@@ -98,6 +113,7 @@ public sealed interface ModelAnswer extends Sent {
    * @param limited the limit or freeze that prevented the call, if any
    * @param drew the billed usage of a response that arrived but is unusable; absent if there was no
    *     response
+   * @param promptTokens the estimated size of an agent's prompt that did not fit the context
    */
   record Failed(
       int status,
@@ -105,10 +121,31 @@ public sealed interface ModelAnswer extends Sent {
       Optional<Duration> retryAfter,
       Optional<LimitExceeded> limited,
       Optional<Usage> drew,
-      Optional<String> code)
+      Optional<String> code,
+      Optional<Integer> promptTokens)
       implements ModelAnswer {
     @JsonCreator
     public Failed {}
+
+    public Failed(
+        int status,
+        String detail,
+        Optional<Duration> retryAfter,
+        Optional<LimitExceeded> limited,
+        Optional<Usage> drew,
+        Optional<String> code) {
+      this(status, detail, retryAfter, limited, drew, code, Optional.empty());
+    }
+
+    /** Returns whether an agent's prompt did not fit the model's context. */
+    public boolean overflowed() {
+      return code.equals(ErrorCode.CONTEXT_LENGTH_EXCEEDED.asField());
+    }
+
+    /** Returns a copy that states the size of the prompt. */
+    public Failed withPromptTokens(int tokens) {
+      return new Failed(status, detail, retryAfter, limited, drew, code, Optional.of(tokens));
+    }
 
     /** Creates a failure with the code of its limit, or else the general code of its status. */
     public Failed(

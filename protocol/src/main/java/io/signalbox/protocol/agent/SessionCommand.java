@@ -89,8 +89,9 @@ public interface SessionCommand extends Sent {
           Optional.empty());
     }
 
-    /** Returns a copy with the text and data that passed the guardrails. */
-    public Converse withCheckedContent(String text, JsonNode other) {
+    /** Returns a copy with the text, data and attachments that passed the guardrails. */
+    public Converse withCheckedContent(
+        String text, JsonNode other, Optional<JsonNode> attachments) {
       return new Converse(
           run,
           key,
@@ -103,7 +104,7 @@ public interface SessionCommand extends Sent {
           vouched,
           guards,
           origin,
-          brief);
+          brief.map(it -> attachments.map(it::withAttachments).orElse(it)));
     }
   }
 

@@ -147,15 +147,21 @@ public sealed interface SessionEvent {
    *
    * @param purpose {@code plan} or {@code summary} if the call does not produce the reply
    * @param again whether the call was in flight when its node stopped, and so may be billed twice
+   * @param compaction how the prompt shrinks before this call
    */
   record ModelAsked(
       String key,
       int call,
       Optional<String> purpose,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean again)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean again,
+      Optional<ContextCompaction> compaction)
       implements SessionEvent {
     @JsonCreator
     public ModelAsked {}
+
+    public ModelAsked(String key, int call, Optional<String> purpose, boolean again) {
+      this(key, call, purpose, again, Optional.empty());
+    }
 
     public ModelAsked(String key, int call) {
       this(key, call, Optional.empty(), false);
@@ -193,7 +199,21 @@ public sealed interface SessionEvent {
     }
   }
 
-  record ModelReplied(String key, int call, ModelAnswer answer) implements SessionEvent {}
+  /**
+   * A model call has ended.
+   *
+   * @param recalled the text of the memories that followed the message in this call, if they were
+   *     recalled for it; later calls show the same text
+   */
+  record ModelReplied(String key, int call, ModelAnswer answer, Optional<JsonNode> recalled)
+      implements SessionEvent {
+    @JsonCreator
+    public ModelReplied {}
+
+    public ModelReplied(String key, int call, ModelAnswer answer) {
+      this(key, call, answer, Optional.empty());
+    }
+  }
 
   /**
    * A tool call has ended.

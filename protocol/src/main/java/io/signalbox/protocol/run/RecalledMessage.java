@@ -1,5 +1,7 @@
 package io.signalbox.protocol.run;
 
+import java.util.stream.Stream;
+
 /**
  * An earlier message of a conversation, as it is shown to the model again.
  *
@@ -8,4 +10,13 @@ package io.signalbox.protocol.run;
  * @param reply the agent's reply, which may repeat anything that it read
  * @param sensitive whether it may contain sensitive data
  */
-public record RecalledMessage(String said, String rest, String reply, boolean sensitive) {}
+public record RecalledMessage(String said, String rest, String reply, boolean sensitive) {
+
+  /** Returns the parts of this message. */
+  public Stream<ShownContent> contents() {
+    return Stream.of(
+        ShownContent.of(ShownContent.Kind.TASK, said, false),
+        ShownContent.of(ShownContent.Kind.MESSAGE, rest, sensitive),
+        ShownContent.of(ShownContent.Kind.REPLY, reply, false));
+  }
+}

@@ -198,7 +198,10 @@ public interface RunCommand extends Sent {
    *
    * @param agentKey the key of the agent call that this request belongs to
    * @param callId the model's id of the tool call, unique within the agent call
-   * @param memory the earlier messages that the model saw; absent if there are none
+   * @param memory excerpts of the earlier messages that the model saw, for nodes that do not read
+   *     {@code shown}
+   * @param shown all that the model saw and the run does not know, as {@link ShownContent#pack}
+   *     writes it
    */
   record RequestTool(
       SessionId session,
@@ -206,16 +209,18 @@ public interface RunCommand extends Sent {
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<List<RecalledMessage>> memory)
+      Optional<List<RecalledMessage>> memory,
+      Optional<List<JsonNode>> shown)
       implements RunCommand {
     public RequestTool {
       memory = memory.map(List::copyOf);
+      shown = shown.map(List::copyOf);
     }
 
     /** Creates a request without earlier messages. */
     public RequestTool(
         SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
-      this(session, agentKey, callId, tool, arguments, Optional.empty());
+      this(session, agentKey, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
   }
 

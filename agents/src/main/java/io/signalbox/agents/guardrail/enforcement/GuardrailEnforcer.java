@@ -159,25 +159,28 @@ public final class GuardrailEnforcer {
     long startNanos = System.nanoTime();
     boolean isReturned = stage == GuardrailStage.RESULT || stage == GuardrailStage.OUTPUT;
     // An approval of what was sent does not cover what comes back.
+    AppliedGuardrails applied =
+        isReturned
+            ? new AppliedGuardrails(guardrails.where(), guardrails.rules(), false)
+            : guardrails;
+    InspectedFiles files = InspectedFiles.of(stage, guardrails, content);
     var evaluation =
-        evaluator.evaluate(
-            run,
-            stage,
-            isReturned
-                ? new AppliedGuardrails(guardrails.where(), guardrails.rules(), false)
-                : guardrails,
-            content);
+        files.hasUnreadable(this::skipsFilesOf)
+            ? evaluator.newBatch(run).evaluateWithUnreadable(stage, applied, files.content())
+            : evaluator.evaluate(run, stage, applied, files.content());
     JsonNode redacted = content;
     // A held result is delivered as it is stored, so it is redacted before the approval.
     boolean isKept =
         evaluation.verdict() == Verdict.PASSED
             || (isReturned && evaluation.verdict() == Verdict.HELD);
     if (isKept && !evaluation.redactions().isEmpty()) {
-      var names = pseudonymsOf.apply(Redactor.valuesToRedact(content, evaluation.redactions()));
+      var names =
+          pseudonymsOf.apply(Redactor.valuesToRedact(files.content(), evaluation.redactions()));
       if (names.isEmpty()) {
         return redactionFailed(content, guardrails, stage, microsSince(startNanos));
       }
-      redacted = Redactor.apply(content, evaluation.redactions(), names.get());
+      redacted =
+          files.restore(Redactor.apply(files.content(), evaluation.redactions(), names.get()));
     }
     long elapsedMicros = microsSince(startNanos);
     GuardrailMetrics.recordEvaluation(stage, evaluation.verdict(), elapsedMicros);

@@ -110,7 +110,10 @@ public record ModelAccounting(
     }
     PromptProfile profile =
         new PromptProfile(
-            TokenEstimateSettings.size(request), !request.tools().isEmpty(), false, false);
+            TokenEstimateSettings.size(request),
+            !request.tools().isEmpty(),
+            request.attachments().anyMatch(it -> it.mediaType().startsWith("image/")),
+            false);
     return router.execute(
         new ModelFallbackRouter.RoutingRequest(
             tenant,

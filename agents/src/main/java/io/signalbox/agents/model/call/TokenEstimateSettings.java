@@ -75,6 +75,7 @@ public record TokenEstimateSettings(
             case PromptMessage.Tool it -> bytes(it.text());
           };
     }
+    bytes += request.attachments().mapToLong(PromptProfile::bytesOf).sum();
     for (var tool : request.tools()) {
       bytes += bytes(tool.name()) + bytes(tool.description()) + bytes(tool.parameters().toString());
     }
@@ -82,8 +83,12 @@ public record TokenEstimateSettings(
   }
 
   Usage estimate(ModelRequest request) {
+    boolean refers =
+        request
+            .attachments()
+            .anyMatch(it -> it.url().isPresent() && !it.mediaType().startsWith("image/"));
     return estimate(
-        size(request),
+        size(request) + (refers ? (long) (referencedInputTokens * bytesPerToken) : 0),
         request.messages().size() + request.tools().size(),
         request.agent().limits().maxOutputTokens());
   }

@@ -1,10 +1,14 @@
 package io.signalbox.agents.model.provider;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.agents.model.provider.transport.ProviderError;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.AttachmentMedia;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
@@ -33,6 +37,7 @@ final class AgentCall implements ProviderRequester {
   private final ModelRequest request;
   private final ToolNameMapping names;
   private TranslationLosses losses = new TranslationLosses();
+  private AgentPromptFeatures features = AgentPromptFeatures.ALL;
   private long requestBytes;
 
   AgentCall(ProviderEndpoint provider, ModelRequest request) {
@@ -53,29 +58,56 @@ final class AgentCall implements ProviderRequester {
             || request.timeouts().needsStream()
             || ProviderInvocation.needsStream(
                 api, Optional.of(request.agent().limits().maxOutputTokens()));
-    try {
-      return toAnswer(
-          new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
-              .execute(ProviderOperation.generate(api, request.model(), streams)));
-    } catch (ProviderCallException e) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw new CancellationException("The model call was cancelled.");
+    while (true) {
+      try {
+        return toAnswer(
+            new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
+                .execute(ProviderOperation.generate(api, request.model(), streams)));
+      } catch (ProviderCallException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new CancellationException("The model call was cancelled.");
+        }
+        // A failure with usage is never retried, but a response that broke off is worth a retry.
+        ModelAnswer.Failed failure =
+            e.isBrokenOff()
+                ? e.failure()
+                : provider.toResult(request.model(), e, Map.of()).failure();
+        if (ContextOverflow.matches(e)) {
+          return overflow(failure.status(), failure.detail(), failure.drew());
+        }
+        Optional<AgentPromptFeatures> fewer = features.after(e, request);
+        if (fewer.isEmpty()) {
+          return failure;
+        }
+        features = fewer.get();
       }
-      // A failure with usage is never retried, but a response that broke off is worth a retry.
-      return e.isBrokenOff()
-          ? e.failure()
-          : provider.toResult(request.model(), e, Map.of()).failure();
     }
+  }
+
+  /** Some servers report an overflow as their own error, but repeating the request cannot help. */
+  private static ModelAnswer.Failed overflow(int status, String detail, Optional<Usage> billed) {
+    return new ModelAnswer.Failed(
+            status >= 500 ? 400 : status, detail, Optional.empty(), Optional.empty(), billed)
+        .withCode(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
   }
 
   @Override
   public RawJson body(ProviderOperation operation) {
     losses = new TranslationLosses();
-    boolean cachesOnRequest =
-        operation.api() == ModelApi.ANTHROPIC || operation.api() == ModelApi.BEDROCK;
+    if (!request.attachments().allMatch(features.files()::includes)) {
+      losses.report(Attachment.FIELD);
+    }
+    boolean schemaAllowsTools =
+        AgentOutputFormat.allowsTools(provider, operation.api(), request.model());
     RawJson body =
-        provider.encode(AgentPrompts.of(request, names, cachesOnRequest), operation, losses);
-    requestBytes = body.bytes().length;
+        provider.encode(
+            new AgentPrompts(request, names, operation.api(), schemaAllowsTools, features).build(),
+            operation,
+            losses);
+    requestBytes =
+        request.attachments().findAny().isEmpty()
+            ? body.bytes().length
+            : PromptProfile.of(body).bytes();
     return body;
   }
 
@@ -126,7 +158,12 @@ final class AgentCall implements ProviderRequester {
       return new ModelAnswer.ToolCalls(
           reply.text(), calls, metadata, usage, AgentAttachments.extract(response));
     }
-    if (reply.text().isBlank()) {
+    List<Attachment> files =
+        reply
+            .blocksOf(ContentBlock.Media.class)
+            .flatMap(it -> AttachmentMedia.of(it).stream())
+            .toList();
+    if (reply.text().isBlank() && files.isEmpty()) {
       return new ModelAnswer.Failed(
           502, provider.name() + " responded with neither text nor tool calls", usage);
     }
@@ -135,11 +172,17 @@ final class AgentCall implements ProviderRequester {
         reply.text(),
         metadata,
         usage,
-        request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)));
+        request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)),
+        Optional.<JsonNode>of(Attachment.toJson(files)).filter(it -> !it.isEmpty()));
   }
 
   private Optional<ModelAnswer.Failed> incomplete(ModelReply.Finish finish, Usage usage) {
     String name = provider.name();
+    if (finish.providerReason().equals("model_context_window_exceeded")) {
+      return Optional.of(
+          overflow(
+              422, name + " ran out of context before the end of its answer.", Optional.of(usage)));
+    }
     return switch (finish.reason()) {
       case STOP, TOOL_CALLS, REFUSAL -> Optional.empty();
       case LENGTH, PAUSED ->
@@ -187,7 +230,9 @@ final class AgentCall implements ProviderRequester {
       metadata.put("priced", false);
     }
     List<String> dropped =
-        losses.names().stream().filter(it -> !EXPECTED_LOSSES.contains(it)).toList();
+        losses.names().stream()
+            .filter(it -> !EXPECTED_LOSSES.contains(it) && !it.startsWith("response_format"))
+            .toList();
     return dropped.isEmpty() ? metadata : metadata.put("dropped", String.join(", ", dropped));
   }
 

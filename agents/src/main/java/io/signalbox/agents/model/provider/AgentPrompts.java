@@ -1,9 +1,12 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.protocol.agent.AgentModelOptions;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.AttachmentMedia;
 import io.signalbox.protocol.llm.CacheMarker;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.GenerationOptions;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.Prompt;
 import io.signalbox.protocol.llm.PromptTool;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -11,17 +14,23 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Builds the prompt for one of the gateway's own agents. All methods are pure. */
-final class AgentPrompts {
-  private AgentPrompts() {}
+/**
+ * Builds the prompt for one of the gateway's own agents in one API. This class is pure.
+ *
+ * @param schemaAllowsTools whether the model can call tools while its output schema is enforced
+ */
+record AgentPrompts(
+    ModelRequest request,
+    ToolNameMapping names,
+    ModelApi api,
+    boolean schemaAllowsTools,
+    AgentPromptFeatures features) {
 
-  /**
-   * Returns the prompt.
-   *
-   * @param cachesOnRequest whether the API caches a prompt only if it is asked to
-   */
-  static Prompt of(ModelRequest request, ToolNameMapping names, boolean cachesOnRequest) {
+  Prompt build() {
+    boolean cachesOnRequest = api == ModelApi.ANTHROPIC || api == ModelApi.BEDROCK;
+    Optional<GenerationOptions.OutputFormat> format = format();
     AgentModelOptions options =
         request.agent().abilities().modelOptions().orElse(AgentModelOptions.NONE);
     Optional<CacheMarker> cache =
@@ -30,11 +39,10 @@ final class AgentPrompts {
     return new Prompt(
         // The system prompt has its own marker, because all sessions of the agent share it.
         List.of(new ContentBlock.Text(request.system(), cache)),
-        request.messages().stream().map(it -> turn(it, names)).toList(),
-        new Prompt.Tools(
-            request.tools().stream().map(it -> tool(it, names)).toList(),
-            Optional.empty(),
-            Optional.empty()),
+        request.messages().stream().map(this::turn).toList(),
+        tools(
+            request.toolUse() == ModelRequest.ToolUse.FORBIDDEN
+                || (format.isPresent() && !schemaAllowsTools)),
         new GenerationOptions(
             Optional.of(request.agent().limits().maxOutputTokens()),
             new GenerationOptions.Sampling(
@@ -48,12 +56,38 @@ final class AgentPrompts {
                         options.reasoningTokens(),
                         request.live().isPresent()))
                 .filter(it -> it.asEffort().isPresent()),
-            Optional.empty(),
+            format,
             cache,
             Map.of()));
   }
 
-  private static PromptTool tool(ToolDefinition tool, ToolNameMapping names) {
+  private Optional<GenerationOptions.OutputFormat> format() {
+    boolean needsTools =
+        request.toolUse() == ModelRequest.ToolUse.ALLOWED && !request.tools().isEmpty();
+    return request
+        .agent()
+        .outputSchema()
+        .filter(_ -> features.schema() && (schemaAllowsTools || !needsTools))
+        .flatMap(it -> AgentOutputFormat.of(it, api));
+  }
+
+  /**
+   * Some compatible servers ignore the tool choice, so forbidden tools are not sent to them. Claude
+   * needs the tools of earlier calls in any API.
+   */
+  private Prompt.Tools tools(boolean forbidden) {
+    boolean omits = forbidden && api == ModelApi.CHAT && !request.model().contains("claude");
+    List<PromptTool> offered =
+        omits ? List.of() : request.tools().stream().map(this::tool).toList();
+    return new Prompt.Tools(
+        offered,
+        forbidden && !offered.isEmpty()
+            ? Optional.of(new Prompt.ToolChoice.None())
+            : Optional.empty(),
+        Optional.empty());
+  }
+
+  private PromptTool tool(ToolDefinition tool) {
     return new PromptTool.Function(
         names.wireName(tool.name()),
         tool.description(),
@@ -62,21 +96,40 @@ final class AgentPrompts {
         Optional.empty());
   }
 
-  private static Prompt.Turn turn(PromptMessage message, ToolNameMapping names) {
+  private Prompt.Turn turn(PromptMessage message) {
     return switch (message) {
       case PromptMessage.User it ->
-          new Prompt.Turn(Prompt.Role.USER, List.of(new ContentBlock.Text(it.text())));
+          new Prompt.Turn(Prompt.Role.USER, content(it.text(), it.attachments()));
       case PromptMessage.Agent it ->
-          new Prompt.Turn(Prompt.Role.ASSISTANT, AgentAttachments.restore(it, names));
+          new Prompt.Turn(
+              Prompt.Role.ASSISTANT,
+              AgentAttachments.restore(
+                  features.reasoning() ? it : new PromptMessage.Agent(it.text(), it.calls()),
+                  names));
       case PromptMessage.Tool it ->
           new Prompt.Turn(
               Prompt.Role.USER,
               List.of(
                   new ContentBlock.ToolResult(
                       it.callId(),
-                      List.of(new ContentBlock.Text(it.text())),
+                      content(it.text(), it.attachments()),
                       it.failed(),
                       Optional.empty())));
     };
+  }
+
+  private List<ContentBlock> content(String text, List<Attachment> attachments) {
+    List<ContentBlock> media =
+        attachments.stream()
+            .filter(features.files()::includes)
+            .<ContentBlock>map(AttachmentMedia::toMedia)
+            .toList();
+    int refused = attachments.size() - media.size();
+    String notice =
+        refused == 0
+            ? ""
+            : "\n[%d of these files are left out, because the model does not accept them.]"
+                .formatted(refused);
+    return Stream.concat(Stream.of(new ContentBlock.Text(text + notice)), media.stream()).toList();
   }
 }

@@ -2,10 +2,12 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Everything that a model needs to continue processing a message.
@@ -26,7 +28,47 @@ public record ModelRequest(
     int call,
     JsonNode scriptInputs,
     Optional<StreamedOutput> live,
-    ModelTimeouts timeouts) {
+    ModelTimeouts timeouts,
+    ToolUse toolUse) {
+
+  /** Whether the model may call the request's tools. */
+  public enum ToolUse {
+    ALLOWED,
+    /** The model corrects its reply, so enforcing the output schema matters more than tools. */
+    DISPENSABLE,
+    /** The model must answer. */
+    FORBIDDEN
+  }
+
+  /** Creates a request in which the model may call the tools. */
+  public ModelRequest(
+      String tenant,
+      AgentDefinition agent,
+      List<ToolDefinition> tools,
+      String system,
+      List<PromptMessage> messages,
+      int call,
+      JsonNode scriptInputs,
+      Optional<StreamedOutput> live,
+      ModelTimeouts timeouts) {
+    this(
+        tenant,
+        agent,
+        tools,
+        system,
+        messages,
+        call,
+        scriptInputs,
+        live,
+        timeouts,
+        ToolUse.ALLOWED);
+  }
+
+  /** Returns the images and files of all messages. */
+  public Stream<Attachment> attachments() {
+    return messages.stream().flatMap(it -> it.attachments().stream());
+  }
+
   public ModelRequest {
     tools = List.copyOf(tools);
     messages = List.copyOf(messages);
@@ -61,6 +103,7 @@ public record ModelRequest(
         call,
         scriptInputs,
         live,
-        routeTimeouts);
+        routeTimeouts,
+        toolUse);
   }
 }

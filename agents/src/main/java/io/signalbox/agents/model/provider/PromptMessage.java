@@ -1,14 +1,28 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer.Call;
 import java.util.List;
 import java.util.Optional;
 
 /** One message of the conversation that is sent to a model. */
 public sealed interface PromptMessage {
+  /** Returns the images and files that follow the text. */
+  default List<Attachment> attachments() {
+    return List.of();
+  }
+
   /** A request to the agent. */
-  record User(String text) implements PromptMessage {}
+  record User(String text, List<Attachment> attachments) implements PromptMessage {
+    public User {
+      attachments = List.copyOf(attachments);
+    }
+
+    public User(String text) {
+      this(text, List.of());
+    }
+  }
 
   /**
    * An earlier response of the agent, with the tool calls it requested.
@@ -27,5 +41,14 @@ public sealed interface PromptMessage {
   }
 
   /** The result of one of those tool calls. */
-  record Tool(String callId, String tool, String text, boolean failed) implements PromptMessage {}
+  record Tool(String callId, String tool, String text, boolean failed, List<Attachment> attachments)
+      implements PromptMessage {
+    public Tool {
+      attachments = List.copyOf(attachments);
+    }
+
+    public Tool(String callId, String tool, String text, boolean failed) {
+      this(callId, tool, text, failed, List.of());
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.llm.wire.RawJson;
 
 /**
@@ -15,6 +16,11 @@ public record PromptProfile(long bytes, boolean tools, boolean images, boolean r
   /** Measures a request in any API. */
   public static PromptProfile of(RawJson request) {
     return RequestSizeEstimator.profile(request);
+  }
+
+  /** Returns the amount of text that an agent's image or file counts as. */
+  public static long bytesOf(Attachment file) {
+    return RequestSizeEstimator.size(file);
   }
 
   /** Estimates the token count for prose. The estimate is not an upper bound. */

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,13 @@ final class RequestSizeEstimator {
     }
     Size size = size("", request.tree());
     return new PromptProfile(size.bytes(), tools, size.images(), size.references());
+  }
+
+  static long size(Attachment file) {
+    String data = file.data().orElse("");
+    return file.mediaType().startsWith("image/")
+        ? BYTES_PER_IMAGE
+        : fileSize(data).orElse((long) data.length());
   }
 
   /** Looks in one pass for a JSON string that starts with a hint. */

@@ -154,7 +154,11 @@ public final class ModelFallbackRouter {
     return switch (attempts.getLast().answer()) {
       case ModelAnswer.Text it ->
           new ModelAnswer.Text(
-              it.content(), withAttempts(it.metadata(), attempts), totalUsage, it.attached());
+              it.content(),
+              withAttempts(it.metadata(), attempts),
+              totalUsage,
+              it.attached(),
+              it.attachments());
       case ModelAnswer.ToolCalls it ->
           new ModelAnswer.ToolCalls(
               it.content(),

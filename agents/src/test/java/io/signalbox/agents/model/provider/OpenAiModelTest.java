@@ -196,7 +196,13 @@ class OpenAiModelTest extends ChatContract {
           OpenAiAdapter.forHost(host)
               .codec(ModelApi.CHAT, "m")
               .encodeRequest(
-                  AgentPrompts.of(request(), ToolNameMapping.of(List.of()), false),
+                  new AgentPrompts(
+                          request(),
+                          ToolNameMapping.of(List.of()),
+                          ModelApi.CHAT,
+                          true,
+                          AgentPromptFeatures.ALL)
+                      .build(),
                   new ProviderTarget("m", false, Optional.empty()),
                   new TranslationLosses());
       assertThat(body.path("max_completion_tokens").asInt()).isEqualTo(777);

@@ -17,6 +17,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.AgentCapabilities.Window;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.agent.AgentModelOptions;
@@ -179,16 +180,10 @@ public final class AgentRoutes {
         record,
         validatedList(fields, "knowledge", name, "names"),
         validatedList(fields, "guardrails", name, "names"),
+        fields.object("window").map(_ -> parseWindow(fields.nestedObject("window"))),
         fields
-            .object("window")
-            .map(_ -> fields.nestedObject("window"))
-            .map(
-                it ->
-                    new AgentCapabilities.Window(
-                        it.integer(
-                            "exchanges", AgentCapabilities.Window.DEFAULT.exchanges(), 1, 100),
-                        it.flag("summarise", false),
-                        it.flag("pin", false))),
+            .object("handoffFilter")
+            .map(_ -> parseHandoffFilter(fields.nestedObject("handoffFilter"))),
         fields.any("whenBusy").map(_ -> fields.choice("whenBusy", AgentCapabilities.WHEN_BUSY)),
         fields.flag("planning", false),
         fields.flag("stream", false),
@@ -196,6 +191,20 @@ public final class AgentRoutes {
         fields
             .object("modelOptions")
             .map(_ -> parseModelOptions(fields.nestedObject("modelOptions"))));
+  }
+
+  /** A window that is counted in exchanges is summarised only on request. */
+  private static Window parseWindow(JsonFieldReader window) {
+    return new Window(
+        window.integer("exchanges", Window.MAX_EXCHANGES, 1, Window.MAX_EXCHANGES),
+        window.flag("summarise", window.any("exchanges").isEmpty()),
+        window.flag("pin", false),
+        optionalInteger(window, "tokens", Window.MIN_TOKENS, Window.MAX_TOKENS));
+  }
+
+  private static AgentCapabilities.HandoffFilter parseHandoffFilter(JsonFieldReader filter) {
+    return new AgentCapabilities.HandoffFilter(
+        filter.flag("tools", true), optionalInteger(filter, "turns", 0, Window.MAX_EXCHANGES));
   }
 
   private static AgentModelOptions parseModelOptions(JsonFieldReader options) {

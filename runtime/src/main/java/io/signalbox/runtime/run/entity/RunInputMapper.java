@@ -54,7 +54,8 @@ final class RunInputMapper {
         request.callId(),
         request.tool(),
         request.arguments(),
-        request.memory());
+        request.memory(),
+        request.shown());
   }
 
   static RunInput toInput(RunCommand.Performed performed) {

@@ -16,6 +16,7 @@ import io.signalbox.protocol.run.RecalledMessage;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.StartRun;
 import java.time.Instant;
 import java.util.List;
@@ -126,16 +127,26 @@ public sealed interface RunInput {
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<List<RecalledMessage>> memory)
+      Optional<List<RecalledMessage>> memory,
+      Optional<List<JsonNode>> shown)
       implements RunInput {
     public ToolRequested {
       memory = memory.map(List::copyOf);
+      shown = shown.map(List::copyOf);
+    }
+
+    /** Returns what the agent's model was shown besides its message and its calls in this run. */
+    List<ShownContent> shownContents() {
+      return shown
+          .map(ShownContent::unpack)
+          .orElseGet(
+              () -> memory.orElse(List.of()).stream().flatMap(RecalledMessage::contents).toList());
     }
 
     /** Creates a request without earlier messages. */
     public ToolRequested(
         SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
-      this(session, agentKey, callId, tool, arguments, Optional.empty());
+      this(session, agentKey, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
   }
 

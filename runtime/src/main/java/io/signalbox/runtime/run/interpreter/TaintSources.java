@@ -9,7 +9,8 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RecalledMessage;
+import io.signalbox.protocol.run.ShownContent;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -60,7 +61,7 @@ final class TaintSources {
       DecisionContext context,
       TaskExecution caller,
       TaskState.Calling call,
-      List<RecalledMessage> recalled) {
+      List<ShownContent> recalled) {
     return taintContext(
         context.rules,
         context.state(),
@@ -75,22 +76,18 @@ final class TaintSources {
       RunState state,
       TaskExecution caller,
       TaskState.Calling call,
-      List<RecalledMessage> recalled,
+      List<ShownContent> recalled,
       TrustedTextSplit message) {
     AgentDefinition agent = rules.agents().get(call.target());
     List<String> instructions =
         agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
     List<ObservedContent> read = new ArrayList<>();
     List<String> tasks = new ArrayList<>();
-    for (RecalledMessage it : recalled) {
-      tasks.add(it.said());
-      if (!it.rest().isBlank()) {
-        read.add(
-            content(
-                "an earlier message of the conversation", Json.tree(it.rest()), it.sensitive()));
-      }
-      if (!it.reply().isEmpty()) {
-        read.add(content("the agent's own earlier words", Json.tree(it.reply()), false));
+    for (ShownContent it : recalled) {
+      if (it.kind() == ShownContent.Kind.TASK) {
+        tasks.add(it.value().asText());
+      } else if (!it.value().isTextual() || !it.value().asText().isBlank()) {
+        earlierContent(rules, it).forEach(read::add);
       }
     }
     tasks.add(message.trusted());
@@ -132,6 +129,28 @@ final class TaintSources {
     }
     return new TaintContext(
         tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
+  }
+
+  /** An earlier result has the trust of its tool, and stays sensitive if its tool has changed. */
+  private static Stream<ObservedContent> earlierContent(TenantRules rules, ShownContent shown) {
+    if (shown.call().isEmpty()) {
+      String source =
+          shown.kind() == ShownContent.Kind.REPLY
+              ? "the agent's own earlier words"
+              : "an earlier message of the conversation";
+      return Stream.of(content(source, shown.value(), shown.sensitive()));
+    }
+    Outcome outcome = new Outcome.Succeeded(shown.value(), Usage.NONE);
+    return results(rules, shown.call().get(), outcome, "an earlier turn")
+        .map(
+            it ->
+                new ObservedContent(
+                    it.source(),
+                    it.trust(),
+                    it.trustedFields(),
+                    it.sensitive() || shown.sensitive(),
+                    it.value(),
+                    it.call()));
   }
 
   /** Returns the context of a past call. Earlier messages of its session are not in the run. */
@@ -253,13 +272,20 @@ final class TaintSources {
             || failure.error().flatMap(WorkflowError::rule).isPresent());
   }
 
-  /** Returns the content of a tool result. Each memory item carries its own trust label. */
   private static Stream<ObservedContent> results(
       TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+    return results(
+        rules, new ShownContent.Call(asked.tool(), asked.arguments()), outcome, "call " + number);
+  }
+
+  /** Returns the content of a tool result. Each memory item carries its own trust label. */
+  private static Stream<ObservedContent> results(
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
     if (!asked.tool().equals(InternalTools.SEARCH)
         || rules.tools().containsKey(InternalTools.SEARCH)
-        || !(outcome instanceof Outcome.Succeeded ok)) {
-      return Stream.of(result(rules, asked, outcome, number));
+        || !(outcome instanceof Outcome.Succeeded ok)
+        || !ok.result().has("items")) {
+      return Stream.of(result(rules, asked, outcome, when));
     }
     return ok.result()
         .path("items")
@@ -280,7 +306,7 @@ final class TaintSources {
   }
 
   private static ObservedContent result(
-      TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
     ToolTaint declared =
         Optional.ofNullable(rules.tools().get(asked.tool()))
             .map(ToolDefinition::trust)
@@ -293,7 +319,7 @@ final class TaintSources {
           case Outcome.Absent _ -> NullNode.getInstance();
         };
     return new ObservedContent(
-        "tool %s (call %d)".formatted(asked.tool(), number),
+        "tool %s (%s)".formatted(asked.tool(), when),
         declared.trusted() ? Trust.TRUSTED : Trust.UNTRUSTED,
         declared.trustedFields(),
         declared.sensitive(),

@@ -47,8 +47,7 @@ final class ToolCallAuthorizer {
         call.target(),
         request.tool(),
         request.arguments(),
-        Optional.of(
-            TaintSources.taintContext(context, caller, call, request.memory().orElse(List.of()))),
+        Optional.of(TaintSources.taintContext(context, caller, call, request.shownContents())),
         Set.of());
   }
 

@@ -1,0 +1,186 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentCapabilities.HandoffFilter;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.run.ShownContent;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Loads the conversation that a handoff carries from the journals of the agents that handed it off.
+ * It blocks, so call it on a virtual thread.
+ */
+record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionReplayCache sessions) {
+  private static final int MAX_CHAIN = 100;
+
+  /** The number of newest turns for which the receiver is reminded of its own earlier calls. */
+  private static final int MAX_OWN_TURNS = 5;
+
+  /** The number of newest turns whose results are not trimmed to make room. */
+  private static final int UNTRIMMED_TURNS = 2;
+
+  /** One agent's part in a chain of handoffs, and the filters of all handoffs since. */
+  private record Link(SessionId session, AgentExchange exchange, HandoffFilter filter) {}
+
+  static Optional<MessageContext.MessageRef> source(AgentExchange exchange) {
+    return exchange
+        .messageContext()
+        .hop()
+        .filter(it -> it.kind().equals("handoff"))
+        .map(MessageContext.Hop::from);
+  }
+
+  /**
+   * Returns the conversation within the given size.
+   *
+   * @param inConversation the handoffs that a shared conversation ends with, which carry only work
+   */
+  HandedConversation load(
+      AgentExchange receiver, List<MessageContext.MessageRef> inConversation, int maxTokens) {
+    List<Link> direct = source(receiver).map(this::chain).orElse(List.of());
+    List<Link> links =
+        Stream.concat(direct.stream(), inConversation.stream().flatMap(it -> chain(it).stream()))
+            .toList();
+    if (links.isEmpty()) {
+      return HandedConversation.NONE;
+    }
+    String work =
+        String.join(
+            "",
+            TokenShares.shorten(
+                links.stream().map(HandoffLoader::describe).toList(), maxTokens / 2));
+    List<Attachment> files =
+        links.stream()
+            .flatMap(HandoffLoader::files)
+            .distinct()
+            .limit(Attachment.MAX_COUNT)
+            .toList();
+    if (direct.isEmpty()) {
+      return new HandedConversation(Optional.empty(), "", List.of(), work, files, List.of());
+    }
+    Link first = direct.getFirst();
+    SessionHistory history = sessions.load(journals, first.session()).shownHistory();
+    String notes =
+        first.filter().turns().isPresent()
+            ? ""
+            : PromptTokens.shorten(history.earlier().text(), maxTokens / 4);
+    List<ShownContent> shown = new ArrayList<>();
+    shown.add(ShownContent.of(ShownContent.Kind.MESSAGE, notes, history.sensitive()));
+    int left = maxTokens - PromptTokens.of(work) - PromptTokens.of(notes);
+    List<RememberedTurn> wanted =
+        newest(history.turns(), first.filter().turns().orElse(Integer.MAX_VALUE));
+    boolean crowded = wanted.stream().mapToInt(RememberedTurn::tokens).sum() > left;
+    List<PlainTurn> turns = new ArrayList<>();
+    // The oldest turn usually states the task, so it has a part of the room for itself.
+    int reserved = crowded && wanted.size() > 1 ? left / 5 : 0;
+    left -= reserved;
+    for (int i = wanted.size() - 1; i >= 0; i--) {
+      int age = wanted.size() - 1 - i;
+      if (left <= 0 && i > 0) {
+        continue;
+      }
+      RememberedTurn turn =
+          crowded && age >= UNTRIMMED_TURNS ? wanted.get(i).trim() : wanted.get(i);
+      RememberedTurn loaded = Blocking.await(blobs.resolve(first.session().tenant(), turn));
+      PlainTurn plain = PlainTurn.of(loaded);
+      String own = age < MAX_OWN_TURNS ? ownCalls(receiver, loaded, shown) : "";
+      plain =
+          plain
+              .withCalls(((first.filter().tools() ? plain.calls() : "") + "\n" + own).strip())
+              .limitedTo(
+                  Math.max(
+                      RememberedTurn.OVERSIZED_EXCERPT_TOKENS,
+                      Math.max(0, left) + (i == 0 ? reserved : 0)));
+      left -= plain.tokens();
+      turns.addFirst(plain);
+      shown.addAll(1, ShownContents.of(loaded, first.filter().tools()).toList());
+    }
+    int omitted = wanted.size() - turns.size();
+    return new HandedConversation(
+        Optional.of(first.session()),
+        omitted == 0
+            ? notes
+            : notes + "\n(" + omitted + " exchanges after the first are left out.)",
+        turns,
+        work,
+        files,
+        shown);
+  }
+
+  private static <T> List<T> newest(List<T> all, int count) {
+    return all.subList(Math.max(0, all.size() - count), all.size());
+  }
+
+  /** An earlier handoff to the same agent ran in a session that has the name of its run. */
+  private String ownCalls(AgentExchange receiver, RememberedTurn turn, List<ShownContent> shown) {
+    String agent = receiver.received().agent().name();
+    Optional<String> key =
+        turn.work().filter(it -> it.handedTo().equals(Optional.of(agent))).map(TurnRecord::key);
+    if (key.isEmpty()) {
+      return "";
+    }
+    String tenant = receiver.received().run().tenant();
+    var session = new SessionId(tenant, agent, key.get().substring(0, key.get().lastIndexOf('-')));
+    List<RememberedTurn> own =
+        Blocking.await(blobs.resolve(tenant, sessions.load(journals, session).memory()));
+    own.forEach(it -> shown.addAll(ShownContents.ofCalls(it).toList()));
+    return own.stream().map(it -> PlainTurn.of(it).calls()).collect(Collectors.joining("\n"));
+  }
+
+  /** Returns the agents that passed the message on, beginning with the first. */
+  private List<Link> chain(MessageContext.MessageRef last) {
+    List<Link> links = new ArrayList<>();
+    HandoffFilter filter = HandoffFilter.NONE;
+    for (var next = Optional.of(last); next.isPresent() && links.size() < MAX_CHAIN; ) {
+      SessionId session = next.get().session();
+      List<SessionEvent> events =
+          Blocking.await(blobs.resolve(session.tenant(), journals.eventsOf(next.get())));
+      if (events.isEmpty()
+          || !(events.getFirst() instanceof SessionEvent.MessageReceived received)) {
+        break;
+      }
+      HandoffFilter own = received.agent().abilities().handoffFilter().orElse(HandoffFilter.NONE);
+      filter =
+          new HandoffFilter(
+              filter.tools() && own.tools(),
+              Stream.concat(filter.turns().stream(), own.turns().stream()).min(Integer::compare));
+      links.addFirst(
+          new Link(session, new AgentExchange(received.withResolvedMessage(), 0, events), filter));
+      next = source(links.getFirst().exchange());
+    }
+    return links;
+  }
+
+  private static String describe(Link link) {
+    var received = link.exchange().received();
+    List<EarlierCall> retried = link.exchange().earlierCalls();
+    String calls =
+        (retried.isEmpty() ? "" : EarlierCallsText.of(retried) + "\n")
+            + PlainTurn.describe(TurnRecord.of(link.exchange()).rounds());
+    return "%s was asked: %s %s\n%s\n"
+        .formatted(
+            link.session().agent(),
+            received.message(),
+            received.data().isEmpty() ? "" : received.data(),
+            link.filter().tools() ? calls : "");
+  }
+
+  private static Stream<Attachment> files(Link link) {
+    TurnRecord turn = TurnRecord.of(link.exchange());
+    return Stream.concat(
+        turn.input().files().stream(),
+        turn.calls()
+            .filter(it -> link.filter().tools() && !it.endsTurn())
+            .flatMap(it -> ShownValue.ofResult(it, turn.input().maxTokens()).media().stream()));
+  }
+}

@@ -1,0 +1,88 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.agent.Attachment;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * An earlier turn as plain text, for a model that has none of its tools: after a handoff, for a
+ * summary, or if the agent has no tools any more.
+ *
+ * @param input the data, the memories and the text files that came with the message
+ */
+record PlainTurn(String message, String input, String calls, String reply, List<Attachment> media) {
+
+  /** Converts a turn. Its blobs must have been loaded. */
+  static PlainTurn of(RememberedTurn turn) {
+    Optional<TurnInput> input = turn.work().map(TurnRecord::input);
+    Optional<ShownValue> files = input.map(it -> ShownValue.ofFiles(it.files(), it.maxTokens()));
+    return new PlainTurn(
+        turn.fullMessage(),
+        input.map(it -> inputText(it) + files.orElseThrow().fileText()).orElse("").strip(),
+        turn.rounds().isEmpty()
+            ? turn.calls().map(RememberedTurn.CallsText::text).orElse("")
+            : describe(turn.rounds()),
+        turn.reply(),
+        files.map(ShownValue::media).orElse(List.of()));
+  }
+
+  /** Returns the data and the recalled memories. */
+  static String inputText(TurnInput input) {
+    return (input.hasData() ? PromptTokens.shorten(input.data().toString(), input.maxTokens()) : "")
+        + input
+            .recalled()
+            .map(
+                it ->
+                    "\nMemories that may be relevant: "
+                        + PromptTokens.shorten(it.toString(), input.maxTokens()))
+            .orElse("");
+  }
+
+  /** Returns one line for each call. */
+  static String describe(List<ModelRound> rounds) {
+    return rounds.stream()
+        .flatMap(
+            round ->
+                round.calls().stream()
+                    .filter(it -> !it.endsTurn())
+                    .map(
+                        it ->
+                            it.tool()
+                                + " "
+                                + it.edited().orElse(it.arguments())
+                                + it.edited()
+                                    .map(_ -> " (an approver changed the arguments to these)")
+                                    .orElse("")
+                                + ": "
+                                + ShownValue.ofResult(it, round.maxTokens()).text()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  List<String> texts() {
+    return List.of(message, input, calls, reply);
+  }
+
+  int tokens() {
+    return 2 * PromptTokens.OVERHEAD
+        + texts().stream().mapToInt(PromptTokens::of).sum()
+        + media.stream().mapToInt(PromptTokens::of).sum();
+  }
+
+  PlainTurn withCalls(String others) {
+    return new PlainTurn(message, input, others, reply, media);
+  }
+
+  PlainTurn withoutMedia() {
+    return new PlainTurn(message, input, calls, reply, List.of());
+  }
+
+  /** Returns the turn, or excerpts of its texts if it is larger than this. */
+  PlainTurn limitedTo(int maxTokens) {
+    if (tokens() <= maxTokens) {
+      return this;
+    }
+    List<String> texts = TokenShares.shorten(texts(), maxTokens);
+    return new PlainTurn(texts.get(0), texts.get(1), texts.get(2), texts.get(3), List.of());
+  }
+}

@@ -1,0 +1,87 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.EmbeddedFile;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.Optional;
+
+/**
+ * A tool call and its outcome, as the model is shown them.
+ *
+ * @param edited the arguments that an approver substituted, if any
+ * @param trimmed whether the result is only an excerpt, as a text
+ */
+record RecordedCall(
+    String id,
+    String tool,
+    JsonNode arguments,
+    Optional<JsonNode> edited,
+    Outcome outcome,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trimmed) {
+
+  /** Short results, such as ids and confirmations, survive trimming whole. */
+  private static final int TRIMMED_TOKENS = 120;
+
+  private static final int TRIMMED_ARGUMENT_TOKENS = 250;
+
+  /** Returns whether the call holds the agent's reply. */
+  boolean endsTurn() {
+    return tool.equals(InternalTools.HANDOFF) || tool.equals(InternalTools.FINISH);
+  }
+
+  int tokens(int maxResultTokens) {
+    int result =
+        outcome instanceof Outcome.Succeeded it
+            ? PromptTokens.of(it.result())
+            : PromptTokens.of(SessionText.describe(outcome));
+    return 2 * PromptTokens.OVERHEAD
+        + PromptTokens.of(arguments)
+        + edited.map(PromptTokens::of).orElse(0)
+        + Math.min(result, maxResultTokens);
+  }
+
+  /** Returns the call with excerpts in place of long arguments and a long result. */
+  RecordedCall trim() {
+    if (trimmed) {
+      return this;
+    }
+    Outcome excerpt =
+        outcome instanceof Outcome.Succeeded it
+            ? new Outcome.Succeeded(
+                PromptTokens.of(it.result()) <= TRIMMED_TOKENS
+                    ? it.result()
+                    : TextNode.valueOf(
+                        "Trimmed to save space: " + excerpt(it.result(), TRIMMED_TOKENS)),
+                Usage.NONE)
+            : outcome.mapMessages(it -> PromptTokens.shorten(it, TRIMMED_TOKENS));
+    return new RecordedCall(
+        id, tool, trimArguments(arguments), edited.map(RecordedCall::trimArguments), excerpt, true);
+  }
+
+  private static JsonNode trimArguments(JsonNode arguments) {
+    return PromptTokens.of(arguments) <= TRIMMED_ARGUMENT_TOKENS
+        ? arguments
+        : Json.object().put("trimmed", excerpt(arguments, TRIMMED_ARGUMENT_TOKENS));
+  }
+
+  private static String excerpt(JsonNode value, int maxTokens) {
+    JsonNode inline =
+        BlobExternalizer.resolve(value, it -> TextNode.valueOf("[" + it.bytes() + " bytes]"));
+    JsonNode text = EmbeddedFile.replace(inline, EmbeddedFile.findIn(inline), _ -> "[left out]");
+    return PromptTokens.shorten(text.toString(), maxTokens);
+  }
+
+  /** The result of a handoff is the reply before the output guardrails, so it is not kept. */
+  RecordedCall withoutReply() {
+    return endsTurn() && outcome instanceof Outcome.Succeeded
+        ? new RecordedCall(
+            id, tool, arguments, edited, new Outcome.Succeeded(Json.object(), Usage.NONE), trimmed)
+        : this;
+  }
+}

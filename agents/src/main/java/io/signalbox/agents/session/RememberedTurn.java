@@ -1,0 +1,142 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.run.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An earlier message and the agent's final reply to it, or a note that there was none.
+ *
+ * @param vouched the part of the message that has a trusted author; absent if all of it does
+ * @param calls the calls of a failed turn, or those that an approver edited, as text
+ * @param work the turn's input, calls and results; absent if an earlier version stored the turn
+ */
+record RememberedTurn(
+    String message,
+    String reply,
+    Optional<String> vouched,
+    Optional<CallsText> calls,
+    Optional<TurnRecord> work) {
+
+  /** The size that remains of a message that did not fit the model's context. */
+  static final int OVERSIZED_EXCERPT_TOKENS = 250;
+
+  /**
+   * Tool calls as text.
+   *
+   * @param key the key of the turn's message
+   * @param sensitive whether the agent called a tool that returns sensitive data
+   */
+  record CallsText(String key, String text, boolean sensitive) {}
+
+  /** Returns what the session remembers of an exchange that has ended, if anything. */
+  static Optional<RememberedTurn> of(
+      AgentExchange exchange, Outcome outcome, boolean keepsFailure) {
+    boolean succeeded = outcome instanceof Outcome.Succeeded;
+    boolean interrupted = outcome.equals(SessionStepPlanner.INTERRUPTED);
+    boolean overflowed =
+        outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.CONTEXT_LENGTH_EXCEEDED;
+    Optional<CallsText> calls =
+        succeeded || keepsFailure
+            ? EarlierCallsText.toRemember(exchange, outcome)
+                .map(it -> new CallsText(exchange.key(), it, exchange.readSensitiveData()))
+            : Optional.empty();
+    TurnRecord all = TurnRecord.of(exchange);
+    TurnRecord work = succeeded ? all.completed() : all.failed(interrupted, !overflowed);
+    boolean kept = succeeded || (keepsFailure ? exchange.asked() > 0 : interrupted);
+    // A conversation stores its turns, but not their calls.
+    if (!kept
+        || (exchange.inConversation()
+            && calls.isEmpty()
+            && work.calls().allMatch(RecordedCall::endsTurn))) {
+      return Optional.empty();
+    }
+    var received = exchange.received();
+    String message =
+        received.claimed().isPresent()
+            ? "[a long message, left out here]"
+            : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message();
+    return Optional.of(
+        new RememberedTurn(
+            overflowed ? PromptTokens.shorten(message, OVERSIZED_EXCERPT_TOKENS) : message,
+            replyOf(exchange, outcome, keepsFailure),
+            received.vouched(),
+            calls,
+            Optional.of(work)));
+  }
+
+  /** The reason for a failure is left out, because it may quote content that was rejected. */
+  private static String replyOf(AgentExchange exchange, Outcome outcome, boolean keepsFailure) {
+    if (outcome instanceof Outcome.Succeeded done) {
+      JsonNode message = done.result().path("message");
+      return message.isMissingNode() ? "[my reply is in the conversation]" : message.asText();
+    }
+    if (!keepsFailure) {
+      return SessionText.truncate(
+          "[interrupted after this]\n" + exchange.toolResultsText(),
+          SessionTranscript.MAX_ENTRY_LENGTH);
+    }
+    return outcome.equals(SessionStepPlanner.INTERRUPTED)
+        ? "[interrupted after this]"
+        : "[this turn failed before its reply]";
+  }
+
+  /** Returns the whole message. The blobs must have been loaded. */
+  String fullMessage() {
+    return work.flatMap(it -> it.input().claimed())
+        .map(
+            it ->
+                work.get().input().sender().map(sender -> "From " + sender + ": ").orElse("")
+                    + (it.isTextual() ? it.textValue() : it.toString()))
+        .orElse(message);
+  }
+
+  List<ModelRound> rounds() {
+    return work.map(TurnRecord::rounds).orElse(List.of());
+  }
+
+  boolean sensitive() {
+    return calls.filter(CallsText::sensitive).isPresent()
+        || work.filter(TurnRecord::sensitive).isPresent();
+  }
+
+  int tokens() {
+    return PromptTokens.OVERHEAD
+        + work.flatMap(it -> it.input().claimed())
+            .map(PromptTokens::of)
+            .orElseGet(() -> PromptTokens.of(message))
+        + PromptTokens.of(reply)
+        + calls.filter(_ -> rounds().isEmpty()).map(it -> PromptTokens.of(it.text())).orElse(0)
+        + work.map(TurnRecord::tokens).orElse(0);
+  }
+
+  RememberedTurn trim() {
+    return new RememberedTurn(message, reply, vouched, calls, work.map(TurnRecord::trim));
+  }
+
+  /** Returns the beginnings of the turn's parts, which needs no blobs. */
+  String excerpt(boolean isFirst) {
+    String data =
+        work.map(TurnRecord::input)
+            .filter(it -> it.hasData() && BlobExternalizer.findReferences(it.data()).isEmpty())
+            .map(it -> " " + SessionText.truncate(it.data().toString(), isFirst ? 600 : 120))
+            .orElse("");
+    String results = callsExcerpt();
+    return "Asked: "
+        + SessionText.truncate(message, isFirst ? 2_000 : 120)
+        + data
+        + " Answered: "
+        + SessionText.truncate(reply, isFirst ? 600 : 120)
+        + (results.isEmpty() ? "" : " Calls: " + SessionText.truncate(results, 600));
+  }
+
+  /** Returns the trimmed calls as text, which needs no blobs. */
+  String callsExcerpt() {
+    return rounds().isEmpty()
+        ? calls.map(CallsText::text).orElse("")
+        : PlainTurn.describe(trim().rounds());
+  }
+}

@@ -1,0 +1,132 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Applies the events of a session to its state. All methods are pure. */
+final class SessionEventApplier {
+  private static final Outcome ABANDONED =
+      SessionStepPlanner.failed("runtime", 409, "The run abandoned this message.")
+          .withCode(ErrorCode.RUN_CANCELLED);
+
+  private SessionEventApplier() {}
+
+  static SessionState apply(SessionState before, SessionEvent event, Instant at) {
+    SessionState state =
+        (event instanceof SessionEvent.MessageReceived it
+                ? Optional.of(AgentExchange.of(it))
+                : before.open(event.key()))
+            .map(
+                it ->
+                    before.withTranscript(
+                        SessionTranscript.after(before.transcript(), it, event, at)))
+            .orElse(before);
+    return switch (event) {
+      case SessionEvent.MessageReceived it ->
+          state
+              .withOpen(Stream.concat(state.open().stream(), Stream.of(AgentExchange.of(it))))
+              .withOwnerNamespaces(it.origin());
+      case SessionEvent.ModelAsked it -> modelAsked(state, it);
+      case SessionEvent.ModelReplied it ->
+          withSummary(withStep(state, it).plusUsage(it.consumedUsage()), it);
+      case SessionEvent.ToolSettled it -> withPinned(withStep(state, it), it);
+      case SessionEvent.Concluded _, SessionEvent.Undelivered _ -> withStep(state, event);
+      case SessionEvent.Steered it -> steered(state, it);
+      case SessionEvent.Continued it -> state.withCheckpoint(SessionCheckpoint.of(it.past()));
+      case SessionEvent.Replied it -> ended(state, it.key(), it.outcome(), it.keepsFailure());
+      case SessionEvent.Abandoned it -> ended(state, it.key(), ABANDONED, it.keepsFailure());
+      case SessionEvent.SessionErased it ->
+          it.leavesSessionUsable() ? SessionState.empty(state.id()) : state.asErased();
+    };
+  }
+
+  private static SessionState withStep(SessionState state, SessionEvent step) {
+    return state.withExchange(step.key(), it -> it.with(step));
+  }
+
+  private static SessionState modelAsked(SessionState before, SessionEvent.ModelAsked asked) {
+    boolean isOrdinary =
+        !asked.again() && asked.purpose().isEmpty() && asked.compaction().isEmpty();
+    SessionState state =
+        (isOrdinary ? before : withStep(before, asked))
+            .withExchange(asked.key(), it -> it.withModelCall(asked.call()))
+            .plusUsage(asked.consumedUsage());
+    return state
+        .open(asked.key())
+        .flatMap(
+            exchange ->
+                asked
+                    .compaction()
+                    .map(
+                        it -> state.shownHistory().after(it, ContextWindow.limit(state, exchange))))
+        .map(state::withHistory)
+        .orElse(state);
+  }
+
+  private static SessionState withSummary(SessionState state, SessionEvent.ModelReplied replied) {
+    return state
+        .open(replied.key())
+        .filter(it -> it.purpose(replied.call()).equals(Optional.of(SessionStepPlanner.SUMMARY)))
+        .flatMap(
+            exchange ->
+                SessionStepPlanner.summaryOf(replied.answer())
+                    .map(
+                        it ->
+                            state
+                                .shownHistory()
+                                .withSummary(it, exchange.compaction(replied.call()))))
+        .map(state::withHistory)
+        .orElse(state);
+  }
+
+  private static SessionState withPinned(SessionState state, SessionEvent.ToolSettled settled) {
+    return state
+        .open(settled.key())
+        .filter(
+            it ->
+                settled.outcome() instanceof Outcome.Succeeded
+                    && it.offeredTool(InternalTools.PIN).isPresent())
+        .map(it -> it.settled().getLast().call())
+        .filter(it -> it.tool().equals(InternalTools.PIN))
+        .map(it -> state.history().withPinned(it.arguments().path("fact").asText()))
+        .map(it -> state.withHistory(new SessionHistory(state.memory(), it)))
+        .orElse(state);
+  }
+
+  private static SessionState ended(
+      SessionState state, String key, Outcome outcome, boolean keepsFailure) {
+    Optional<AgentExchange> exchange = state.open(key);
+    if (exchange.isEmpty()) {
+      return state;
+    }
+    var received = exchange.get().received();
+    SessionState closed =
+        state.withAnswered(
+            new SessionState.Answered(key, received.run(), received.attempt(), outcome));
+    return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
+        .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
+        .orElse(closed);
+  }
+
+  private static SessionState steered(SessionState state, SessionEvent.Steered action) {
+    return switch (action.act()) {
+      case PAUSE, RESUME -> state.withPaused(action.act() == Mailbox.Act.PAUSE);
+      case STEP -> withStep(state, action);
+      case EDIT ->
+          state.withExchange(
+              action.key(),
+              it ->
+                  new AgentExchange(
+                      it.received().withMessage(action.message().orElse("")),
+                      it.asked(),
+                      it.steps()));
+      case DROP -> state; // The reply event that follows ends the exchange.
+    };
+  }
+}

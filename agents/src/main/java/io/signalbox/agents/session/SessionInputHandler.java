@@ -1,0 +1,246 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.RunCommandSender;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
+
+/**
+ * Handles the commands that bring something into a session and may need a check or a lookup first:
+ * messages, an operator's actions, forks and rewinds. It runs on the actor's thread.
+ */
+final class SessionInputHandler {
+  private static final SessionCommand WAKE = new SessionCommand.Wake(Long.MAX_VALUE);
+
+  private final ActorContext<SessionCommand> context;
+  private final SessionDependencies dependencies;
+  private final SessionJournalWriter writer;
+  private final SessionDecider decider;
+  private final SessionGuardrails sessionGuardrails;
+  private final RunCommandSender runs;
+
+  /** The input guardrails have checked a message. {@code checked} is empty if the check failed. */
+  record InputChecked(
+      SessionCommand.Converse request, Optional<SessionGuardrails.CheckedMessage> checked)
+      implements SessionCommand {}
+
+  /** The input guardrails have checked an operator's edit of a message from this run. */
+  private record EditChecked(
+      RunId run, SessionGuardrails.CheckedEdit checked, ActorRef<SessionCommand.Heeded> replyTo)
+      implements SessionCommand {}
+
+  /** The checkpoint from which a session in a forked run starts has been looked up. */
+  private record SeedLoaded(SessionCommand.Converse message, Optional<JsonNode> checkpoint)
+      implements SessionCommand {}
+
+  /** The checkpoint for a fork or rewind has been looked up. */
+  private record CheckpointLoaded(SessionCommand.Continue command, Optional<JsonNode> checkpoint)
+      implements SessionCommand {}
+
+  SessionInputHandler(
+      ActorContext<SessionCommand> context,
+      SessionDependencies dependencies,
+      SessionJournalWriter writer) {
+    this.context = context;
+    this.dependencies = dependencies;
+    this.writer = writer;
+    this.decider = new SessionDecider(dependencies.settings().maxQueue());
+    this.sessionGuardrails = new SessionGuardrails(dependencies.guardrails(), dependencies.blobs());
+    this.runs = dependencies.runs();
+  }
+
+  ReplyEffect<JournalRow<SessionEventBatch>, SessionState> handle(
+      SessionState state, SessionCommand command, Instant now) {
+    return switch (command) {
+      case SessionCommand.Converse it
+          when state.earlier().isEmpty()
+              && !state.erased()
+              && it.brief().flatMap(MessageContext::seed).isPresent() ->
+          loadCheckpoint(
+              it.brief().flatMap(MessageContext::seed).orElseThrow(),
+              checkpoint -> new SeedLoaded(it, checkpoint));
+      case SeedLoaded it -> onSeedLoaded(state, it, now);
+      case SessionCommand.Continue it ->
+          loadCheckpoint(it.from(), checkpoint -> new CheckpointLoaded(it, checkpoint));
+      case CheckpointLoaded it -> onCheckpointLoaded(state, it, now);
+      case SessionCommand.Steer it ->
+          SessionGuardrails.findGuardedTarget(state, it.act())
+              .map(target -> checkEdit(target, it))
+              .orElseGet(() -> steer(state, it.act(), it.replyTo(), now));
+      case EditChecked it -> onEditChecked(state, it, now);
+      case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
+      case InputChecked it -> onInputChecked(state, it, now);
+      case SessionCommand.Converse it ->
+          writer.persistDecision(state, decider.converse(state, it, now), now);
+      default -> writer.effects().unhandled().thenNoReply();
+    };
+  }
+
+  /** A message that the session already knows was checked when it first arrived. */
+  private static boolean needsInputCheck(SessionState state, SessionCommand.Converse message) {
+    return SessionGuardrails.hasInputGuardrails(message)
+        && state.answered(message.key()).isEmpty()
+        && state.open(message.key()).isEmpty();
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
+      SessionCommand.Converse it) {
+    context.pipeToSelf(
+        sessionGuardrails.checkInputAsync(it),
+        (checked, failure) -> {
+          if (failure != null) {
+            context
+                .getSystem()
+                .log()
+                .error("The guardrails failed while checking message {}.", it.key(), failure);
+          }
+          return new InputChecked(it, Optional.ofNullable(checked));
+        });
+    return writer.effects().noReply();
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
+      SessionState state, InputChecked inputChecked, Instant now) {
+    if (inputChecked.checked().isEmpty()) {
+      var failure =
+          new Outcome.Failed(
+              "runtime",
+              500,
+              "The guardrails could not check the message. See the gateway's log for the cause.",
+              Optional.empty());
+      runs.tell(
+          inputChecked.request().run(),
+          new RunCommand.Performed(
+              inputChecked.request().key(), inputChecked.request().attempt(), failure));
+      return writer.effects().noReply();
+    }
+    inputChecked
+        .checked()
+        .get()
+        .runCommand()
+        .ifPresent(runCommand -> runs.tell(inputChecked.request().run(), runCommand));
+    return inputChecked
+        .checked()
+        .get()
+        .message()
+        .map(message -> writer.persistDecision(state, decider.converse(state, message, now), now))
+        .orElseGet(() -> writer.effects().noReply());
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkEdit(
+      SessionEvent.MessageReceived target, SessionCommand.Steer command) {
+    context.pipeToSelf(
+        sessionGuardrails.checkEditAsync(
+            target.run(), target.guards().orElseThrow(), command.act()),
+        (checked, failure) -> {
+          if (failure == null) {
+            return new EditChecked(target.run(), checked, command.replyTo());
+          }
+          context
+              .getSystem()
+              .log()
+              .error("The guardrails failed while checking an edit of {}.", target.key(), failure);
+          var refusal =
+              new Refusal.TooBusy(
+                  "The guardrails could not check the edit. See the gateway's log for the cause.",
+                  Duration.ofSeconds(5));
+          return new EditChecked(
+              target.run(),
+              SessionGuardrails.CheckedEdit.refused(command.act(), refusal),
+              command.replyTo());
+        });
+    return writer.effects().noReply();
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onEditChecked(
+      SessionState state, EditChecked it, Instant now) {
+    SessionEvent.Steered edit = it.checked().edit();
+    Optional<Refusal> refusal =
+        it.checked().refusal().or(() -> MailboxOperations.findRefusal(state, edit));
+    if (refusal.isPresent()) {
+      return writer.effects().reply(it.replyTo(), new SessionCommand.Heeded(refusal));
+    }
+    it.checked().notice().ifPresent(notice -> runs.tell(it.run(), notice));
+    return steer(state, edit, it.replyTo(), now);
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> steer(
+      SessionState state,
+      SessionEvent.Steered action,
+      ActorRef<SessionCommand.Heeded> replyTo,
+      Instant now) {
+    return writer.applyOperatorCommand(
+        state,
+        MailboxOperations.findRefusal(state, action),
+        () -> MailboxOperations.applyAction(state, action, now),
+        replyTo,
+        now);
+  }
+
+  /**
+   * Loads a checkpoint from the journal. If the journal cannot be read, the sender repeats its
+   * request.
+   */
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> loadCheckpoint(
+      MessageContext.MessageRef point, Function<Optional<JsonNode>, SessionCommand> toCommand) {
+    context.pipeToSelf(
+        Blocking.runOnVirtualThread(
+            () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
+        (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
+    return writer.effects().noReply();
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onSeedLoaded(
+      SessionState state, SeedLoaded it, Instant now) {
+    MessageContext.MessageRef from =
+        it.message().brief().flatMap(MessageContext::seed).orElseThrow();
+    var event =
+        new SessionEvent.Continued(
+            from.session(),
+            from.key(),
+            "run:" + it.message().run().id(),
+            it.checkpoint().orElseGet(Json::object));
+    return writer
+        .decisionEffect(
+            state,
+            state.earlier().isPresent()
+                ? SessionDecider.Decision.NOTHING
+                : SessionDecider.advance(state, now, event),
+            now)
+        .thenReply(context.getSelf(), _ -> it.message());
+  }
+
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
+      SessionState state, CheckpointLoaded it, Instant now) {
+    MessageContext.MessageRef from = it.command().from();
+    return writer.applyOperatorCommand(
+        state,
+        it.checkpoint().isEmpty()
+            ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
+            : MailboxOperations.findRefusal(state, from.session()),
+        () ->
+            SessionDecider.advance(
+                state,
+                now,
+                new SessionEvent.Continued(
+                    from.session(), from.key(), it.command().by(), it.checkpoint().orElseThrow())),
+        it.command().replyTo(),
+        now);
+  }
+}

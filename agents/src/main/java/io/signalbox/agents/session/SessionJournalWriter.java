@@ -1,0 +1,69 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.support.crypto.EntityEncryption;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.javadsl.EffectBuilder;
+import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
+import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
+
+/** Journals a session's decisions, and has their effects executed after the write. */
+record SessionJournalWriter(
+    EffectFactories<JournalRow<SessionEventBatch>, SessionState> effects,
+    EntityEncryption cipher,
+    SessionEffectExecutor executor) {
+
+  ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistDecision(
+      SessionState state, SessionDecider.Decision decision, Instant now) {
+    return decisionEffect(state, decision, now).thenNoReply();
+  }
+
+  EffectBuilder<JournalRow<SessionEventBatch>, SessionState> decisionEffect(
+      SessionState state, SessionDecider.Decision decision, Instant now) {
+    if (decision.events().isEmpty()) {
+      decision.effects().forEach(effect -> executor.execute(state, effect));
+      return effects.none();
+    }
+    SessionState after = state;
+    for (var event : decision.events()) {
+      after = after.after(event, now);
+    }
+    var blobReferences =
+        BlobExternalizer.findReferences(decision.events()).stream()
+            .map(BlobReference::digest)
+            .sorted()
+            .toList();
+    var row =
+        cipher.encrypt(
+            new SessionEventBatch(
+                now,
+                state.digest(),
+                decision.events(),
+                after.active().isPresent(),
+                blobReferences.isEmpty() ? Optional.empty() : Optional.of(blobReferences),
+                after.haltReason()),
+            state.digest().isEmpty());
+    return effects
+        .persist(row)
+        .thenRun(stored -> decision.effects().forEach(effect -> executor.execute(stored, effect)));
+  }
+
+  ReplyEffect<JournalRow<SessionEventBatch>, SessionState> applyOperatorCommand(
+      SessionState state,
+      Optional<Refusal> refusal,
+      Supplier<SessionDecider.Decision> decision,
+      ActorRef<SessionCommand.Heeded> replyTo,
+      Instant now) {
+    return decisionEffect(
+            state, refusal.isPresent() ? SessionDecider.Decision.NOTHING : decision.get(), now)
+        .thenReply(replyTo, _ -> new SessionCommand.Heeded(refusal));
+  }
+}

@@ -1,0 +1,193 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.StreamedOutput;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.trace.SpanContentGate;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Makes the model calls of one session, one at a time, and retries those that fail for a passing
+ * reason. It runs on the actor's thread.
+ */
+final class SessionModelCaller {
+  private final ActorContext<SessionCommand> context;
+  private final TimerScheduler<SessionCommand> timers;
+  private final SessionDependencies dependencies;
+  private final SessionModelService modelService;
+  private final SessionGuardrails guardrails;
+  private Optional<PendingCall> pending = Optional.empty();
+  private Optional<String> limitingRule = Optional.empty();
+  private String incarnationId = "";
+  private StreamedOutput streamedOutput = new StreamedOutput();
+
+  /** Whether the journal contains a model call that an earlier incarnation started. */
+  private boolean hasInheritedCall;
+
+  /** The model call that this incarnation has in flight or is waiting to retry. */
+  private record PendingCall(
+      String key, int call, int attempt, CompletableFuture<ModelAnswer> answer) {
+    boolean matches(String otherKey, int otherCall) {
+      return key.equals(otherKey) && call == otherCall;
+    }
+  }
+
+  /** One attempt of a model call has ended. */
+  record ModelCallCompleted(
+      String key, int call, int attempt, ModelAnswer answer, Optional<JsonNode> recalled)
+      implements SessionCommand {}
+
+  /** The delay before the next attempt of a model call has passed. */
+  record RetryModelCall(String key, int call, int attempt) implements SessionCommand {}
+
+  SessionModelCaller(
+      ActorContext<SessionCommand> context,
+      TimerScheduler<SessionCommand> timers,
+      SessionDependencies dependencies) {
+    this.context = context;
+    this.timers = timers;
+    this.dependencies = dependencies;
+    this.modelService =
+        new SessionModelService(
+            dependencies.model(), dependencies.accounts(), dependencies.settings());
+    this.guardrails = new SessionGuardrails(dependencies.guardrails(), dependencies.blobs());
+  }
+
+  /** Starts the call unless it is in flight. */
+  void start(SessionState state, String key, int call) {
+    if (!isPending(key, call)) {
+      attempt(state, key, call, 1);
+    }
+  }
+
+  void retry(SessionState state, RetryModelCall retry) {
+    if (isPending(retry.key(), retry.call())) {
+      attempt(state, retry.key(), retry.call(), retry.attempt());
+    }
+  }
+
+  private boolean isPending(String key, int call) {
+    return pending.filter(it -> it.matches(key, call)).isPresent();
+  }
+
+  private void attempt(SessionState state, String key, int call, int attempt) {
+    if (state.active().isEmpty()) {
+      return;
+    }
+    AgentExchange exchange = state.active().get();
+    var received = exchange.received();
+    hasInheritedCall = false;
+    streamedOutput = new StreamedOutput();
+    // Output is not streamed if a guardrail must check it first.
+    boolean streams =
+        received.agent().abilities().stream()
+            && received.guards().filter(it -> it.inspects(GuardrailStage.OUTPUT)).isEmpty();
+    var prompt =
+        new PromptLoader(
+            dependencies, state, exchange, Optional.of(streamedOutput).filter(_ -> streams));
+    SpanContentGate spans = new SpanContentGate();
+    String billKey =
+        "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
+    CompletableFuture<ModelAnswer> answer =
+        guardrails.checkOutputAsync(
+            exchange,
+            spans,
+            modelService.callAsync(billKey, received, spans, prompt::load, prompt::complete));
+    pending = Optional.of(new PendingCall(key, call, attempt, answer));
+    context.pipeToSelf(
+        answer,
+        (completed, failure) ->
+            new ModelCallCompleted(
+                key,
+                call,
+                attempt,
+                failure == null ? completed : modelService.toFailure(failure),
+                prompt.recalled()));
+  }
+
+  /**
+   * Returns whether the answer is final and must be journalled. Otherwise the call is retried, or
+   * it was cancelled, or an earlier incarnation made it.
+   */
+  boolean accept(ModelCallCompleted completed) {
+    String key = completed.key();
+    if (pending
+        .filter(it -> it.matches(key, completed.call()) && it.attempt() == completed.attempt())
+        .isEmpty()) {
+      return false;
+    }
+    limitingRule = Optional.empty();
+    Optional<Duration> limitDelay = SessionModelService.limitDelay(completed.answer());
+    if (limitDelay.isPresent()) {
+      limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
+      timers.startSingleTimer(
+          key, new RetryModelCall(key, completed.call(), completed.attempt()), limitDelay.get());
+      return false;
+    }
+    if (modelService.shouldRetry(completed.answer(), completed.attempt())) {
+      context
+          .getLog()
+          .info(
+              "Model call {} of message {} failed and will be retried: {}",
+              completed.call(),
+              key,
+              completed.answer());
+      timers.startSingleTimer(
+          key,
+          new RetryModelCall(key, completed.call(), completed.attempt() + 1),
+          modelService.retryDelay(completed.answer(), completed.attempt()));
+      return false;
+    }
+    pending = Optional.empty();
+    return true;
+  }
+
+  void cancel(String key) {
+    if (pending.filter(it -> it.key().equals(key)).isPresent()) {
+      timers.cancel(key);
+      stop();
+    }
+  }
+
+  void stop() {
+    pending.ifPresent(it -> it.answer().cancel(false));
+    pending = Optional.empty();
+  }
+
+  void onRecovered(SessionState state) {
+    timers.cancelAll();
+    stop();
+    incarnationId = UUID.randomUUID().toString();
+    hasInheritedCall = state.active().isPresent();
+  }
+
+  /** Returns true once if the work of an earlier incarnation has yet to be continued. */
+  boolean takeInheritedCall() {
+    boolean inherited = hasInheritedCall && isIdle();
+    hasInheritedCall &= !inherited;
+    return inherited;
+  }
+
+  boolean isIdle() {
+    return pending.isEmpty();
+  }
+
+  /** Returns the budget or freeze for which the call waits. */
+  Optional<String> limitingRule() {
+    return limitingRule.filter(_ -> pending.isPresent());
+  }
+
+  SessionCommand.Live live(long rows) {
+    return isIdle()
+        ? new SessionCommand.Live(rows, "", "")
+        : new SessionCommand.Live(rows, streamedOutput.text(), streamedOutput.reasoning());
+  }
+}

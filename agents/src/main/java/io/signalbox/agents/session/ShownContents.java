@@ -1,0 +1,119 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecalledMessage;
+import io.signalbox.protocol.run.ShownContent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Lists what a model is shown and its run does not know, so that taint tracking covers it. Blobs
+ * must have been loaded. All methods are pure.
+ */
+final class ShownContents {
+  private static final int MAX_EXCERPTS = 40;
+  private static final int MAX_EXCERPT_LENGTH = 1_500;
+
+  private ShownContents() {}
+
+  /** Returns the contents, oldest first. */
+  static List<ShownContent> of(
+      SessionHistory history, TurnRecord current, ConversationContext context) {
+    CompactedHistory earlier = history.earlier();
+    Stream<ShownContent> decodedFiles =
+        current
+            .calls()
+            .map(it -> ShownValue.ofResult(it, current.input().maxTokens()).fileText())
+            .map(it -> untrusted(it, current.sensitive()));
+    return Stream.of(
+            Stream.of(untrusted(earlier.text(), earlier.sensitive().isPresent())),
+            history.turns().stream().flatMap(it -> of(it, true)),
+            context.contents(),
+            ofInput(current.input()),
+            decodedFiles)
+        .flatMap(it -> it)
+        .filter(it -> !it.value().isTextual() || !it.value().asText().isBlank())
+        .toList();
+  }
+
+  static Stream<ShownContent> of(RememberedTurn turn, boolean withCalls) {
+    String message = turn.fullMessage();
+    Optional<TurnInput> input = turn.work().map(TurnRecord::input);
+    return Stream.of(
+            Stream.of(
+                ShownContent.of(ShownContent.Kind.TASK, turn.vouched().orElse(message), false),
+                untrusted(turn.vouched().isPresent() ? message : "", false)),
+            input.filter(TurnInput::hasData).map(ShownContents::data).stream(),
+            input.stream().flatMap(ShownContents::ofInput),
+            ofCalls(turn).filter(_ -> withCalls),
+            Stream.of(ShownContent.of(ShownContent.Kind.REPLY, turn.reply(), turn.sensitive())))
+        .flatMap(it -> it);
+  }
+
+  private static ShownContent data(TurnInput input) {
+    return PromptTokens.of(input.data().toString()) <= input.maxTokens()
+        ? new ShownContent(ShownContent.Kind.MESSAGE, input.data(), false, Optional.empty())
+        : untrusted(PromptTokens.shorten(input.data().toString(), input.maxTokens()), false);
+  }
+
+  /** Each recalled memory keeps its own trust, as in the result of a search. */
+  private static Stream<ShownContent> ofInput(TurnInput input) {
+    var search = new ShownContent.Call(InternalTools.SEARCH, Json.object());
+    return Stream.concat(
+        Stream.of(
+            untrusted(ShownValue.ofFiles(input.files(), input.maxTokens()).fileText(), false)),
+        input.recalled().stream()
+            .map(it -> new ShownContent(ShownContent.Kind.RESULT, it, false, Optional.of(search))));
+  }
+
+  static Stream<ShownContent> ofCalls(RememberedTurn turn) {
+    return turn.rounds().isEmpty()
+        ? turn.calls().stream().map(it -> untrusted(it.text(), it.sensitive()))
+        : turn.rounds().stream()
+            .flatMap(
+                round ->
+                    round.calls().stream()
+                        .filter(it -> !it.endsTurn() && !isGatewayRefusal(it.outcome()))
+                        .flatMap(it -> ofCall(it, round.maxTokens(), turn.sensitive())));
+  }
+
+  private static Stream<ShownContent> ofCall(RecordedCall call, int maxTokens, boolean sensitive) {
+    ShownValue result = ShownValue.ofResult(call, maxTokens);
+    var origin = new ShownContent.Call(call.tool(), call.edited().orElse(call.arguments()));
+    return Stream.of(
+        new ShownContent(ShownContent.Kind.RESULT, result.value(), sensitive, Optional.of(origin)),
+        untrusted(result.fileText(), sensitive));
+  }
+
+  private static boolean isGatewayRefusal(Outcome outcome) {
+    return outcome instanceof Outcome.Failed it
+        && (it.limited().isPresent() || it.error().flatMap(WorkflowError::rule).isPresent());
+  }
+
+  private static ShownContent untrusted(String text, boolean sensitive) {
+    return ShownContent.of(ShownContent.Kind.MESSAGE, text, sensitive);
+  }
+
+  /** Returns the newest contents in the short form that nodes of earlier versions read. */
+  static List<RecalledMessage> excerpts(List<ShownContent> contents) {
+    return contents.stream()
+        .skip(Math.max(0, contents.size() - MAX_EXCERPTS))
+        .map(
+            it -> {
+              JsonNode value = it.value();
+              String text =
+                  PromptTokens.shorten(
+                      value.isTextual() ? value.textValue() : value.toString(),
+                      MAX_EXCERPT_LENGTH / 4);
+              return it.kind() == ShownContent.Kind.TASK
+                  ? new RecalledMessage(text, "", "", false)
+                  : new RecalledMessage("", text, "", it.sensitive());
+            })
+        .toList();
+  }
+}

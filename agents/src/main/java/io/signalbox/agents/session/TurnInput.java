@@ -1,0 +1,46 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Attachment;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What came with a message besides its text. Large values are blob references.
+ *
+ * @param claimed the text, if it is stored as a blob
+ * @param recalled the result of the search for memories that preceded the turn
+ * @param maxTokens the size to which the data and each text file are shortened
+ */
+record TurnInput(
+    Optional<String> sender,
+    Optional<JsonNode> claimed,
+    JsonNode data,
+    Optional<JsonNode> attachments,
+    Optional<JsonNode> recalled,
+    int maxTokens) {
+
+  /** Returns the size of everything but the message's text. */
+  int tokens() {
+    return Math.min(maxTokens, PromptTokens.of(data))
+        + recalled.map(it -> Math.min(maxTokens, PromptTokens.of(it))).orElse(0)
+        + attachments.stream()
+            .flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it))
+            .mapToInt(it -> Math.min(maxTokens, PromptTokens.of(it)))
+            .sum();
+  }
+
+  boolean hasData() {
+    return data.isContainerNode() ? !data.isEmpty() : !data.isNull() && !data.isMissingNode();
+  }
+
+  /** Returns the attachments. The blobs must have been loaded. */
+  List<Attachment> files() {
+    return attachments.map(Attachment::listOf).orElse(List.of());
+  }
+
+  TurnInput limitedTo(int tokens) {
+    return new TurnInput(sender, claimed, data, attachments, recalled, Math.min(tokens, maxTokens));
+  }
+}

@@ -1,0 +1,202 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ContextCompaction;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The input and the model's work of one turn. The turn in progress and earlier turns are rendered
+ * from this same form, so that a prompt begins with the one before it.
+ *
+ * @param omitted the tools of the calls whose rounds were removed to make room
+ * @param sensitive whether the agent called a tool that returns sensitive data
+ * @param handedTo the agent that was handed the turn
+ * @param replyFiles the images and files that the model made
+ */
+record TurnRecord(
+    String key,
+    TurnInput input,
+    List<ModelRound> rounds,
+    List<String> omitted,
+    boolean sensitive,
+    Optional<String> handedTo,
+    Optional<JsonNode> replyFiles) {
+
+  TurnRecord {
+    rounds = List.copyOf(rounds);
+    omitted = List.copyOf(omitted);
+  }
+
+  /** Returns the record of an exchange, after the compactions that it has had. */
+  static TurnRecord of(AgentExchange exchange) {
+    int maxTokens = ContextWindow.maxValueTokens(exchange.received().agent());
+    Map<String, AgentExchange.Settled> settled = new HashMap<>();
+    exchange.settled().forEach(it -> settled.put(it.call().id(), it));
+    TurnRecord turn =
+        new TurnRecord(
+            exchange.key(),
+            new TurnInput(
+                exchange.sender(),
+                exchange.received().claimed(),
+                exchange.received().data(),
+                exchange.messageContext().attachments(),
+                exchange.recalled(),
+                maxTokens),
+            List.of(),
+            List.of(),
+            exchange.readSensitiveData(),
+            exchange.calls().stream()
+                .filter(it -> it.tool().equals(InternalTools.HANDOFF))
+                .map(it -> it.arguments().path("to").asText())
+                .reduce((_, last) -> last),
+            exchange
+                .modelReplies()
+                .reduce((_, last) -> last)
+                .flatMap(
+                    it ->
+                        it.answer() instanceof ModelAnswer.Text text
+                            ? text.attachments()
+                            : Optional.empty()));
+    for (SessionEvent step : exchange.steps()) {
+      if (step instanceof SessionEvent.ModelAsked it && it.compaction().isPresent()) {
+        turn = turn.after(it.compaction().get().current());
+      } else if (step instanceof SessionEvent.ModelReplied it) {
+        turn =
+            turn.withRounds(
+                Stream.concat(turn.rounds.stream(), round(exchange, it, settled, maxTokens)));
+      }
+    }
+    return turn;
+  }
+
+  private static Stream<ModelRound> round(
+      AgentExchange exchange,
+      SessionEvent.ModelReplied reply,
+      Map<String, AgentExchange.Settled> settled,
+      int maxTokens) {
+    String purpose = exchange.purpose(reply.call()).orElse("");
+    boolean plans = purpose.equals(SessionStepPlanner.PLAN);
+    String model = exchange.modelOf(reply.call()).orElse("");
+    if (reply.answer() instanceof ModelAnswer.ToolCalls it) {
+      List<RecordedCall> calls = it.calls().stream().map(call -> recorded(call, settled)).toList();
+      return Stream.of(
+          new ModelRound(
+              reply.call(),
+              ModelRound.Kind.CALLS,
+              model,
+              it.content(),
+              it.attached(),
+              calls,
+              maxTokens));
+    }
+    if (reply.answer() instanceof ModelAnswer.Text it && (plans || purpose.isEmpty())) {
+      ModelRound.Kind kind = plans ? ModelRound.Kind.PLAN : ModelRound.Kind.REJECTED_REPLY;
+      return Stream.of(
+          new ModelRound(
+              reply.call(), kind, model, it.content(), it.attached(), List.of(), maxTokens));
+    }
+    return Stream.empty();
+  }
+
+  private static RecordedCall recorded(
+      ModelAnswer.Call call, Map<String, AgentExchange.Settled> settled) {
+    Optional<AgentExchange.Settled> end = Optional.ofNullable(settled.get(call.id()));
+    return new RecordedCall(
+        call.id(),
+        call.tool(),
+        call.arguments(),
+        end.flatMap(AgentExchange.Settled::edited),
+        end.map(AgentExchange.Settled::outcome)
+            .orElseGet(() -> new Outcome.Unknown("the turn ended before the call did")),
+        false);
+  }
+
+  /** Returns the turn in progress after a compaction. */
+  TurnRecord after(ContextCompaction.CurrentTurn change) {
+    int limit = change.valueTokens().orElse(Integer.MAX_VALUE);
+    List<String> gone = new ArrayList<>(omitted);
+    List<ModelRound> kept = new ArrayList<>();
+    for (int i = 0; i < rounds.size(); i++) {
+      ModelRound round = rounds.get(i);
+      if (i < change.omittedRounds()) {
+        round.calls().forEach(it -> gone.add(it.tool()));
+      } else {
+        kept.add(
+            i < change.trimmedRounds()
+                ? round.mapCalls(RecordedCall::trim)
+                : round.limitedTo(limit));
+      }
+    }
+    return new TurnRecord(key, input.limitedTo(limit), kept, gone, sensitive, handedTo, replyFiles);
+  }
+
+  /** Returns the turn in progress with memories that were just recalled and handed-off files. */
+  TurnRecord with(Optional<JsonNode> recalled, List<Attachment> handedFiles) {
+    List<Attachment> files =
+        Stream.concat(input.files().stream(), handedFiles.stream()).distinct().toList();
+    TurnInput extended =
+        new TurnInput(
+            input.sender(),
+            input.claimed(),
+            input.data(),
+            Optional.of(Attachment.toJson(files)),
+            input.recalled().or(() -> recalled),
+            input.maxTokens());
+    return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
+  }
+
+  /** Returns what later turns see of a turn that has succeeded. */
+  TurnRecord completed() {
+    return withRounds(
+        rounds.stream()
+            .filter(it -> it.kind() != ModelRound.Kind.REJECTED_REPLY)
+            .map(it -> it.mapCalls(RecordedCall::withoutReply)));
+  }
+
+  /**
+   * Returns what later turns see of a turn that has failed. Its calls are remembered as text. The
+   * provider may have refused one of its files, which must not fail the next turn too.
+   */
+  TurnRecord failed(boolean keepsFiles, boolean keepsLongValues) {
+    TurnInput rest =
+        new TurnInput(
+            input.sender(),
+            input.claimed().filter(_ -> keepsLongValues),
+            input.data(),
+            input.attachments().filter(_ -> keepsFiles),
+            input.recalled(),
+            keepsLongValues ? input.maxTokens() : RememberedTurn.OVERSIZED_EXCERPT_TOKENS);
+    return new TurnRecord(key, rest, List.of(), List.of(), sensitive, handedTo, Optional.empty());
+  }
+
+  /** Returns an earlier turn without its long results and its reasoning. */
+  TurnRecord trim() {
+    return withRounds(
+        rounds.stream().map(it -> it.mapCalls(RecordedCall::trim).withoutReasoning()));
+  }
+
+  private TurnRecord withRounds(Stream<ModelRound> others) {
+    return new TurnRecord(key, input, others.toList(), omitted, sensitive, handedTo, replyFiles);
+  }
+
+  Stream<RecordedCall> calls() {
+    return rounds.stream().flatMap(it -> it.calls().stream());
+  }
+
+  /** Returns the size without the message's text and the reply. */
+  int tokens() {
+    return input.tokens()
+        + rounds.stream().mapToInt(ModelRound::tokens).sum()
+        + replyFiles.map(PromptTokens::of).orElse(0);
+  }
+}

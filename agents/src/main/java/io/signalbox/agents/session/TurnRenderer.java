@@ -1,0 +1,189 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.run.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Writes turns as the messages of one prompt. External content, such as data and tool results, is
+ * enclosed in delimiters that the content cannot contain. Blobs must have been loaded.
+ */
+final class TurnRenderer {
+  private static final int MAX_CALL_NUMBER = 10_000;
+
+  private final List<PromptMessage> messages = new ArrayList<>();
+  private final String scope;
+  private final AgentExchange exchange;
+
+  /** The model calls of the turns so far. Call ids must be unique within a prompt. */
+  private int earlierCalls;
+
+  /**
+   * Begins a prompt for the exchange.
+   *
+   * @param scope makes the delimiters differ between sessions
+   */
+  TurnRenderer(String scope, AgentExchange exchange) {
+    this.scope = scope;
+    this.exchange = exchange;
+  }
+
+  List<PromptMessage> messages() {
+    return messages;
+  }
+
+  String delimit(String text) {
+    return UntrustedText.enclose(scope, text);
+  }
+
+  void add(PlainTurn turn) {
+    addUser(
+        turn.message() + (turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
+        turn.media());
+    addReply(
+        (turn.calls().isEmpty()
+                ? ""
+                : "My tool calls in this turn:\n" + delimit(turn.calls()) + "\n")
+            + turn.reply());
+  }
+
+  /** Adds an earlier turn with its calls and results as the model first saw them. */
+  void add(RememberedTurn turn, boolean withToolCalls) {
+    if (turn.rounds().isEmpty() || !withToolCalls) {
+      add(PlainTurn.of(turn));
+    } else {
+      addWork(turn.fullMessage(), turn.work().orElseThrow(), false);
+      addReply(turn.reply());
+    }
+    // Providers take files only from the user.
+    turn.work()
+        .flatMap(TurnRecord::replyFiles)
+        .map(it -> ShownValue.ofFiles(Attachment.listOf(it), turn.work().get().input().maxTokens()))
+        .ifPresent(
+            it ->
+                addUser("These files were part of your reply:\n" + delimit(it.text()), it.media()));
+  }
+
+  /** Adds a message and the model's work on it. */
+  void addWork(String message, TurnRecord turn, boolean isCurrent) {
+    ShownValue files = ShownValue.ofFiles(turn.input().files(), turn.input().maxTokens());
+    // A remote agent gets the files themselves.
+    boolean isRemote = exchange.model().filter(it -> it.startsWith("a2a/")).isPresent();
+    String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
+    addUser(
+        message + (input.isEmpty() ? "" : "\n\n" + delimit(input)) + omittedCalls(turn),
+        isRemote ? turn.input().files() : files.media());
+    turn.rounds().forEach(it -> addRound(it, isCurrent));
+    earlierCalls += turn.rounds().isEmpty() ? 0 : turn.rounds().getLast().call();
+  }
+
+  private static String omittedCalls(TurnRecord turn) {
+    return turn.omitted().isEmpty()
+        ? ""
+        : "\n\nYour first tool calls for this message are left out for lack of room. Do not repeat them. Their numbers by tool: "
+            + turn.omitted().stream()
+                .collect(Collectors.groupingBy(it -> it, TreeMap::new, Collectors.counting()));
+  }
+
+  private void addRound(ModelRound round, boolean isCurrent) {
+    // Another model cannot verify the signatures, and needs none for a turn that has ended.
+    Optional<JsonNode> attached =
+        round
+            .attached()
+            .filter(_ -> isCurrent || exchange.model().equals(Optional.of(round.model())));
+    if (round.kind() == ModelRound.Kind.PLAN) {
+      addPlanRequest();
+    }
+    messages.add(
+        new PromptMessage.Agent(
+            round.text(),
+            round.calls().stream()
+                .map(it -> new ModelAnswer.Call(id(round, it), it.tool(), it.arguments()))
+                .toList(),
+            attached));
+    switch (round.kind()) {
+      case CALLS -> round.calls().forEach(it -> addResult(round, it, isCurrent));
+      case PLAN -> addUser("Now do it.", List.of());
+      case REJECTED_REPLY -> addUser(repairPrompt(round.text()), List.of());
+    }
+  }
+
+  private String id(ModelRound round, RecordedCall call) {
+    return ToolCallIds.of(
+        (earlierCalls + round.call()) % MAX_CALL_NUMBER, ToolCallIds.index(call.id()));
+  }
+
+  private void addResult(ModelRound round, RecordedCall call, boolean isCurrent) {
+    ShownValue result = ShownValue.ofResult(call, round.maxTokens());
+    String edit =
+        call.edited()
+            .map(
+                it ->
+                    "An approver replaced the arguments of this call with these:\n"
+                        + delimit(PromptTokens.shorten(it.toString(), round.maxTokens()))
+                        + "\nThe result:\n")
+            .orElse("");
+    // The run notes when a call of an earlier attempt has answered the request.
+    String note =
+        call.outcome() instanceof Outcome.Succeeded ok
+                && isCurrent
+                && !exchange.earlierCalls().isEmpty()
+            ? ok.note().map(it -> "\n" + it).orElse("")
+            : "";
+    messages.add(
+        new PromptMessage.Tool(
+            id(round, call),
+            call.tool(),
+            edit + delimit(result.text() + note),
+            !(call.outcome() instanceof Outcome.Succeeded),
+            result.media()));
+  }
+
+  void addPlanRequest() {
+    addUser(
+        "First write a short numbered plan, and nothing else. Your tools will be: "
+            + exchange.received().tools().stream()
+                .map(tool -> tool.name() + " (" + tool.description() + ")")
+                .toList(),
+        List.of());
+  }
+
+  /** Tells a model that has just read results that it must answer now. */
+  void addLastCallNotice() {
+    if (messages.getLast() instanceof PromptMessage.Tool it) {
+      String notice =
+          "\nYou have reached your limit of steps. Give your final reply now, with what you have, and say what remains undone.";
+      messages.set(
+          messages.size() - 1,
+          new PromptMessage.Tool(
+              it.callId(), it.tool(), it.text() + notice, it.failed(), it.attachments()));
+    }
+  }
+
+  private String repairPrompt(String reply) {
+    return switch (AgentOutputValidator.validate(
+        exchange.received().agent().outputSchema(), reply)) {
+      case AgentOutputValidator.Verdict.Invalid faulty ->
+          "Your reply does not satisfy the output schema:\n- "
+              + String.join("\n- ", faulty.schemaErrors())
+              + "\nReply again with the corrected JSON value and nothing else.";
+      case AgentOutputValidator.Verdict.Valid _ -> "Go on.";
+    };
+  }
+
+  void addUser(String text, List<Attachment> media) {
+    messages.add(new PromptMessage.User(text, media));
+  }
+
+  /** Providers refuse an empty message. */
+  private void addReply(String text) {
+    messages.add(new PromptMessage.Agent(text.isBlank() ? "[no text]" : text, List.of()));
+  }
+}

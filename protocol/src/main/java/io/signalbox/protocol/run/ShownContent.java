@@ -1,0 +1,71 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Content that an agent's model is shown besides what its run already knows, such as the earlier
+ * turns of its session. The run takes it into account when it decides the agent's tool calls.
+ *
+ * @param sensitive whether it may contain sensitive data
+ * @param call for a tool's result, the call that returned it
+ */
+public record ShownContent(Kind kind, JsonNode value, boolean sensitive, Optional<Call> call) {
+
+  /** Who wrote the content. */
+  public enum Kind {
+    /** A request of a trusted author. */
+    TASK,
+    /** Any other text or data that came with a message. */
+    MESSAGE,
+    /** The agent's own words, which may repeat anything that it has read. */
+    REPLY,
+    /** The result of a tool. */
+    RESULT
+  }
+
+  /** A tool call. */
+  public record Call(String tool, JsonNode arguments) {}
+
+  /** Creates content that is text. */
+  public static ShownContent of(Kind kind, String text, boolean sensitive) {
+    return new ShownContent(kind, TextNode.valueOf(text), sensitive, Optional.empty());
+  }
+
+  /**
+   * Writes the contents as chunks of JSON lines. All chunks but the last exceed {@code blobLimit},
+   * so they travel as blobs, and they stay the same while contents are appended.
+   */
+  public static List<JsonNode> pack(List<ShownContent> contents, int blobLimit) {
+    List<JsonNode> chunks = new ArrayList<>();
+    StringBuilder lines = new StringBuilder();
+    for (ShownContent content : contents) {
+      lines.append(Json.tree(content)).append('\n');
+      if (lines.length() > blobLimit) {
+        chunks.add(TextNode.valueOf(lines.toString()));
+        lines.setLength(0);
+      }
+    }
+    chunks.add(TextNode.valueOf(lines.toString()));
+    return chunks;
+  }
+
+  /** Reads chunks whose blobs are loaded. */
+  public static List<ShownContent> unpack(List<JsonNode> chunks) {
+    List<ShownContent> contents = new ArrayList<>();
+    for (String line : chunks.stream().flatMap(it -> it.asText().lines()).toList()) {
+      try {
+        contents.add(Json.MAPPER.readValue(line, ShownContent.class));
+      } catch (JsonProcessingException _) {
+        // Content that is nested too deeply or has a newer form still counts as read.
+        contents.add(of(Kind.MESSAGE, line, true));
+      }
+    }
+    return contents;
+  }
+}
