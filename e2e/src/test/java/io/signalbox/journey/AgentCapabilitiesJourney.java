@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +63,35 @@ class AgentCapabilitiesJourney {
     client
         .put("/v1/agents/thinker", "{model: openai/m, modelOptions: {reasoningEffort: hard}}")
         .problem(422);
+  }
+
+  @Test
+  void longValuesSurviveOverflowsForksAndHandoffs() throws Exception {
+    new AgentConversationScenarios(client, MODEL).longValuesAndHandoffs();
+  }
+
+  @Test
+  void resultsOfEarlierTurnsCannotSteerACallEvenAfterAHandoff() throws Exception {
+    new AgentConversationScenarios(client, MODEL).earlierResultsStayUntrusted();
+  }
+
+  @Test
+  void imagesAndFilesReachTheModelAndTheCaller() throws Exception {
+    new AgentConversationScenarios(client, MODEL).files();
+  }
+
+  @Test
+  void schemasAreEnforcedWherePossibleAndTheLastCallAnswers() throws Exception {
+    new AgentConversationScenarios(client, MODEL).schemasAndTheLastCall();
+  }
+
+  @Test
+  @Tag("long")
+  void fiveHundredTurnsKeepTheirFirstFactsAndTheirCachedPrefix() throws Exception {
+    double share = new AgentConversationScenarios(client, MODEL).longSession(500);
+    System.out.printf(
+        "%.1f%% of the prompt bytes were a prefix of the request before.%n", 100 * share);
+    assertThat(share).isGreaterThanOrEqualTo(0.8);
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.signalbox.journey;
 
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /** A stub model in OpenAI's wire format. Each response uses 100 tokens, which cost one dollar. */
 record StubOpenAiModel(RecordingService outside) {
@@ -18,8 +20,17 @@ record StubOpenAiModel(RecordingService outside) {
         .formatted(outside.url());
   }
 
+  /** Sets the answers. A hosted agent's request must first pass {@link StrictChatModel}. */
   void answers(RecordingService.Behaviour behaviour) {
-    outside.on("/chat", behaviour);
+    outside.on(
+        "/chat",
+        it -> {
+          Optional<RecordingService.Said> refusal =
+              it.body().contains("<outside-ID>")
+                  ? StrictChatModel.findRefusal(Json.MAPPER.readTree(it.body()), 128_000)
+                  : Optional.empty();
+          return refusal.isPresent() ? refusal.get() : behaviour.answer(it);
+        });
   }
 
   String lastPrompt() {

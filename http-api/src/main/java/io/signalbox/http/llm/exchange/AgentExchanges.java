@@ -7,6 +7,8 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.AttachmentMedia;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -18,6 +20,7 @@ import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Lets a client of any model API message one of the gateway's agents. All methods are pure. */
 final class AgentExchanges {
@@ -37,7 +40,8 @@ final class AgentExchanges {
     ObjectNode data = Json.object();
     messages
         .subList(0, messages.size() - 1)
-        .forEach(it -> data.withArrayProperty("conversation").add(it));
+        .forEach(it -> data.withArrayProperty("conversation").add(withoutFiles(it)));
+    List<Attachment> files = messages.stream().flatMap(AgentExchanges::files).distinct().toList();
     ObjectNode input =
         Json.object()
             .put("model", request.model())
@@ -47,8 +51,36 @@ final class AgentExchanges {
             .put("message", ChatFormat.text(messages.getLast().path("content")))
             .put("session", "");
     input.set("request", chat);
+    if (!files.isEmpty()) {
+      JsonNode attachments = Attachment.toJson(files);
+      Attachment.findError(attachments)
+          .ifPresent(
+              it -> {
+                throw ModelProblems.invalidParameter("messages", "has files whose list " + it);
+              });
+      input.set(Attachment.FIELD, attachments);
+    }
     // This content enters a run, so it gets the checks of any other run input.
     return (ObjectNode) RequestBodyReader.parse(RawJson.serialize(input.set("data", data)));
+  }
+
+  private static Stream<Attachment> files(JsonNode message) {
+    return ChatCompletions.blocks(message).stream()
+        .flatMap(
+            it ->
+                it instanceof ContentBlock.Media media
+                    ? AttachmentMedia.of(media).stream()
+                    : Stream.empty());
+  }
+
+  /** The files of earlier messages are attached, so their bytes must not be repeated as data. */
+  private static JsonNode withoutFiles(JsonNode message) {
+    return files(message).findAny().isEmpty()
+        ? message
+        : Json.object()
+            .put("role", message.path("role").asText())
+            .put("content", ChatFormat.text(message.path("content")))
+            .set(Attachment.FIELD, Json.tree(files(message).map(Attachment::label).toList()));
   }
 
   /** Builds the request for the agent's run. Only a user's message is a trusted task. */
@@ -67,7 +99,11 @@ final class AgentExchanges {
         new ModelReply(
             "",
             identity.model(),
-            List.of(new ContentBlock.Text(output.path("message").asText())),
+            Stream.<ContentBlock>concat(
+                    Stream.of(new ContentBlock.Text(output.path("message").asText())),
+                    Attachment.listOf(output.path(Attachment.FIELD)).stream()
+                        .map(AttachmentMedia::toMedia))
+                .toList(),
             new ModelReply.Finish(ModelReply.FinishReason.STOP, ""),
             TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
   }

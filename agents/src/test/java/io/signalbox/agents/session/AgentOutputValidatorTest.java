@@ -1,0 +1,43 @@
+package io.signalbox.agents.session;
+
+import static io.signalbox.agents.session.SessionFixtures.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A typed reply may have reasoning or prose around its one value. */
+class AgentOutputValidatorTest {
+  private static AgentOutputValidator.Verdict validate(String reply) {
+    return AgentOutputValidator.validate(
+        Optional.of(json("{'type':'object','required':['n']}")), reply.replace('\'', '"'));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<think>Maybe {'n':2}.</think>\n{'n':1}",
+        "The tag was in the prompt {'n':2}</think>{'n':1}",
+        "Here it is:\n```JSON\n{'n':1}\n```\nAnything else?",
+        "As [1] says, a set {a, b} gives {'n':1} (see [2]).",
+        "My draft was {'n':2}, but it is {'n':1}"
+      })
+  void theValueIsFound(String reply) {
+    assertThat(validate(reply))
+        .isEqualTo(new AgentOutputValidator.Verdict.Valid(Optional.of(json("{'n':1}"))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<think>It may be {'n':1}",
+        "Cut off: {'outer': {'n':1}, 'more",
+        "{'n':1} {'n':2}",
+        "Either {'n':1} or {'n':2}, I think.",
+        "The example is {'n':1}, and my answer is {'m':2}"
+      })
+  void aValueThatIsNotClearlyTheAnswerIsNotTaken(String reply) {
+    assertThat(validate(reply)).isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
+  }
+}

@@ -1,0 +1,239 @@
+package io.signalbox.agents.session;
+
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.json;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ContextCompaction;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import java.io.NotSerializableException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A session stays within its window, and survives the overflows that a provider reports. */
+class CompactionPlannerTest {
+  private static final AgentDefinition AGENT =
+      agent(100, Optional.empty(), Optional.empty()).with("openai/m", Optional.empty());
+  private static final String RESULT = "{'rows':'" + "row ".repeat(2_000) + "'}";
+
+  private final SessionSimulator session = new SessionSimulator();
+  private int summaries;
+
+  private static ModelAnswer overflow(String detail) {
+    return new ModelAnswer.Failed(400, detail).withCode(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
+  }
+
+  private AgentExchange exchange() {
+    return session.state().active().orElseThrow();
+  }
+
+  private ModelRequest prompt() {
+    return PromptBuilder.build(
+        session.state(), exchange(), ConversationContext.EMPTY, Optional.empty());
+  }
+
+  private boolean summarises() {
+    return exchange().purpose(exchange().asked()).isPresent();
+  }
+
+  private void answer(ModelAnswer answer) {
+    session.model(exchange().key(), exchange().asked(), answer);
+  }
+
+  /** Answers the summary calls that are due, and then the call for the reply. */
+  private void reply(ModelAnswer answer) {
+    while (summarises()) {
+      answer(text("summary " + ++summaries));
+    }
+    answer(answer);
+  }
+
+  private void callTool(String result) {
+    reply(wants(call("read", "{}")));
+    session.tool(exchange().key(), exchange().pending().getFirst().id(), done(result));
+  }
+
+  private void turns(int count, boolean withTool) {
+    for (int i = 0; i < count; i++) {
+      session.converse(converse("k" + session.state().history().turns(), AGENT));
+      if (withTool) {
+        callTool(RESULT);
+      }
+      reply(text("word ".repeat(400)));
+    }
+  }
+
+  @Test
+  void oldResultsAreTrimmedBeforeAnyTurnIsSummarised() {
+    turns(45, true);
+
+    assertThat(summaries).isZero();
+    assertThat(session.state().memory()).hasSize(45);
+    assertThat(session.state().memory().getFirst().tokens()).isLessThan(800);
+    assertThat(session.state().memory().getLast().tokens()).isGreaterThan(2_500);
+  }
+
+  @Test
+  @Tag("long")
+  void theSnapshotStaysBoundedForFiveThousandTurns() throws NotSerializableException {
+    var snapshots = new SessionSnapshotSerializer();
+    for (int i = 0; i < 50; i++) {
+      turns(100, true);
+      byte[] bytes = snapshots.toBinary(session.state());
+      assertThat(bytes.length).isLessThan(2_000_000);
+      assertThat(snapshots.fromBinary(bytes, "session-state")).isEqualTo(session.state());
+    }
+    assertThat(summaries).isBetween(10, 150);
+  }
+
+  @Test
+  void anOverflowInAToolLoopKeepsTheModelAndTheNewestResult() {
+    session.converse(converse("k", AGENT));
+    IntStream.range(0, 40).forEach(_ -> callTool(RESULT));
+    callTool("{'id':'NEWEST'}");
+
+    answer(overflow("prompt is too long: 90000 tokens > 8000 maximum"));
+
+    assertThat(prompt().agent().model()).isEqualTo("openai/m");
+    assertThat(PromptTokens.of(prompt())).isLessThan(6_000);
+    assertThat(prompt().messages().toString()).contains("NEWEST", "Do not repeat them");
+  }
+
+  @Test
+  void anOverflowOfTheSummaryGetsASmallerSummaryAndAFailedOneLeavesExcerpts() {
+    turns(30, false);
+    session.converse(converse("k", AGENT));
+    answer(overflow("Too long."));
+    int first = PromptTokens.of(prompt());
+
+    answer(overflow("Too long."));
+    assertThat(summarises()).isTrue();
+    assertThat(PromptTokens.of(prompt())).isLessThan(first / 2);
+
+    answer(new ModelAnswer.Failed(500, "Down."));
+    assertThat(summarises()).isFalse();
+    assertThat(prompt().system()).contains("Asked: Review this");
+    assertThat(PromptTokens.of(prompt())).isLessThan(8_000);
+  }
+
+  @Test
+  void aModelThatAlwaysOverflowsFailsTheMessageAfterFewCalls() {
+    turns(30, false);
+    session.converse(converse("k", AGENT));
+    int calls = 0;
+    for (; session.state().busy() && calls < 100; calls++) {
+      answer(overflow("Too long."));
+    }
+
+    assertThat(calls).isLessThanOrEqualTo(12);
+    assertThat(((Outcome.Failed) session.told()).errorCode())
+        .isEqualTo(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
+  }
+
+  @Test
+  void reasoningOfEarlierTurnsGoesOnlyToTheModelThatWroteIt() {
+    session.converse(converse("k1", AGENT));
+    answer(
+        new ModelAnswer.ToolCalls(
+            "",
+            List.of(call("read", "{}")),
+            json("{}"),
+            Usage.NONE,
+            Optional.of(json("{'signature':'SIGNED'}"))));
+    session.tool("k1", "m0001t001", done("{}"));
+    answer(text("Done."));
+
+    session.converse(converse("k2", AGENT));
+    assertThat(prompt().messages().toString()).contains("SIGNED");
+    answer(text("Done."));
+
+    session.converse(converse("k3", AGENT.with("anthropic/other", Optional.empty())));
+    assertThat(prompt().messages().toString()).contains("m0001t001").doesNotContain("SIGNED");
+  }
+
+  @Test
+  void aSnapshotOfAnEarlierVersionGoesOn() throws NotSerializableException {
+    String stored =
+        """
+        {"id":"default|reviewer|s1","digest":"d","open":[],"answered":[],"transcript":[],
+         "memory":[{"message":"Pay.","reply":"[failed]","calls":{"key":"k","text":"pay: R-7","sensitive":true}}],
+         "usage":{"calls":1,"inputTokens":0,"outputTokens":0,"costMicros":0},"erased":false,"paused":false,
+         "earlier":{"turns":9,"summary":"so far","gists":[],"leftOut":0,"pinned":[]}}
+        """;
+    var state =
+        (SessionState)
+            new SessionSnapshotSerializer()
+                .fromBinary(stored.getBytes(StandardCharsets.UTF_8), "session-state");
+    for (SessionEvent event :
+        new SessionDecider(1)
+            .converse(state, converse("k2", AGENT), SessionFixtures.NOW)
+            .events()) {
+      state = state.after(event, SessionFixtures.NOW);
+    }
+
+    assertThat(
+            PromptBuilder.build(
+                    state,
+                    state.active().orElseThrow(),
+                    ConversationContext.EMPTY,
+                    Optional.empty())
+                .toString())
+        .contains("so far", "Pay.", "R-7");
+    assertThat(
+            state
+                .shownHistory()
+                .after(
+                    new ContextCompaction(
+                        0, 0, 0, ContextCompaction.CurrentTurn.UNCHANGED, Optional.empty()),
+                    2_000)
+                .earlier()
+                .sensitive())
+        .contains(true);
+  }
+
+  @Test
+  void theLongRemarksOfAConversationShareItsRoom() {
+    List<Remark> remarks =
+        IntStream.range(0, 6)
+            .mapToObj(i -> Remark.say("k" + i, "a", Optional.empty(), "x".repeat(60_000), ""))
+            .toList();
+
+    assertThat(ConversationContextLoader.fit(remarks, 60_000))
+        .hasSize(6)
+        .allSatisfy(it -> assertThat(it.text().length()).isGreaterThan(30_000));
+  }
+
+  @Test
+  void anImageOfAnMcpResultIsShownAsAnImage() {
+    String image = "iVBORw0K" + "QUJD".repeat(30_000);
+    session.converse(converse("k", AGENT));
+    callTool(
+        "{'content':[{'type':'image','mimeType':'image/png','data':'"
+            + image
+            + "'},{'type':'text','text':'Checkout'}]}");
+
+    var result = (PromptMessage.Tool) prompt().messages().getLast();
+    assertThat(result.text()).contains("Checkout").hasSizeLessThan(500);
+    assertThat(result.attachments())
+        .extracting(Attachment::data)
+        .containsExactly(Optional.of(image));
+  }
+}
