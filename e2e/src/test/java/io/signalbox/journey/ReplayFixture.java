@@ -1,9 +1,10 @@
 package io.signalbox.journey;
 
-import java.util.concurrent.CompletableFuture;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The operations that the journeys of replays share. */
 record ReplayFixture(Client client) {
@@ -44,7 +45,8 @@ record ReplayFixture(Client client) {
   }
 
   /** Starts a call that needs an approval, decides it, and returns its result. */
-  String callAndDecide(String job, String tool, String arguments, String decision) throws Exception {
+  String callAndDecide(String job, String tool, String arguments, String decision)
+      throws Exception {
     CompletableFuture<String> result = new CompletableFuture<>();
     client.put("/jobs/" + job, "{}").expect(200);
     Thread.startVirtualThread(

@@ -1,21 +1,22 @@
 package io.signalbox.journey;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.signalbox.protocol.job.JobRequest;
-import io.signalbox.protocol.Json;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobRequest;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.UUID;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Records jobs and replays them through the job's endpoints.
@@ -28,7 +29,11 @@ class ReplayJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          MODEL.settings() + "\nsignalbox.runtime.runs.snapshot-every = 3\n" + LiveGateway.masterKey());
+          MODEL.settings()
+              + "\nsignalbox.agents.models.providers.stub { kind = openai, base-url = \"%s\" }"
+                  .formatted(MODEL.outside().url())
+              + "\nsignalbox.runtime.runs.snapshot-every = 3\n"
+              + LiveGateway.masterKey());
 
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
@@ -46,10 +51,15 @@ class ReplayJourney {
 
   @BeforeEach
   void toolsAndAModelThatLooksPaysAndAnswers() throws Exception {
-    MODEL.outside().on("/" + old, it ->
-        it.body().contains("broken")
-            ? RecordingService.Said.json(400, "{}")
-            : RecordingService.Said.json(200, "\"result " + executed.incrementAndGet() + "\""));
+    MODEL
+        .outside()
+        .on(
+            "/" + old,
+            it ->
+                it.body().contains("broken")
+                    ? RecordingService.Said.json(400, "{}")
+                    : RecordingService.Said.json(
+                        200, "\"result " + executed.incrementAndGet() + "\""));
     tool(pay, "risk: write,");
     tool(look, "risk: read,");
     modelPays("{amount: 40}");
@@ -58,7 +68,8 @@ class ReplayJourney {
   private void tool(String name, String more) throws Exception {
     crews.put(
         "tools/" + name,
-        "{kind: http, description: d, %s config: {method: post, url: '%s/%s'}}".formatted(more, MODEL.outside().url(), name));
+        "{kind: http, description: d, %s config: {method: post, url: '%s/%s'}}"
+            .formatted(more, MODEL.outside().url(), name));
   }
 
   private void modelPays(String arguments) {
@@ -77,7 +88,8 @@ class ReplayJourney {
   }
 
   private void replay(String job, String more) throws Exception {
-    assertThat(replays.open(job, "{replay: %s, %s}".formatted(old, more)).at("/replay/of").asText()).isEqualTo(old);
+    assertThat(replays.open(job, "{replay: %s, %s}".formatted(old, more)).at("/replay/of").asText())
+        .isEqualTo(old);
   }
 
   private static int modelCalls() {
@@ -90,7 +102,8 @@ class ReplayJourney {
     replay(next, "");
     assertThat(work(next, "Refund A1")).containsExactly("result 1", "result 2");
     replays.assertSame(next);
-    Crews.is(replays.comparison(next).get("cost"), "{recordedMicros: 3000000, replayedMicros: 3000000}");
+    Crews.is(
+        replays.comparison(next).get("cost"), "{recordedMicros: 3000000, replayedMicros: 3000000}");
 
     modelPays("{amount: 41}");
     replay(next + 2, "model: openai/other");
@@ -112,7 +125,8 @@ class ReplayJourney {
     replays.assertSame(next);
     JsonNode comparison = replays.comparison(next);
     assertThat(comparison.at("/cost/replayedMicros").asLong(-1)).isZero();
-    assertThat(comparison.path("warnings").findValuesAsText("code")).containsExactly("inexact-requests");
+    assertThat(comparison.path("warnings").findValuesAsText("code"))
+        .containsExactly("inexact-requests");
     assertThat(comparison.at("/steps/0/replayed/messages/0/text").asText()).startsWith("Please");
     assertThat(modelCalls()).isEqualTo(before);
   }
@@ -123,12 +137,14 @@ class ReplayJourney {
     List<String> results =
         List.of(
             replays.callAndDecide(old, pay, "{amount: 1}", "decision: approve"),
-            replays.callAndDecide(old, pay, "{amount: 2}", "{decision: approve, arguments: {amount: 25}}"),
+            replays.callAndDecide(
+                old, pay, "{amount: 2}", "{decision: approve, arguments: {amount: 25}}"),
             replays.callAndDecide(old, pay, "{amount: 3}", "{decision: reject, reason: too much}"));
     assertThat(results.get(1)).contains("An approver changed");
     replay(next, "");
     for (int i = 0; i < results.size(); i++) {
-      assertThat(replays.call(next, pay, "{amount: %d}".formatted(i + 1))).isEqualTo(results.get(i));
+      assertThat(replays.call(next, pay, "{amount: %d}".formatted(i + 1)))
+          .isEqualTo(results.get(i));
     }
     replays.assertSame(next);
     assertThat(client.types(next + ".job")).doesNotContain("approval.requested");
@@ -144,8 +160,14 @@ class ReplayJourney {
   void aRequestThatWasMeantAsAReplayNeverOpensARealJob() throws Exception {
     replays.call(old, pay, "{}");
     for (String body :
-        List.of("{reply: %s}", "{replay: null, task: %s}", "{model: recorded, task: %s}", "{replay: {job: %s}}",
-            "{replay: %s, model: recordd}", "{replay: %s, livereads: true}", "{replay: {recording: {version: 1, source: %s}}}")) {
+        List.of(
+            "{reply: %s}",
+            "{replay: null, task: %s}",
+            "{model: recorded, task: %s}",
+            "{replay: {job: %s}}",
+            "{replay: %s, model: recordd}",
+            "{replay: %s, livereads: true}",
+            "{replay: {recording: {version: 1, source: %s}}}")) {
       client.put("/jobs/" + next, body.formatted(old)).problem(422);
     }
     client.put("/jobs/" + next + "?replay=" + old, "{}").problem(422);
@@ -185,17 +207,30 @@ class ReplayJourney {
   }
 
   private String withNewId(String job, String arguments) throws Exception {
-    return replays.agent(job, "")
-        .post("/mcp", "{jsonrpc: '2.0', id: x%s, method: tools/call, params: {name: %s, arguments: %s}}".formatted(UUID.randomUUID(), pay, arguments))
-        .expect(200).json().at("/result/content/0/text").asText();
+    return replays
+        .agent(job, "")
+        .post(
+            "/mcp",
+            "{jsonrpc: '2.0', id: x%s, method: tools/call, params: {name: %s, arguments: %s}}"
+                .formatted(UUID.randomUUID(), pay, arguments))
+        .expect(200)
+        .json()
+        .at("/result/content/0/text")
+        .asText();
   }
 
   @Test
   @Tag("long")
   void standInsAndLiveReadsAnswerOnlyWhatTheRecordingLacks() throws Exception {
     replays.call(old, look, "{order: A1}");
-    crews.put("policies/" + old, "rules: [{effect: allow, tools: [%1$s]}, {effect: deny, tools: [%1$s], when: 'arguments.order == \"X\"'}]".formatted(look));
-    replay(next, "liveReads: true, standIns: [{tool: %1$s, arguments: {amount: 5}, result: fine}, {tool: %1$s, arguments: {amount: 6}, error: full}]".formatted(pay));
+    crews.put(
+        "policies/" + old,
+        "rules: [{effect: allow, tools: [%1$s]}, {effect: deny, tools: [%1$s], when: 'arguments.order == \"X\"'}]"
+            .formatted(look));
+    replay(
+        next,
+        "liveReads: true, standIns: [{tool: %1$s, arguments: {amount: 5}, result: fine}, {tool: %1$s, arguments: {amount: 6}, error: full}]"
+            .formatted(pay));
 
     assertThat(replays.call(next, look, "{order: A1}")).isEqualTo("result 1");
     assertThat(replays.call(next, look, "{order: B2}")).isEqualTo("result 2");
@@ -211,8 +246,13 @@ class ReplayJourney {
   @Tag("long")
   void anExpiredApprovalAndTheRoundsOfASlowCallAreReplayedWithoutAWait() throws Exception {
     tool(pay, "risk: write, approvers: ['role:admin'], approval: {expires: PT3S},");
-    MODEL.answers(it -> it.body().contains("expired") ? StubOpenAiModel.says("Sorry.") : StubOpenAiModel.calls(pay, "{amount: 40}"));
-    ExternalAgentSession agent = ExternalAgentSession.begin(client, old, "Pay", "Signalbox-Wait", "0");
+    MODEL.answers(
+        it ->
+            it.body().contains("expired")
+                ? StubOpenAiModel.says("Sorry.")
+                : StubOpenAiModel.calls(pay, "{amount: 40}"));
+    ExternalAgentSession agent =
+        ExternalAgentSession.begin(client, old, "Pay", "Signalbox-Wait", "0");
     assertThat(agent.step(1).getFirst()).startsWith(JobRequest.NOT_YET);
     List<String> result = agent.step();
     assertThat(result.getFirst()).contains("expired");
@@ -235,18 +275,25 @@ class ReplayJourney {
         "/v1/messages|{model: openai/m, stream: %s, max_tokens: 9, messages: [{role: user, content: Go}]}",
         "/v1beta/models/openai%2Fm:METHOD|{contents: [{role: user, parts: [{text: Go}]}]}"
       })
-  void aReplyIsReplayedInEveryApiWithAndWithoutStreaming(String path, String body) throws Exception {
-    crews.put("providers/" + old, "{kind: openai-compatible, baseUrl: '%s'}".formatted(MODEL.outside().url()));
-    String to = path.replace("openai", old);
-    String request = body.replace("openai", old);
-    replays.agent(old, "").post(to.replace("METHOD", "generateContent"), request.formatted(false)).expect(200);
+  void aReplyIsReplayedInEveryApiWithAndWithoutStreaming(String path, String body)
+      throws Exception {
+    String to = path.replace("openai", "stub");
+    String request = body.replace("openai", "stub");
+    replays
+        .agent(old, "")
+        .post(to.replace("METHOD", "generateContent"), request.formatted(false))
+        .expect(200);
     replays.call(old, look, "{order: A1}");
     int before = modelCalls();
     for (boolean streams : List.of(false, true)) {
       replay(next + streams, "model: recorded");
       Client.Reply reply =
-          replays.agent(next + streams, "")
-              .post(to.replace("METHOD", streams ? "streamGenerateContent?alt=sse" : "generateContent"), request.formatted(streams))
+          replays
+              .agent(next + streams, "")
+              .post(
+                  to.replace(
+                      "METHOD", streams ? "streamGenerateContent?alt=sse" : "generateContent"),
+                  request.formatted(streams))
               .expect(200);
       assertThat(reply.response().body()).contains(look, "A1");
       assertThat(reply.header("Content-Type").contains("event-stream")).isEqualTo(streams);
@@ -262,7 +309,8 @@ class ReplayJourney {
   void localToolsAreWarnedAboutAndTheirCallsAreCompared() throws Exception {
     MODEL.answers(_ -> StubOpenAiModel.calls("send_sms", "{to: ada}"));
     replays.agent(old, "Tell Ada").think();
-    assertThat(replays.open(next, "replay: " + old).at("/replay/warnings/0/message").asText()).contains("send_sms");
+    assertThat(replays.open(next, "replay: " + old).at("/replay/warnings/0/message").asText())
+        .contains("send_sms");
     MODEL.answers(_ -> StubOpenAiModel.calls("send_sms", "{to: bob}"));
     replays.agent(next, "Tell Ada").think();
     assertThat(replays.divergence(next)).contains("send_sms", "\"bob\"");
@@ -284,9 +332,12 @@ class ReplayJourney {
     replay(next, "");
     int before = MODEL.outside().received("/").size();
     Client.Reply refused =
-        replays.agent(next, "")
-            .post("/v1/responses", "{model: m, input: Go, tools: [{type: mcp, server_label: s, server_url: 'https://mcp.example.com'}]}");
-    assertThat(refused.expect(422).response().body()).contains("execute for real");
+        replays
+            .agent(next, "")
+            .post(
+                "/v1/responses",
+                "{model: m, input: Go, tools: [{type: mcp, server_label: s, server_url: 'https://mcp.example.com'}]}");
+    assertThat(refused.expect(400).response().body()).contains("execute for real");
     assertThat(MODEL.outside().received("/")).hasSize(before);
   }
 
@@ -294,7 +345,8 @@ class ReplayJourney {
   @Tag("long")
   void onlyTheOwnerAndReadersOfTheRunCanReplayOrCompareAJob() throws Exception {
     work(old, "Refund A1");
-    crews.put("roles/" + old, "permissions: ['mcp:read', 'mcp:write', 'tool:%s:call']".formatted(look));
+    crews.put(
+        "roles/" + old, "permissions: ['mcp:read', 'mcp:write', 'tool:%s:call']".formatted(look));
     Client stranger = client.keyFor("user:" + old, old);
     stranger.get("/jobs/" + old + "/recording").problem(404);
     stranger.put("/jobs/" + next, "replay: " + old).problem(404);
@@ -304,7 +356,9 @@ class ReplayJourney {
 
     ReplayFixture own = new ReplayFixture(stranger);
     own.call(old + "-own", look, "{}");
-    stranger.put("/jobs/" + next + 2, "{replay: %s-own, model: openai/m}".formatted(old)).problem(403);
+    stranger
+        .put("/jobs/" + next + 2, "{replay: %s-own, model: openai/m}".formatted(old))
+        .problem(403);
     own.open(next + 2, "replay: %s-own".formatted(old));
     own.call(next + 2, look, "{}");
     own.assertSame(next + 2);
@@ -318,11 +372,18 @@ class ReplayJourney {
     replays.call(next, look, "{order: A1}");
     client.send("DELETE", "/jobs/" + old, "").expect(204);
 
-    JsonNode result = client.post("/v1/audit/erasures", "{runs: [%s.job], reason: asked}".formatted(old)).expect(200).json();
+    JsonNode result =
+        client
+            .post("/v1/audit/erasures", "{runs: [%s.job], reason: asked}".formatted(old))
+            .expect(200)
+            .json();
 
-    assertThat(result.path("erased").findValuesAsText("run")).containsExactly(old + ".job", next + ".job");
-    assertThat(client.get("/jobs/" + next + "/comparison").problem(409).toString()).contains("content-erased");
-    assertThat(client.put("/jobs/" + next + 2, "replay: " + old).problem(409).toString()).contains("content-erased");
+    assertThat(result.path("erased").findValuesAsText("run"))
+        .containsExactly(old + ".job", next + ".job");
+    assertThat(client.get("/jobs/" + next + "/comparison").problem(409).toString())
+        .contains("content_erased");
+    assertThat(client.put("/jobs/" + next + 2, "replay: " + old).problem(409).toString())
+        .contains("content_erased");
     assertThat(replays.call(next, pay, "{amount: 40}")).contains("error");
     assertThat(executed).hasValue(2);
   }

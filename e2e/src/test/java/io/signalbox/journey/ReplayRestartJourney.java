@@ -1,17 +1,18 @@
 package io.signalbox.journey;
 
-import org.junit.jupiter.api.AfterAll;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.signalbox.boot.GatewayNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.signalbox.boot.GatewayNode;
+import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.signalbox.boot.TestDatabase;
-import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replays a recording on a gateway that has no tool and no provider, and that restarts. */
 @Tag("long")
@@ -28,10 +29,17 @@ class ReplayRestartJourney {
 
   private static JsonNode record() throws Exception {
     AtomicInteger paid = new AtomicInteger();
-    MODEL.outside().on("/pay", _ -> RecordingService.Said.json(200, "\"payment " + paid.incrementAndGet() + "\""));
+    MODEL
+        .outside()
+        .on(
+            "/pay",
+            _ -> RecordingService.Said.json(200, "\"payment " + paid.incrementAndGet() + "\""));
     MODEL.answers(_ -> StubOpenAiModel.calls("shop_pay", "{amount: 40}"));
     new Crews(SOURCE.client())
-        .put("tools/shop.pay", "{kind: http, description: Pays, risk: write, config: {method: post, url: '%s/pay'}}".formatted(MODEL.outside().url()));
+        .put(
+            "tools/shop.pay",
+            "{kind: http, description: Pays, risk: write, config: {method: post, url: '%s/pay'}}"
+                .formatted(MODEL.outside().url()));
     ReplayFixture source = new ReplayFixture(SOURCE.client());
     ExternalAgentSession agent = source.agent("old", "Pay three times");
     for (int i = 0; i < 3; i++) {
@@ -51,7 +59,12 @@ class ReplayRestartJourney {
       ReplayFixture replays = connect(gateway, data);
       replays.open("new", "{model: recorded, replay: {recording: %s}}".formatted(recording));
       ExternalAgentSession agent = replays.agent("new", "Pay three times");
-      assertThat(agent.post("/mcp", "{jsonrpc: '2.0', id: 1, method: tools/list}").json().at("/result/tools").findValuesAsText("name"))
+      assertThat(
+              agent
+                  .post("/mcp", "{jsonrpc: '2.0', id: 1, method: tools/list}")
+                  .json()
+                  .at("/result/tools")
+                  .findValuesAsText("name"))
           .contains("shop_pay");
       assertThat(agent.step()).containsExactly("payment 1");
       messages = agent.messages();

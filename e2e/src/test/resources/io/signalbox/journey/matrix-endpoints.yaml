@@ -4,6 +4,7 @@
 continues:
   POST /v1/runs/{id}/resume: RETRY
   POST /v1/runs/{id}/resolve: RETRY
+  POST /v1/runs/{id}/replay: FORK
   POST /v1/links/{token}: APPROVAL
   POST /v1/dead-letters/{id}/resend: EVENT
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST

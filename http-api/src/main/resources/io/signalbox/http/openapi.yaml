@@ -474,6 +474,28 @@ paths:
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/replay:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    post:
+      operationId: replayRun
+      summary: Replay a run
+      description: Starts the newest version of the run's workflow, crew or agent with the same input, as a replay that executes no tool.
+      tags: [runs]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              description: The options have the same meaning as in `PUT /jobs/{job}`.
+              properties:
+                model: {type: string}
+                standIns: {type: array, maxItems: 200, items: {type: object}}
+                liveReads: {type: boolean}
+      responses:
+        "201": {description: The replay's run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/trace:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
@@ -3645,7 +3667,7 @@ components:
       properties:
         replay:
           type: object
-          description: Confirms that a job is a replay. Only `GET` and `PUT /jobs/{job}` return it.
+          description: Confirms that the run is a replay. Only the routes of a job and `POST /v1/runs/{id}/replay` return it.
           required: [of, model, liveReads, warnings]
           properties:
             of: {type: string}

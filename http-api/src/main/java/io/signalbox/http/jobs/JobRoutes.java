@@ -1,15 +1,23 @@
 package io.signalbox.http.jobs;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayComparison;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import java.util.List;
@@ -44,6 +52,8 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
                 JobService.PATH + "/comparison",
                 json(call -> compare(call, JobService.runId(call))))
             .requiresPermission("mcp:read"),
+        HttpEndpoint.post("/v1/runs/{id}/replay", HttpEndpoint.blocking(this::replayRun))
+            .requiresPermission("run:start"),
         HttpEndpoint.get(
             "/v1/runs/{id}/recording", json(call -> recordings().ofRun(call, call.path("id")))),
         HttpEndpoint.get(
@@ -66,6 +76,37 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
   private ReplayComparison compare(ApiCall call, RunId run) {
     var _ = recordings().requireReadable(call, run);
     return jobs.replays().compare(run.tenant(), run.id());
+  }
+
+  /** Starts the newest version of a run's workflow, crew or agent with the run's input. */
+  private ApiResponse replayRun(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    ReplayOptions options = ReplayOptions.read(fields);
+    fields.validate();
+    RunId source = new RunId(call.tenant(), call.path("id"));
+    RunView run = recordings().requireReadable(call, source);
+    WorkflowRef workflow = run.workflow();
+    NamespaceScopeGuard.requireCanStart(call, workflow.namespace(), Optional.of(workflow.name()));
+    if (workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && !workflow.name().equals("ask-agent")) {
+      throw ProblemException.invalid(
+          "Only a workflow, a crew or a message to an agent can be started again. Replay a job with PUT /jobs/NEW.");
+    }
+    Recording recording = recordings().ofRun(call, source.id());
+    RunStarter.StartRequest request =
+        new RunStarter.StartRequest(
+            workflow.namespace(),
+            workflow.name(),
+            Optional.empty(),
+            Blocking.await(jobs.modules().runs().loadBlobs(source, run)).input(),
+            Maps.filterKeys(
+                run.labels(), it -> !ReservedLabels.contains(it) && !it.equals("parent")),
+            Optional.empty(),
+            false);
+    String id = jobs.starter().newRunId(call.tenant(), call.seed(), false).id();
+    return ApiResponse.created(
+        "/v1/runs/" + id,
+        describe(call, jobs.replays().startRun(call, id, request, recording, options, List.of())));
   }
 
   /** A request that was meant as a replay in any way is refused before a real job can start. */

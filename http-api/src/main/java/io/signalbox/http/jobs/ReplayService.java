@@ -210,6 +210,9 @@ public record ReplayService(JobService jobs) {
     try {
       return Blocking.await(jobs.starter().startReplay(call, run, request, mode));
     } catch (ProblemException conflict) {
+      if (conflict.status() == 404 && id.equals(mode.id()) && findRun(run).isEmpty()) {
+        store().discard(run); // The workflow does not exist.
+      }
       if (conflict.status() != 409) {
         throw conflict;
       }

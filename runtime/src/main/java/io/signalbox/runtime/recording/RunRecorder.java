@@ -23,6 +23,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.storage.RunJournalReader;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Assembles one recording from the calls of runs, their child runs and their agents. It blocks. */
 final class RunRecorder {
@@ -110,11 +112,18 @@ final class RunRecorder {
     List<Pending> pending = new ArrayList<>();
     Map<SessionId, Set<String>> messages = new LinkedHashMap<>();
     Predicate<String> isLocal = localNames();
+    Set<String> readingTools =
+        tools().stream()
+            .filter(it -> it.risk() == ToolRisk.READ)
+            .map(Recording.Tool::name)
+            .collect(Collectors.toSet());
     for (JournalledCall call : calls) {
       switch (call.kind) {
         case AGENT -> messages.computeIfAbsent(call.session(), _ -> new HashSet<>()).add(call.key);
         case MODEL -> pending.add(new Pending(call.startedAt, () -> addModelCall(call, isLocal)));
         case TOOL, HTTP, OPENAPI, A2A, PROCESS, APPROVAL -> {
+          // The event of a denial does not say whether its tool only reads.
+          call.isEffect &= !readingTools.contains(call.target);
           if (!call.target.isEmpty()
               && !Set.of(InternalTools.SAY, InternalTools.READ).contains(call.target)) {
             pending.add(

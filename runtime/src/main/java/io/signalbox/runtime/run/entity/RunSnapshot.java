@@ -18,6 +18,8 @@ import org.pcollections.HashTreePMap;
 /**
  * A run's state in the form that snapshots store.
  *
+ * @param replayLive takes the place of {@code live} in a replay, so that an earlier version, which
+ *     would continue the run for real, cannot read the snapshot
  * @param head the digest of the last row that the state includes
  * @param claimed whether the state may hold blob references, as in {@link RunEntity.PersistedRun}
  */
@@ -25,7 +27,8 @@ public record RunSnapshot(
     RunPhase phase,
     Optional<RunStartInfo> begun,
     JsonNode context,
-    List<TaskExecution> live,
+    Optional<List<TaskExecution>> live,
+    Optional<List<TaskExecution>> replayLive,
     long nextSeq,
     Usage usage,
     Optional<Map<String, ToolDefinition>> tools,
@@ -33,18 +36,25 @@ public record RunSnapshot(
     boolean claimed,
     Optional<SagaState> saga) {
   public RunSnapshot {
-    live = List.copyOf(live);
+    if (live.isPresent() == replayLive.isPresent()) {
+      throw new IllegalArgumentException("A snapshot must have one list of task executions.");
+    }
+    live = live.map(List::copyOf);
+    replayLive = replayLive.map(List::copyOf);
     // Old snapshots do not have this field.
     tools = tools.map(Map::copyOf);
   }
 
   public static RunSnapshot of(RunEntity.PersistedRun persisted) {
     RunState state = persisted.state();
+    Optional<List<TaskExecution>> live =
+        Optional.of(List.copyOf(new TreeMap<>(state.live()).values()));
     return new RunSnapshot(
         state.phase(),
         state.begun(),
         state.context(),
-        List.copyOf(new TreeMap<>(state.live()).values()),
+        live.filter(_ -> state.replay().isEmpty()),
+        live.filter(_ -> state.replay().isPresent()),
         state.nextSeq(),
         state.usage(),
         Optional.of(state.tools()),
@@ -55,11 +65,13 @@ public record RunSnapshot(
 
   public RunEntity.PersistedRun toPersistedRun() {
     TreeMap<Long, TaskExecution> byId = new TreeMap<>();
-    live.forEach(
-        execution ->
-            byId.put(
-                execution.id(),
-                execution.with(CallEventApplier.upgradeSnapshot(execution.work()))));
+    live.or(() -> replayLive)
+        .orElseThrow()
+        .forEach(
+            execution ->
+                byId.put(
+                    execution.id(),
+                    execution.with(CallEventApplier.upgradeSnapshot(execution.work()))));
     return new RunEntity.PersistedRun(
         new RunState(
             phase,

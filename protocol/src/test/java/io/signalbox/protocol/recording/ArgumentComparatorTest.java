@@ -1,0 +1,98 @@
+package io.signalbox.protocol.recording;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The pairs of texts are model-labelled. */
+class ArgumentComparatorTest {
+  private static boolean isSame(String field, String one, String other) {
+    return ArgumentComparator.isOnlyWording(
+        ArgumentComparator.compare(Json.object().put(field, one), Json.object().put(field, other)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          body|We refunded $40 for order A-17.|Your refund of 40.00 USD for order A-17 is on its way.
+          body|Dear Alice, your parcel has shipped.|Hi Alice, good news: the parcel is on its way. Don't hesitate to write.
+          body|We cannot refund this order.|Unfortunately, we are unable to refund the order.
+          body|It arrives on 2026-03-05.|Expect it on March 5th, 2026.
+          body|We sent forty items to ada@example.com.|40 items went to ada@example.com
+          note|Moved 1,200 from 111 to 222.|To 222 we have moved 1200 from 111.
+          subject|Refund issued|Your refund has been processed
+          query|refund policy for damaged goods|policy on refunds, goods damaged
+          anything|the customer was called back today|we called the customer again today
+          idempotency_key|5f1c|9a07
+          """)
+  void rewordedTextIsTheSameCall(String field, String one, String other) {
+    assertThat(isSame(field, one, other)).isTrue();
+    assertThat(isSame(field, other, one)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          body|We refunded $40 for order A-17.|We refunded $400 for order A-17.
+          body|We refunded $40.|We refunded €40.
+          body|The balance is 40 now.|The balance is -40 now.
+          body|We refunded forty dollars.|We refunded fifty dollars.
+          body|Order A-17 has shipped.|Order A-71 has shipped.
+          body|Write to ada@example.com for help.|Write to eve@example.com for help.
+          body|Dear Alice, your parcel has shipped.|Dear Bob, your parcel has shipped.
+          body|Alice, your parcel has shipped.|Bob, your parcel has shipped.
+          body|It arrives on 2026-03-05.|It arrives on 2026-05-03.
+          body|It arrives on Monday.|It arrives on Friday.
+          body|It takes 3 days.|It takes 3 weeks.
+          body|We will refund the order.|We won't refund the order.
+          body|Your claim was approved.|Your claim was denied.
+          body|We increased your limit.|We decreased your limit.
+          body|Ship the lamp, not the desk.|Ship not the lamp, the desk.
+          note|Move it from 111 to 222.|Please transfer it from 222 to 111.
+          note|Pay 17 for order 40.|Pay 40 for order 17.
+          body|See https://example.com/a for more.|See https://example.com/b for more.
+          body|Thank you for your order.|~~
+          to|the head of the sales team|the head of the legal team
+          customerName|Ada King of the north|Ada Queen of the north
+          text|select a from orders where paid|select b from orders where paid
+          query|refund policy|shipping policy
+          mode|fast|slow
+          """)
+  void aChangedFactIsAnotherCall(String field, String one, String other) {
+    assertThat(isSame(field, one, other)).isFalse();
+    assertThat(isSame(field, other, one)).isFalse();
+  }
+
+  @Test
+  void memberOrderNullsAndTheSpellingOfNumbersMakeNoDifference() throws Exception {
+    JsonNode one = Json.MAPPER.readTree("{\"a\": 40, \"b\": [1, {\"c\": true}], \"d\": null}");
+    assertThat(
+            ArgumentComparator.compare(
+                one, Json.MAPPER.readTree("{\"b\": [\"1\", {\"c\": true}], \"a\": 40.0}")))
+        .isEmpty();
+    assertThat(
+            ArgumentComparator.compare(
+                one, Json.MAPPER.readTree("{\"b\": [1, {\"c\": false}], \"a\": 40}")))
+        .extracting(ReplayComparison.Change::path)
+        .containsExactly("/b/1/c");
+  }
+
+  @Test
+  @Timeout(10)
+  void aLongTextIsComparedInLinearTime() {
+    String text = "Dear Ada, item 7 of the order ships from 11 to 22. ".repeat(4_000);
+    assertThat(isSame("body", text + "1".repeat(50_000), text + " Thanks " + "1".repeat(50_000)))
+        .isTrue();
+  }
+}
