@@ -20,6 +20,7 @@ import io.signalbox.bench.runs.RunsBench;
 import io.signalbox.bench.scale.ScaleBench;
 import io.signalbox.bench.soak.SoakBenchmark;
 import io.signalbox.bench.steps.StepsBenchmark;
+import io.signalbox.bench.suites.SuitesBenchmark;
 import io.signalbox.bench.transcript.TranscriptBenchmark;
 import io.signalbox.bench.usage.UsageBenchmark;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class Main {
               Map.entry("soak", new SoakBenchmark()),
               Map.entry("steps", new StepsBenchmark()),
               Map.entry("streams", new RollingStreamsBenchmark()),
+              Map.entry("suites", new SuitesBenchmark()),
               Map.entry("transcript", new TranscriptBenchmark()),
               Map.entry("usage", new UsageBenchmark())));
 

@@ -216,6 +216,7 @@ final class NodeAssembly implements AutoCloseable {
         runtime.audit(),
         blobs,
         sharedServices,
+        SharedServicesModule.suites(system, database, AgentsModule.pseudonymizer(agentSettings)),
         agents.tools(),
         ToolSourceAssembly.create(settings.agents().tools()),
         resourceKinds,

@@ -231,7 +231,65 @@ final class TenantSeedData {
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
     it.values.put("openapi-services/name", MARKER + "-api");
+    it.plantSuite(admin, outside);
     return it;
+  }
+
+  /** The suite is imported, so that reading it needs no permission for a source. */
+  private void plantSuite(Client admin, RecordingService outside) throws Exception {
+    String suite = "/v1/suites/" + MARKER + "-suite";
+    String name =
+        admin
+            .post(suite + "/cases", "sessions: [%1$s-agent/%1$s-session]".formatted(MARKER))
+            .expect(200)
+            .json()
+            .at("/added/0/name")
+            .asText();
+    admin
+        .post(
+            suite + "/import",
+            "{replace: true, files: %s}"
+                .formatted(admin.post(suite + "/export", "{}").expect(200).json().get("files")))
+        .expect(200);
+    String evaluation =
+        admin
+            .post(suite + "/evaluations", "subject: {kind: external}")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText();
+    admin.post("/v1/evaluations/" + evaluation + "/trials/1/start", "{}").expect(200);
+    for (String kind : List.of("agent", "crew")) {
+      String path = "/v1/%ss/%s-%s".formatted(kind, MARKER, kind);
+      admin.put(path + "/draft", body("PUT", "/v1/" + kind + "s/{name}/draft")).expect(200);
+      admin.put(path + "/required-suite", "suite: " + MARKER + "-suite").expect(200);
+    }
+    outside.on("/model", _ -> StubOpenAiModel.says(MARKER));
+    put(admin, "providers", "model", "{kind: openai, baseUrl: '" + outside.url() + "/model'}");
+    String thread =
+        admin
+            .post(
+                "/v1/chat/completions",
+                "{model: %s-model/m, messages: [{role: user, content: hello}]}".formatted(MARKER))
+            .expect(200)
+            .header("Signalbox-Thread");
+    String comparison =
+        admin
+            .post("/v1/threads/" + thread + "/model-comparisons", "model: " + MARKER + "-model/m")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText();
+    values.putAll(
+        Map.of(
+            "suites/name",
+            MARKER + "-suite",
+            "suites/case",
+            name,
+            "evaluations/id",
+            evaluation,
+            "model-comparisons/id",
+            comparison));
   }
 
   private static Optional<String> first(Client admin, String list) throws Exception {
@@ -280,6 +338,9 @@ final class TenantSeedData {
     }
     if (pattern.startsWith("/v1/agents/{name}/versions/{version}")) {
       return path(pattern.replace("{version}", "1"));
+    }
+    if (pattern.contains("{trial}")) {
+      return path(pattern.replace("{trial}", "1"));
     }
     String kind = pattern.replaceFirst("^/(v1/)?", "").replaceFirst("/.*", "");
     return PARAMETER
@@ -338,7 +399,10 @@ final class TenantSeedData {
           case "POST /a2a", "POST /a2a/{skill}" ->
               "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";
           case "POST /mcp", "POST /jobs/{job}/mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
-          case "PUT /v1/agents/{name}" -> "{model: scripted/x, script: [{reply: x}]}";
+          case "PUT /v1/crews/{name}/draft" ->
+              "{process: swarm, members: [" + values.get("agents/name") + "]}";
+          case "PUT /v1/agents/{name}", "PUT /v1/agents/{name}/draft" ->
+              "{model: scripted/x, script: [{reply: x}]}";
           case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";

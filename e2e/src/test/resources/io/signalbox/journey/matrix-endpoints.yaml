@@ -61,7 +61,32 @@ unrelated:
     /.well-known/agent-card.json: GET
     /a2a/{skill}/.well-known/agent-card.json: GET
     /a2a/{skill}/0.3/.well-known/agent-card.json: GET
+  They replay recorded work, and make their model calls through a job or a run as their caller:
+    /v1/suites/{name}/evaluations: GET POST
+    /v1/evaluations/{id}: GET
+    /v1/evaluations/{id}/junit: GET
+    /v1/evaluations/{id}/cancel: POST
+    /v1/evaluations/{id}/resume: POST
+    /v1/evaluations/{id}/trials: GET
+    /v1/evaluations/{id}/trials/{trial}/comparison: GET
+    /v1/evaluations/{id}/trials/{trial}/start: POST
+    /v1/evaluations/{id}/trials/{trial}/finish: POST
+    /v1/threads/{id}/model-comparisons: POST
+    /v1/model-comparisons/{id}: GET
+    /v1/model-comparisons/{id}/cancel: POST
   They manage definitions:
+    /v1/suites: GET
+    /v1/suites/{name}: GET PUT DELETE
+    /v1/suites/{name}/cases: GET POST
+    /v1/suites/{name}/cases/{case}: GET PUT DELETE
+    /v1/suites/{name}/export: POST
+    /v1/suites/{name}/import: POST
+    /v1/agents/{name}/draft: GET PUT DELETE
+    /v1/agents/{name}/publish: POST
+    /v1/agents/{name}/required-suite: GET PUT DELETE
+    /v1/crews/{name}/draft: GET PUT DELETE
+    /v1/crews/{name}/publish: POST
+    /v1/crews/{name}/required-suite: GET PUT DELETE
     /v1/workflows: GET
     /v1/workflows/{namespace}/{name}: GET DELETE
     /v1/workflows/{namespace}/{name}/{version}: GET DELETE

@@ -4,7 +4,7 @@ import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.evaluation.SuiteEndpoints;
 import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
@@ -16,6 +16,7 @@ import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.time.InstantSource;
@@ -78,35 +79,42 @@ final class ApiEndpoints {
             ClientConnections.of(system),
             dependencies.sharedServices(),
             LiveExchanges.of(system));
-    return Stream.of(
-            rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-            mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
-            new JobRoutes(
-                    jobs,
-                    (_, _) -> {
-                      throw ProblemException.notFound("There is no such suite.");
-                    })
-                .endpoints(),
-            new ModelEndpoints(
-                    system,
-                    jobs,
-                    streamLimiter,
-                    dependencies.models(),
-                    dependencies.sharedServices().threads(),
-                    clock)
-                .endpoints(),
-            new A2aEndpoint(
-                    modules,
-                    starter,
-                    decisions,
-                    dependencies.sharedServices().pushes(),
-                    streamLimiter,
-                    new McpOriginPolicy(settings.host(), settings.mcp()))
-                .endpoints(),
-            new ConsoleSessionRoutes(
-                    modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
-                .endpoints())
-        .flatMap(List::stream)
-        .toList();
+    List<HttpEndpoint> core =
+        Stream.of(
+                rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
+                mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
+                new JobRoutes(jobs, new SuiteAccess(dependencies.suites().suites())::loadForReplay)
+                    .endpoints(),
+                new ModelEndpoints(
+                        system,
+                        jobs,
+                        streamLimiter,
+                        dependencies.models(),
+                        dependencies.sharedServices().threads(),
+                        clock)
+                    .endpoints(),
+                new A2aEndpoint(
+                        modules,
+                        starter,
+                        decisions,
+                        dependencies.sharedServices().pushes(),
+                        streamLimiter,
+                        new McpOriginPolicy(settings.host(), settings.mcp()))
+                    .endpoints(),
+                new ConsoleSessionRoutes(
+                        modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
+                    .endpoints())
+            .flatMap(List::stream)
+            .toList();
+    SuiteEndpoints suites =
+        new SuiteEndpoints(
+            system,
+            dependencies.suites(),
+            jobs,
+            dependencies.models(),
+            dependencies.sharedServices().callLog(),
+            new RequestAuthenticator(modules.access())::hasAccess,
+            clock);
+    return Stream.concat(core.stream(), suites.endpoints(core).stream()).toList();
   }
 }

@@ -18,6 +18,7 @@ import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
+import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.view.ViewQuery;
@@ -55,6 +56,7 @@ public record HttpDependencies(
     AuditArchive audit,
     BlobStore blobs,
     SharedAgentServices sharedServices,
+    SuiteServices suites,
     ToolHealth.Source toolHealth,
     ToolSources toolSources,
     ResourceKindRegistry resourceKinds,

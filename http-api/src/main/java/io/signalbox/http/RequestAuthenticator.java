@@ -3,6 +3,7 @@ package io.signalbox.http;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
@@ -10,6 +11,7 @@ import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -68,6 +70,22 @@ final class RequestAuthenticator {
                     + " or for a role that permits the call, such as one with model:NAME:call or tool:NAME:call.")
                 .formatted(principal.id(), permission))
         : ProblemException.notPermitted(permission);
+  }
+
+  /**
+   * Returns whether the credential of an earlier request still has all its permissions. It blocks.
+   */
+  boolean hasAccess(ApiCall call) {
+    try {
+      return Blocking.await(resolveCaller(call.request()))
+              instanceof RequestCaller.Local(Optional<Principal> now, String _)
+          && now.filter(it -> it.rights().includes(call.caller().rights())).isPresent();
+    } catch (ProblemException problem) {
+      if (problem.status() >= 500) {
+        throw problem;
+      }
+      return false;
+    }
   }
 
   /** Returns whether the request presents any credential, valid or not. */

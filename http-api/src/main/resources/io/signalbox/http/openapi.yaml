@@ -37,6 +37,7 @@ tags:
   - {name: models, description: OpenAI-compatible model endpoints and model routes.}
   - {name: usage, description: "Usage totals, the call log and the threads of model calls."}
   - {name: jobs, description: Durable jobs for agents that run outside the gateway.}
+  - {name: suites, description: "Suites of recorded work, their evaluations, and comparisons of models."}
   - {name: a2a, description: "The Agent2Agent (A2A) protocol, versions 1.0 and 0.3."}
   - {name: memory}
   - {name: secrets, description: These operations require the `admin` role.}
@@ -1706,6 +1707,492 @@ paths:
       responses:
         "200": {description: The blocked mailboxes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/HaltedMailbox"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/suites:
+    get:
+      operationId: listSuites
+      summary: List suites
+      description: Lists the suites in the order of their names.
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of suites., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Suite"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suites/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getSuite
+      summary: Get a suite
+      description: Returns the suite's checks and the number of its cases.
+      tags: [suites]
+      responses:
+        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSuite
+      summary: Create or update a suite
+      description: Sets the description and the checks that apply to every case. The cases stay.
+      tags: [suites]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                description: {type: string, maxLength: 2000}
+                checks: {type: array, maxItems: 50, description: The default is one `sameEffects` check., items: {$ref: "#/components/schemas/SuiteCheck"}}
+      responses:
+        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "201": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSuite
+      summary: Delete a suite
+      description: Deletes the suite with its cases, its evaluations and the runs of their trials. A suite that an agent or crew requires cannot be deleted.
+      tags: [suites]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/suites/{name}/cases:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: listSuiteCases
+      summary: List the cases of a suite
+      description: Lists the cases in the order of their names, without their content.
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of cases., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: addSuiteCases
+      summary: Save past work as cases
+      description: Copies the recordings of the sources into the suite, and creates the suite if it does not exist. A source that is already a case is recorded again and keeps its checks. The request fails if it adds no case.
+      tags: [suites]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                jobs: {type: array, items: {type: string}}
+                threads: {type: array, description: IDs or names of threads., items: {type: string}}
+                sessions: {type: array, description: "Agent sessions as `AGENT/SESSION`.", items: {type: string}}
+                runs: {type: array, description: IDs of runs of jobs or crews., items: {type: string}}
+                search:
+                  type: object
+                  additionalProperties: false
+                  description: "Selects the newest jobs that match, as `GET /v1/runs` does. With `crew` it selects that crew's runs, with `agent` that agent's sessions, and with `caller` that caller's threads. Replays are left out."
+                  properties: {label: {type: string}, q: {type: string}, status: {type: string}, from: {type: string, format: date-time}, to: {type: string, format: date-time}, crew: {type: string}, agent: {type: string}, caller: {type: string}, limit: {type: integer, minimum: 1, maximum: 500, default: 50}}
+      responses:
+        "200":
+          description: The cases that were saved, and the sources that could not be.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [added, skipped]
+                properties:
+                  added: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}
+                  skipped: {type: array, items: {type: object, required: [source, code, detail], properties: {source: {$ref: "#/components/schemas/SuiteCaseSource"}, code: {type: string}, detail: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suites/{name}/cases/{case}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {name: case, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getSuiteCase
+      summary: Get a case
+      description: Returns the case with its input, checks and recording. The caller needs the permissions to read its source.
+      tags: [suites]
+      responses:
+        "200": {description: The case., content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSuiteCase
+      summary: Change a case
+      description: Replaces the fields that the request has. The recording cannot be changed.
+      tags: [suites]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                input: {description: The value that an external agent is given.}
+                checks: {type: array, maxItems: 50, items: {$ref: "#/components/schemas/SuiteCheck"}}
+                standIns: {type: array, items: {type: object}}
+      responses:
+        "200": {description: The case., content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSuiteCase
+      summary: Delete a case
+      description: Deletes the case and the runs of its trials.
+      tags: [suites]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/suites/{name}/export:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: exportSuite
+      summary: Export a suite as files
+      description: "Returns `suite.json` and one file `cases/NAME.json` for each case, with secrets and personal data replaced by pseudonyms. An unchanged suite gives the same files. A large suite has several pages."
+      tags: [suites]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                keep: {type: array, description: "Detected values that stay, such as an address in the agent's own code. The gateway's secrets never stay.", items: {type: string}}
+                replace: {type: array, description: "Further texts to replace, such as names that the detectors miss.", items: {type: string}}
+                cursor: {type: string}
+      responses:
+        "200":
+          description: A page of files.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [files, pseudonyms, warnings]
+                properties:
+                  files: {type: array, items: {type: object, required: [path, content], properties: {path: {type: string}, content: {type: string}}}}
+                  pseudonyms: {type: object, description: The number of replaced values on this page by kind., additionalProperties: {type: integer}}
+                  warnings: {type: array, items: {type: string}}
+                  nextCursor: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suites/{name}/import:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: importSuite
+      summary: Import a suite from files
+      description: "Creates the suite from exported files, or replaces it. Nothing is stored if a file is refused. The codes are `suite_file_damaged`, `suite_file_foreign` and `suite_file_newer`."
+      tags: [suites]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [files]
+              properties:
+                files:
+                  type: array
+                  items: {type: object, required: [path], properties: {path: {type: string}, content: {type: string}, base64: {type: string, description: "The file's bytes, in place of `content`."}}}
+                more: {type: boolean, description: "Further requests bring the remaining case files. Until then, those cases have the status `missing`."}
+                append: {type: boolean, description: "The files are remaining case files of an import that said `more`."}
+                replace: {type: boolean, description: Allows replacing a suite that has cases which were saved on this gateway.}
+      responses:
+        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suites/{name}/evaluations:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: listEvaluations
+      summary: List the evaluations of a suite
+      description: "Lists evaluations, newest first and without `cases`."
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of evaluations., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Evaluation"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: startEvaluation
+      summary: Start an evaluation
+      description: Creates one trial for each case and repeat. The gateway runs the trials, except those of an external subject, which the client starts and finishes.
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [subject]
+              properties:
+                subject: {$ref: "#/components/schemas/EvaluationSubject"}
+                model: {type: string, description: "`live`, `recorded` or another model. The default is `live`. The subject `recording` always uses `recorded`."}
+                cases: {type: array, description: The names of the cases to run. The default is all of them., items: {type: string}}
+                repeats: {type: integer, minimum: 1, maximum: 100, default: 1}
+                parallelism: {type: integer, minimum: 1, maximum: 32, default: 4, description: The trials that the gateway runs at once.}
+                budget: {type: number, minimum: 0, description: "The most that all trials and judges may cost, in dollars."}
+                minPassRate: {type: number, exclusiveMinimum: 0, maximum: 1, default: 1, description: The share of trials that must pass.}
+                liveReads: {type: boolean, default: false}
+                timeout: {type: string, default: PT10M, description: The longest time for a trial that the gateway runs.}
+      responses:
+        "201": {description: The evaluation., content: {application/json: {schema: {$ref: "#/components/schemas/Evaluation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: getEvaluation
+      summary: Get an evaluation
+      description: Returns the progress and the pass rates so far.
+      tags: [suites]
+      parameters: [{name: wait, in: query, description: "Waits this long for the end, such as `PT2S`, up to 25 seconds.", schema: {type: string}}]
+      responses:
+        "200": {description: The evaluation., content: {application/json: {schema: {$ref: "#/components/schemas/Evaluation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/junit:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: getEvaluationJunit
+      summary: Get an evaluation as JUnit XML
+      description: Returns one test case for each trial. A trial that did not run is an error.
+      tags: [suites]
+      responses:
+        "200": {description: The report., content: {application/xml: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/cancel:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    post:
+      operationId: cancelEvaluation
+      summary: Cancel an evaluation
+      description: Cancels the running trials and skips the remaining ones. An evaluation that has ended stays as it is.
+      tags: [suites]
+      responses:
+        "200": {description: The evaluation., content: {application/json: {schema: {$ref: "#/components/schemas/Evaluation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/resume:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    post:
+      operationId: resumeEvaluation
+      summary: Resume an interrupted evaluation
+      description: Runs the trials that have no result. Only the principal that started the evaluation can resume it.
+      tags: [suites]
+      responses:
+        "200": {description: The evaluation., content: {application/json: {schema: {$ref: "#/components/schemas/Evaluation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/trials:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: listTrials
+      summary: List the trials of an evaluation
+      description: Lists the trials by number. The results of checks are left out if the caller may not read the case.
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of trials., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Trial"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/trials/{trial}/comparison:
+    parameters: [{$ref: "#/components/parameters/RunId"}, {$ref: "#/components/parameters/TrialNumber"}]
+    get:
+      operationId: getTrialComparison
+      summary: Compare a trial with its case
+      description: Returns the comparison of the trial's run with the recording, for as long as that run is retained.
+      tags: [suites]
+      responses:
+        "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/trials/{trial}/start:
+    parameters: [{$ref: "#/components/parameters/RunId"}, {$ref: "#/components/parameters/TrialNumber"}]
+    post:
+      operationId: startTrial
+      summary: Start a trial of an external agent
+      description: "Opens the trial's replay job. Run the agent in `job` with `input` if the status is `running`. Any other status is final, for example because the case was erased. The request can be repeated."
+      tags: [suites]
+      responses:
+        "200":
+          description: The trial.
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: "#/components/schemas/Trial"}]
+                properties:
+                  input: {description: "The job's task or the first message of its user, unless the case has another input. For a session, it lists the messages."}
+                  replay: {type: object, description: "The confirmation of replay mode, as `PUT /jobs/{job}` returns it."}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/trials/{trial}/finish:
+    parameters: [{$ref: "#/components/parameters/RunId"}, {$ref: "#/components/parameters/TrialNumber"}]
+    post:
+      operationId: finishTrial
+      summary: Finish a trial of an external agent
+      description: Ends the trial's job and evaluates the checks. The last trial completes the evaluation. The request can be repeated.
+      tags: [suites]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                result: {description: The agent's result for the checks. The default is the model's last reply.}
+                error: {type: string, description: "Why the agent failed, such as its exit status. The trial then has the status `error`."}
+      responses:
+        "200": {description: The trial., content: {application/json: {schema: {$ref: "#/components/schemas/Trial"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/threads/{id}/model-comparisons:
+    parameters: [{name: id, in: path, required: true, description: The thread's ID or name., schema: {type: string}}]
+    post:
+      operationId: startModelComparison
+      summary: Compare another model on a thread
+      description: Sends each recorded request of the thread to the model, and compares the tool calls that it chooses with the recorded ones. No tool is executed.
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [model]
+              properties:
+                model: {type: string}
+                budget: {type: number, minimum: 0, description: "The most that the comparison may cost, in dollars."}
+                maxTurns: {type: integer, minimum: 1, maximum: 1000, default: 200}
+      responses:
+        "201": {description: The comparison has started., content: {application/json: {schema: {$ref: "#/components/schemas/ModelComparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/model-comparisons/{id}:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    get:
+      operationId: getModelComparison
+      summary: Get a model comparison
+      description: Returns the turns that have been compared so far.
+      tags: [suites]
+      parameters: [{name: wait, in: query, description: "Waits this long for the end, such as `PT2S`, up to 25 seconds.", schema: {type: string}}]
+      responses:
+        "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/ModelComparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/model-comparisons/{id}/cancel:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    post:
+      operationId: cancelModelComparison
+      summary: Cancel a model comparison
+      description: Skips the remaining turns.
+      tags: [suites]
+      responses:
+        "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/ModelComparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/draft:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getAgentDraft
+      summary: Get the draft of an agent
+      description: Returns the draft, how it differs from the live definition, and whether it can be published.
+      tags: [agents]
+      responses:
+        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putAgentDraft
+      summary: Save the draft of an agent
+      description: Checks the definition as a PUT of the agent does, and saves it without making it live.
+      tags: [agents]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgentDefinition"}}}}
+      responses:
+        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteAgentDraft
+      summary: Discard the draft of an agent
+      description: The live definition stays as it is.
+      tags: [agents]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/agents/{name}/publish:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: publishAgent
+      summary: Publish the draft of an agent
+      description: "Saves the draft as the next version, with the permissions and checks of a PUT, and removes the draft. It fails with 409 and `suite_not_passed` if the draft has not passed the required suite."
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {digest: {type: string, description: The request fails if the draft has another digest.}}}}}}
+      responses:
+        "200": {description: The agent., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "201": {description: The agent., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/required-suite:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getAgentRequiredSuite
+      summary: Get the suite that an agent must pass
+      description: Fails with 404 if no suite is required.
+      tags: [agents]
+      responses:
+        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putAgentRequiredSuite
+      summary: Require a suite for an agent
+      description: From now on, the agent can only be changed to a definition that has passed the suite. This needs the `admin` role.
+      tags: [agents]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+      responses:
+        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteAgentRequiredSuite
+      summary: Stop requiring a suite for an agent
+      description: This needs the `admin` role.
+      tags: [agents]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/crews/{name}/draft:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getCrewDraft
+      summary: Get the draft of a crew
+      description: Returns the draft, how it differs from the live definition, and whether it can be published.
+      tags: [crews]
+      responses:
+        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putCrewDraft
+      summary: Save the draft of a crew
+      description: Checks the definition as a PUT of the crew does, and saves it without making it live.
+      tags: [crews]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CrewDefinition"}}}}
+      responses:
+        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteCrewDraft
+      summary: Discard the draft of a crew
+      description: The live definition stays as it is.
+      tags: [crews]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/crews/{name}/publish:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: publishCrew
+      summary: Publish the draft of a crew
+      description: "Saves the draft as the next version, with the permissions and checks of a PUT, and removes the draft. It fails with 409 and `suite_not_passed` if the draft has not passed the required suite."
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {digest: {type: string, description: The request fails if the draft has another digest.}}}}}}
+      responses:
+        "200": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "201": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/required-suite:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getCrewRequiredSuite
+      summary: Get the suite that a crew must pass
+      description: Fails with 404 if no suite is required.
+      tags: [crews]
+      responses:
+        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putCrewRequiredSuite
+      summary: Require a suite for a crew
+      description: From now on, the crew can only be changed to a definition that has passed the suite. This needs the `admin` role.
+      tags: [crews]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+      responses:
+        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteCrewRequiredSuite
+      summary: Stop requiring a suite for a crew
+      description: This needs the `admin` role.
+      tags: [crews]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/crews:
     get:
       operationId: listCrews
@@ -2838,6 +3325,7 @@ components:
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     RunId: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
+    TrialNumber: {name: trial, in: path, required: true, schema: {type: integer, minimum: 1}}
   requestBodies:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
@@ -4461,6 +4949,178 @@ components:
             topP: {type: number, minimum: 0, maximum: 1}
             promptCaching: {type: boolean, default: true}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
+    Suite:
+      type: object
+      required: [name, description, checks, cases, unusableCases, revision, requiredBy, updatedAt]
+      properties:
+        name: {type: string}
+        description: {type: string}
+        checks: {type: array, items: {$ref: "#/components/schemas/SuiteCheck"}}
+        cases: {type: integer}
+        unusableCases: {type: integer, description: The cases that are erased or missing. They never pass.}
+        revision: {type: string, description: It changes with every change of the checks or cases.}
+        requiredBy: {type: array, description: "The agents and crews that must pass the suite, such as `agent/support`.", items: {type: string}}
+        updatedAt: {type: string, format: date-time}
+    SuiteCheck:
+      type: object
+      required: [type]
+      properties:
+        type: {enum: [sameEffects, toolCalled, toolNotCalled, expression, maxCost, maxTurns, judge]}
+        name: {type: string, description: The check's name in reports.}
+        tool: {type: string, description: "For `toolCalled` and `toolNotCalled`. `*` matches any text."}
+        arguments: {type: object, description: Only calls that have these arguments count.}
+        times: {type: integer, description: "For `toolCalled`, the exact number of calls."}
+        expression: {type: string, description: "A jq expression over the result, which must give `true`."}
+        dollars: {type: number, description: "For `maxCost`."}
+        turns: {type: integer, description: "For `maxTurns`, the number of model calls."}
+        model: {type: string, description: "For `judge`."}
+        criteria: {type: string, description: "For `judge`, what a good result is."}
+    SuiteCaseSource:
+      type: object
+      required: [kind, id]
+      properties: {kind: {enum: [job, thread, session, run, file]}, id: {type: string}}
+    SuiteCase:
+      type: object
+      required: [name, status, source, modelCalls, toolCalls, createdAt]
+      properties:
+        name: {type: string}
+        status: {enum: [ready, erased, missing]}
+        source: {$ref: "#/components/schemas/SuiteCaseSource"}
+        modelCalls: {type: integer}
+        toolCalls: {type: integer}
+        createdAt: {type: string, format: date-time}
+    SuiteCaseContent:
+      allOf: [{$ref: "#/components/schemas/SuiteCase"}]
+      required: [checks, standIns, recording]
+      properties:
+        input: {}
+        checks: {type: array, description: They apply in addition to the suite's checks., items: {$ref: "#/components/schemas/SuiteCheck"}}
+        standIns: {type: array, items: {type: object}}
+        recording: {type: object}
+    EvaluationSubject:
+      type: object
+      required: [kind]
+      properties:
+        kind: {enum: [external, recording, agent, crew], description: "`external` is an agent that the client runs. `recording` sends the recorded calls again, without an agent."}
+        name: {type: string, description: The name of the agent or crew.}
+        version: {enum: [draft, live], description: The default is `draft`.}
+        digest: {type: string, readOnly: true, description: The digest of the definition that is evaluated.}
+    EvaluationStatus: {enum: [running, completed, cancelled, interrupted]}
+    PassRate:
+      type: object
+      description: A share with its 95% Wilson interval.
+      required: [rate, low, high]
+      properties: {rate: {type: number}, low: {type: number}, high: {type: number}}
+    Evaluation:
+      type: object
+      required: [id, suite, subject, model, repeats, parallelism, minPassRate, status, passed, trials, costMicros, startedBy, startedAt]
+      properties:
+        id: {type: string}
+        suite: {type: string}
+        subject: {$ref: "#/components/schemas/EvaluationSubject"}
+        model: {type: string}
+        repeats: {type: integer}
+        parallelism: {type: integer}
+        minPassRate: {type: number}
+        budget: {type: number}
+        status: {$ref: "#/components/schemas/EvaluationStatus"}
+        detail: {type: string, description: "Why the evaluation was interrupted or cancelled, or why it did not pass."}
+        passed: {type: boolean, description: "True if it is completed, no trial was skipped and the pass rate is at least `minPassRate`."}
+        trials:
+          type: object
+          required: [total, pending, running, passed, failed, error, skipped]
+          properties: {total: {type: integer}, pending: {type: integer}, running: {type: integer}, passed: {type: integer}, failed: {type: integer}, error: {type: integer}, skipped: {type: integer}}
+        passRate: {$ref: "#/components/schemas/PassRate"}
+        cases:
+          type: array
+          items: {type: object, required: [name, trials, passed], properties: {name: {type: string}, trials: {type: integer, description: The trials that have ended.}, passed: {type: integer}, passRate: {$ref: "#/components/schemas/PassRate"}}}
+        costMicros: {type: integer}
+        startedBy: {type: string}
+        startedAt: {type: string, format: date-time}
+        endedAt: {type: string, format: date-time}
+    Trial:
+      type: object
+      required: [number, case, repeat, status, costMicros]
+      properties:
+        number: {type: integer}
+        case: {type: string}
+        repeat: {type: integer}
+        status: {enum: [pending, running, passed, failed, error, skipped]}
+        detail: {type: string, description: Why the trial did not pass.}
+        job: {type: string, description: "The replay job, if the subject is external or the recording."}
+        run: {type: string}
+        checks:
+          type: array
+          items:
+            type: object
+            required: [type, name, passed, detail]
+            properties: {type: {type: string}, name: {type: string}, passed: {type: boolean}, detail: {type: string}, opinionOf: {type: string, description: The model whose opinion this result is.}}
+        warnings: {type: array, items: {type: string}}
+        costMicros: {type: integer}
+        durationMs: {type: integer}
+    ModelComparison:
+      type: object
+      required: [id, thread, model, status, counts, recorded, candidate, turns, startedAt]
+      properties:
+        id: {type: string}
+        thread: {type: string}
+        model: {type: string}
+        status: {$ref: "#/components/schemas/EvaluationStatus"}
+        detail: {type: string}
+        counts:
+          type: object
+          required: [total, pending, same, reworded, different, error, skipped]
+          properties: {total: {type: integer}, pending: {type: integer}, same: {type: integer}, reworded: {type: integer}, different: {type: integer}, error: {type: integer}, skipped: {type: integer}}
+        agreement: {$ref: "#/components/schemas/PassRate", description: "The share of turns with the same or reworded tool calls. Two replies without a tool call agree, and an error does not."}
+        toolAgreement: {$ref: "#/components/schemas/PassRate", description: The same share among the turns in which either model called a tool.}
+        recorded: {$ref: "#/components/schemas/ModelComparisonTotals"}
+        candidate: {$ref: "#/components/schemas/ModelComparisonTotals"}
+        turns:
+          type: array
+          items:
+            type: object
+            required: [turn, outcome]
+            properties:
+              turn: {type: integer}
+              outcome: {enum: [pending, same, reworded, different, error, skipped]}
+              detail: {type: string}
+              recorded: {$ref: "#/components/schemas/ModelComparisonReply"}
+              candidate: {$ref: "#/components/schemas/ModelComparisonReply"}
+        startedAt: {type: string, format: date-time}
+    ModelComparisonTotals:
+      type: object
+      description: The totals of the turns that both models answered.
+      required: [latencyMs, medianLatencyMs]
+      properties: {costMicros: {type: integer, description: It is absent if a call has no price.}, latencyMs: {type: integer}, medianLatencyMs: {type: integer}}
+    ModelComparisonReply:
+      type: object
+      required: [model, toolCalls, latencyMs]
+      properties:
+        model: {type: string}
+        toolCalls: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, arguments: {}}}}
+        costMicros: {type: integer}
+        latencyMs: {type: integer}
+    RequiredSuite:
+      type: object
+      required: [suite]
+      properties:
+        suite: {type: string}
+        minPassRate: {type: number, exclusiveMinimum: 0, maximum: 1, default: 1}
+        minRepeats: {type: integer, minimum: 1, maximum: 100, default: 1}
+    Draft:
+      type: object
+      required: [name, definition, digest, author, updatedAt, changes, publishable]
+      properties:
+        name: {type: string}
+        definition: {type: object}
+        digest: {type: string}
+        author: {type: string}
+        updatedAt: {type: string, format: date-time}
+        baseVersion: {type: string, description: The live version when the draft was saved.}
+        changes: {type: array, description: The differences from the live definition., items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}}
+        requiredSuite: {$ref: "#/components/schemas/RequiredSuite"}
+        publishable: {type: boolean}
+        detail: {type: string, description: Why the draft cannot be published.}
     AgentVersion:
       allOf: [{$ref: "#/components/schemas/Agent"}]
       required: [current]

@@ -49,6 +49,7 @@ class AnonymousAdmissionTest {
             dependencies.audit(),
             dependencies.blobs(),
             dependencies.sharedServices(),
+            dependencies.suites(),
             dependencies.toolHealth(),
             dependencies.toolSources(),
             dependencies.resourceKinds(),

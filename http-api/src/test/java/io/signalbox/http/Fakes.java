@@ -123,6 +123,8 @@ final class Fakes {
               FakeBackendState.resource("tool", "", it.tool().name(), "1", it.body(), ""));
       case CatalogCommand.Trial _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));
+      case CatalogCommand.Stage _ ->
+          new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));
       case CatalogCommand.PutCrew _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot compile crews."));
       case CatalogCommand.PutSecret it ->

@@ -99,6 +99,7 @@ final class TestHttpServer {
         new FakeArchive(),
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
+        UnavailableAgentServices.SUITES,
         (_, _) -> Optional.empty(),
         new ToolSources(new UnavailableOpenApiImporter(), Map.of()),
         ResourceKindRegistry.builtIn(

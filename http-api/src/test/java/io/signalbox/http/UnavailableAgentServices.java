@@ -11,6 +11,11 @@ import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.recording.RecordingReader;
 import io.signalbox.protocol.recording.ReplayStore;
+import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.suite.EvaluationStore;
+import io.signalbox.protocol.suite.Pseudonymizer;
+import io.signalbox.protocol.suite.SuiteServices;
+import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
@@ -33,6 +38,13 @@ public final class UnavailableAgentServices {
           away(PolicyLinter.class),
           away(ReplayStore.class),
           away(RecordingReader.class));
+
+  public static final SuiteServices SUITES =
+      new SuiteServices(
+          away(SuiteStore.class),
+          away(EvaluationStore.class),
+          away(DraftStore.class),
+          away(Pseudonymizer.class));
 
   private UnavailableAgentServices() {}
 

@@ -172,6 +172,26 @@ public enum ErrorCode {
       Category.RUNS,
       "This workflow version already exists with different content.",
       "Deploy the definition under a new version."),
+  SUITE_NOT_PASSED(
+      Category.RUNS,
+      "The agent or crew requires a suite that this definition has not passed.",
+      "Save the definition as a draft, evaluate it with the suite, and publish it."),
+  SUITE_CASE_UNUSABLE(
+      Category.RUNS,
+      "The case was erased with its source or has not been imported, or the suite has no cases.",
+      "Delete the case, or save or import it again."),
+  SUITE_FILE_DAMAGED(
+      Category.REQUESTS,
+      "A file of an exported suite is truncated, malformed or missing, or its recording was changed.",
+      "Restore the file that the detail names, or export the suite again."),
+  SUITE_FILE_FOREIGN(
+      Category.REQUESTS,
+      "A file is not part of an exported suite, or belongs to another suite.",
+      "Remove the file that the detail names."),
+  SUITE_FILE_NEWER(
+      Category.REQUESTS,
+      "A newer version of Signalbox exported the suite.",
+      "Upgrade this gateway."),
   RESOURCE_IN_USE(
       Category.RUNS,
       "The resource is built in, or an unfinished run uses it.",

@@ -7,6 +7,8 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.memory.TextReranker;
+import io.signalbox.protocol.suite.Pseudonymizer;
+import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
@@ -23,6 +25,9 @@ import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.recording.JournalRecordingReader;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.suite.PostgresDraftStore;
+import io.signalbox.runtime.suite.PostgresEvaluationStore;
+import io.signalbox.runtime.suite.PostgresSuiteStore;
 import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
@@ -108,6 +113,17 @@ public final class SharedServicesModule {
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
         new JournalRecordingReader(stores, journals));
+  }
+
+  /** Creates the stores of suites, evaluations and drafts. */
+  public static SuiteServices suites(
+      ActorSystem<?> system, Database database, Pseudonymizer pseudonymizer) {
+    ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
+    return new SuiteServices(
+        new PostgresSuiteStore(database, keys),
+        new PostgresEvaluationStore(database, keys),
+        new PostgresDraftStore(database),
+        pseudonymizer);
   }
 
   private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {

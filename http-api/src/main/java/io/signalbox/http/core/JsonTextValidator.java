@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
  * accept, and unpaired surrogates, which UTF-8 cannot encode. They are rejected on arrival, before
  * anything is stored.
  */
-final class JsonTextValidator {
+public final class JsonTextValidator {
   private static final int MAX_ERRORS = 20;
   private static final Pattern SUSPICIOUS_ESCAPE = Pattern.compile("\\\\u(0000|[dD][89a-fA-F])");
 
   private JsonTextValidator() {}
 
-  static JsonNode validate(String source, JsonNode body) {
+  public static JsonNode validate(String source, JsonNode body) {
     if (SUSPICIOUS_ESCAPE.matcher(source).find()) {
       List<ValidationError> errors = new ArrayList<>();
       walk(body, new ArrayList<>(), errors);

@@ -96,6 +96,15 @@ public final class CrewRoutes {
   }
 
   private ApiResponse put(ApiCall call) {
+    CatalogReply.Saved saved = save(modules, call);
+    ObjectNode body = toJson(call, saved.resource());
+    return saved.created()
+        ? ApiResponse.created("/v1/crews/" + call.path("name"), body)
+        : ApiResponse.ok(body);
+  }
+
+  /** Checks the definition in a request, and sends it to the catalog. It blocks. */
+  public static CatalogReply.Saved save(ModuleClients modules, ApiCall call) {
     String name = call.path("name");
     if (!NAME.matcher(name).matches()) {
       throw ProblemException.invalid(
@@ -107,18 +116,15 @@ public final class CrewRoutes {
           "The body must be a JSON object. If it has a name, the name must match the path.");
     }
     definition.remove(List.of("name", "version", "digest", "createdAt", WorkflowWarnings.FIELD));
-    CatalogReply.Saved saved =
-        Blocking.await(
-            modules
-                .catalog()
-                .ask(
-                    CatalogReply.Saved.class,
-                    DEPLOY_TIMEOUT,
-                    replyTo ->
-                        new CatalogCommand.PutCrew(
-                            call.tenant(), name, definition, call.caller(), replyTo)));
-    ObjectNode body = toJson(call, saved.resource());
-    return saved.created() ? ApiResponse.created("/v1/crews/" + name, body) : ApiResponse.ok(body);
+    return Blocking.await(
+        modules
+            .catalog()
+            .ask(
+                CatalogReply.Saved.class,
+                DEPLOY_TIMEOUT,
+                replyTo ->
+                    new CatalogCommand.PutCrew(
+                        call.tenant(), name, definition, call.caller(), replyTo)));
   }
 
   private ApiResponse delete(ApiCall call) {

@@ -149,6 +149,7 @@ public record ReplayService(JobService jobs) {
       ReplayOptions options,
       List<AgentDefinition> drafts) {
     requireSupport();
+    RunStarter.requireUnreserved(call, runs.getFirst());
     RunId id = new RunId(call.tenant(), runs.getFirst());
     ReplayMode mode =
         new ReplayMode(

@@ -12,6 +12,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
@@ -24,12 +25,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /**
  * Starts runs. It finds the workflow, pins its digest and sends the start command to the run's
  * entity.
  */
 public final class RunStarter {
+  /**
+   * Marks the requests that an evaluation makes, which may start runs with the IDs of its trials.
+   */
+  public static final AttributeKey<Boolean> EVALUATION =
+      AttributeKey.create("evaluation", Boolean.class);
+
   private final ModuleClients modules;
   private final InstantSource clock;
   private final ModelDirectory models;
@@ -118,6 +126,7 @@ public final class RunStarter {
   /** Starts a run for a caller that already counts its connection as long-lived. */
   public CompletionStage<RunView> startWithoutLimiter(
       ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {
+    startRequest.id().ifPresent(it -> requireUnreserved(call, it));
     RunId run =
         startRequest
             .id()
@@ -134,6 +143,14 @@ public final class RunStarter {
       ApiCall call, RunId run, StartRequest startRequest, Optional<Duration> maxWait) {
     return findWorkflow(call, startRequest)
         .thenCompose(found -> startRun(call, run, startRequest, found, maxWait));
+  }
+
+  /** Fails if the caller has chosen an ID that only an evaluation may use. */
+  public static void requireUnreserved(ApiCall call, String id) {
+    if (EvaluationRuns.isReserved(id) && call.request().getAttribute(EVALUATION).isEmpty()) {
+      throw ProblemException.conflict(
+          "This ID is reserved for a trial of an evaluation. Choose another one.");
+    }
   }
 
   /** Starts a run as part of a replay whose recording is already stored. */

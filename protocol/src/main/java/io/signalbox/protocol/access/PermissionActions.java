@@ -25,6 +25,7 @@ public final class PermissionActions {
           Map.entry("policy", "replay simulate"),
           Map.entry("provider", "test"),
           Map.entry("run", "start cancel fork migrate resolve resume retry say suspend"),
+          Map.entry("suite", "evaluate export"),
           Map.entry("workflow", "check try"));
 
   /** The actions of {@code KIND:NAME:ACTION}, with the most common one first. */

@@ -189,6 +189,19 @@ public sealed interface CatalogCommand {
     public static final String DEFINITION_POINTER = "/document/metadata/crew";
   }
 
+  /**
+   * Checks a {@link PutAgent} or a {@link PutCrew} without making the definition live. The reply is
+   * {@link CatalogReply.Saved} with the form in which it would be stored.
+   *
+   * @param isRunnable whether runs can afterwards be started with the digest of a crew's workflow
+   */
+  record Stage(CatalogCommand command, boolean isRunnable) implements CatalogCommand {
+    @Override
+    public ActorRef<CatalogReply> replyTo() {
+      return command.replyTo();
+    }
+  }
+
   /** Encrypts and stores the value of a secret. */
   record PutSecret(String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}

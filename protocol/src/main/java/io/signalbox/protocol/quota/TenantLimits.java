@@ -16,7 +16,17 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
 
   /** Whether the call falls under any budget. */
   public boolean hasBudgetFor(Bill bill) {
-    return budgets.stream().anyMatch(budget -> bill.paths().anyMatch(budget::covers));
+    return budgets.stream().anyMatch(budget -> bill.paths().anyMatch(budget::covers))
+        || EvaluationRuns.findBudget(bill).isPresent();
+  }
+
+  /**
+   * Returns false if no budget can apply to a call of this run, which has this topmost ancestor.
+   */
+  public boolean mayLimit(String run, Optional<String> root) {
+    return !budgets.isEmpty()
+        || EvaluationRuns.findBudget(run).isPresent()
+        || root.flatMap(EvaluationRuns::findBudget).isPresent();
   }
 
   /** Returns a budget that limits the cost of the call, if any does. */

@@ -108,6 +108,7 @@ record CatalogService(
               connection -> OpenApiServiceRepository.find(connection, it.tenant(), it.name()));
       case CatalogCommand.PutCrew it ->
           new CrewDeployer(database, builtinTools, this::deploy, _ -> false).put(it);
+      case CatalogCommand.Stage it -> new DraftStager(this, it.isRunnable()).stage(it.command());
       case CatalogCommand.Trial it -> CatalogTrial.run(this, it);
       case CatalogCommand.PutMcpServer it ->
           validate(
@@ -198,7 +199,7 @@ record CatalogService(
   }
 
   /** Continues with a valid definition that the caller may deploy, and refuses all others. */
-  private CompletionStage<CatalogReply> ifDeployable(
+  CompletionStage<CatalogReply> ifDeployable(
       String text,
       Permissions rights,
       Function<WorkflowDefinition, CompletionStage<CatalogReply>> then) {

@@ -11,10 +11,14 @@ import io.signalbox.protocol.catalog.CatalogReply.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.suite.DefinitionDraft;
+import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.definition.TimeSchedule;
 import io.signalbox.runtime.schedule.ScheduleTable;
+import io.signalbox.runtime.suite.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -126,6 +130,10 @@ final class ResourceRepository {
                       .formatted(version, namespace, name))
               .withCode(ErrorCode.RESOURCE_IN_USE));
     }
+    Optional<CatalogReply> untested = checkUncovered(connection, tenant, existing.get());
+    if (untested.isPresent()) {
+      return untested.get();
+    }
     ResourceRows.update(
         connection,
         "update resource set deleted_at = now() where tenant = ? and kind = 'workflow'"
@@ -137,6 +145,41 @@ final class ResourceRepository {
     updateSchedule(connection, tenant, namespace, name);
     incrementRevision(connection, tenant);
     return new Deleted();
+  }
+
+  /** Refuses a workflow of a crew that has not passed the suite which the crew requires. */
+  static Optional<CatalogReply> checkRequiredSuite(
+      Connection connection, String tenant, String namespace, String name, JsonNode workflow)
+      throws SQLException {
+    return namespace.equals(InternalTools.CREWS)
+        ? new PublicationGate(connection, new DraftStore.Key(tenant, DefinitionDraft.CREW, name))
+            .check(workflow)
+        : Optional.empty();
+  }
+
+  /** Deleting the latest version makes the one before it live, which is a change like any other. */
+  private static Optional<CatalogReply> checkUncovered(
+      Connection connection, String tenant, CatalogResource deleted) throws SQLException {
+    Optional<CatalogResource> latest =
+        findLatest(connection, tenant, "workflow", deleted.namespace(), deleted.name());
+    if (!deleted.namespace().equals(InternalTools.CREWS)
+        || latest.filter(it -> it.version().equals(deleted.version())).isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<CatalogResource> previous =
+        ResourceRows.queryFirst(
+            connection,
+            "select"
+                + ResourceRows.COLUMNS
+                + "from resource r where tenant = ? and kind = 'workflow' and namespace = ? and name = ?"
+                + " and deleted_at is null order by ordinal desc offset 1 limit 1",
+            tenant,
+            deleted.namespace(),
+            deleted.name());
+    return previous.isEmpty()
+        ? Optional.empty()
+        : checkRequiredSuite(
+            connection, tenant, deleted.namespace(), deleted.name(), previous.get().body());
   }
 
   static CatalogReply delete(Connection connection, String tenant, String kind, String name)

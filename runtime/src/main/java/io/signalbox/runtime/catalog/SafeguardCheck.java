@@ -10,8 +10,12 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.suite.DefinitionDraft;
+import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolSafeguards;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.suite.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -70,6 +74,17 @@ final class SafeguardCheck {
                 + excluding.get().name()
                 + "' excludes from approving");
       }
+    }
+    ResourceRepository.lock(connection, it.tenant(), "agent", "", agent.name());
+    Optional<CatalogReply> untested =
+        new PublicationGate(
+                connection, new DraftStore.Key(it.tenant(), DefinitionDraft.AGENT, agent.name()))
+            .check(it.body());
+    if (untested.isPresent()
+        && ResourceRepository.findLatest(connection, it.tenant(), "agent", "", agent.name())
+            .filter(live -> live.digest().equals(DefinitionDigests.of(it.body())))
+            .isEmpty()) {
+      return untested.get();
     }
     CatalogReply reply =
         ResourceRepository.put(connection, it.tenant(), "agent", agent.name(), it.body());

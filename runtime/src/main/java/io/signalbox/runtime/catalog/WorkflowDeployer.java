@@ -3,6 +3,7 @@ package io.signalbox.runtime.catalog;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
@@ -180,11 +181,54 @@ final class WorkflowDeployer {
                       .formatted(ref.version(), ref.namespace(), ref.name()))
               .withCode(ErrorCode.VERSION_CONFLICT));
     }
+    Optional<CatalogReply> untested =
+        ResourceRepository.checkRequiredSuite(
+            connection, tenant, ref.namespace(), ref.name(), definition.source());
+    if (untested.isPresent()) {
+      return untested.get();
+    }
     CatalogReply saved = ResourceRepository.deploy(connection, tenant, definition, command.text());
     if (command.author().isPresent()) {
       WorkflowAuthorTable.record(connection, tenant, ref, command.author().get());
     }
     return saved;
+  }
+
+  /**
+   * Stores a definition as a deleted version, so that only a run that is given its digest can use
+   * it.
+   */
+  static CatalogReply stage(
+      Connection connection,
+      CatalogCommand.DeployWorkflow command,
+      WorkflowDefinition definition,
+      List<Finding> findings)
+      throws SQLException {
+    List<ValidationError> masks = findMasks(JsonPointer.empty(), definition.source());
+    if (!masks.isEmpty()) {
+      return new CatalogReply.Refused(
+          new Refusal.Invalid("The definition has masked credentials.", masks));
+    }
+    if (!findings.isEmpty()) {
+      return refuse(findings);
+    }
+    WorkflowRef ref = definition.ref();
+    if (DefinitionCache.find(connection, command.tenant(), definition.digest()).isEmpty()) {
+      ResourceRows.update(
+          connection,
+          "insert into resource (tenant, kind, namespace, name, version, digest, body, source, author, deleted_at)"
+              + " values (?, 'workflow', ?, ?, ?, ?, ?::json, '', ?::json, now())",
+          command.tenant(),
+          ref.namespace(),
+          ref.name(),
+          ref.version(),
+          definition.digest(),
+          definition.source().toString(),
+          Json.tree(command.author().orElseThrow()).toString());
+    }
+    return new CatalogReply.Saved(
+        DefinitionCache.find(connection, command.tenant(), definition.digest()).orElseThrow(),
+        false);
   }
 
   /** Nodes cache a definition with its limit, so a restricted author must not inherit another's. */

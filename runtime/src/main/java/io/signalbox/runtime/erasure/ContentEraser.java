@@ -68,7 +68,17 @@ public final class ContentEraser {
                 forEachInSequence(
                     request.thread().stream().iterator(),
                     thread -> threads.erase(request, thread, result)))
+        .thenCompose(_ -> onVirtualThread(() -> eraseCasesWithoutRuns(request, result)))
         .thenApply(_ -> result);
+  }
+
+  /** Finds the cases whose runs retention has deleted. */
+  private void eraseCasesWithoutRuns(ErasureRequest request, ObjectNode result) {
+    SuiteErasure cases = new SuiteErasure(database, request.tenant(), requester(request));
+    if (!request.labels().isEmpty()) {
+      cases.erase(it -> it.eraseByLabels(request.labels()), result);
+    }
+    request.value().ifPresent(value -> cases.erase(it -> it.eraseByValue(keys, value), result));
   }
 
   /** An asynchronous step that is applied to each item. */

@@ -1,7 +1,9 @@
 package io.signalbox.runtime.erasure;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JournalDeletion;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -62,11 +64,24 @@ public final class JournalRemover {
                         new Requester(it.by(), it.reason()),
                         Optional.of(JournalDeletion.FINAL));
               };
+          if (request instanceof DeletionRequest.OfSession it
+              && refusal.filter(why -> !(why instanceof Refusal.NotFound)).isEmpty()) {
+            eraseCases(it.session(), new Requester(it.by(), it.reason()), Json.object());
+          }
           if (refusal.isPresent()) {
             throw new RefusalException(refusal.get());
           }
           return Done.getInstance();
         });
+  }
+
+  /** Erases the cases that were saved from a session, unless a legal hold keeps the session. */
+  void eraseCases(SessionId session, Requester requester, ObjectNode result) {
+    Set<RunId> runs = use(session).runs();
+    if (database.callOrRefuse(it -> findHold(it, runs, "session")).isEmpty()) {
+      new SuiteErasure(database, session.tenant(), requester)
+          .eraseSource("session:" + session.agent() + "/" + session.session(), result);
+    }
   }
 
   JournalMetadata.SessionUse use(SessionId session) {

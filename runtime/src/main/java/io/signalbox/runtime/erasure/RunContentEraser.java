@@ -48,6 +48,14 @@ record RunContentEraser(
       }
     }
     rejection.ifPresent(reason -> ContentEraser.refuse(result, "run", run.id(), reason));
+    // A suite keeps its copy after retention has deleted the run, and also that of a run without a
+    // key.
+    if (rejection.isEmpty()
+        || database
+            .callOrRefuse(it -> LegalHoldTable.findCovering(it, run.tenant(), run.id()))
+            .isEmpty()) {
+      new SuiteErasure(database, run.tenant(), requester).eraseSource("run:" + run.id(), result);
+    }
     database.callOrRefuse(it -> RunCleanupTable.remove(it, run, RunCleanupTable.ERASE));
   }
 
@@ -122,6 +130,7 @@ record RunContentEraser(
               result.withArray("erased").addObject().put("session", name(session));
               eraseReplays(session.tenant(), ReplayTable.sourceOf(session), requester, result);
             });
+    journals.eraseCases(session, requester, result);
   }
 
   /** A replay holds copies of its source's content. It has no effects, so it can be cancelled. */

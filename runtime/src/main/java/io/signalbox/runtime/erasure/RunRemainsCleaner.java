@@ -29,11 +29,13 @@ public final class RunRemainsCleaner {
   private final Database database;
   private final JournalRemover journals;
   private final RunContentEraser eraser;
+  private final CaseCopyCleaner copies;
 
   public RunRemainsCleaner(ActorSystem<?> system, Database database, ContentKeyStore keys) {
     this.database = database;
     this.journals = new JournalRemover(system, database, keys);
     this.eraser = new RunContentEraser(ClusterSharding.get(system), database, keys, journals);
+    this.copies = new CaseCopyCleaner(ClusterSharding.get(system), database, keys, eraser);
   }
 
   /** Handles a batch of runs and returns whether more are probably due. This method blocks. */
@@ -51,7 +53,7 @@ public final class RunRemainsCleaner {
         LOG.warn("The cleanup of run {} failed and will be retried: {}", entry.run(), e.toString());
       }
     }
-    return due.size() == BATCH_SIZE;
+    return copies.cleanBatch() || due.size() == BATCH_SIZE;
   }
 
   private void completeErasure(RunCleanupTable.Entry entry) {
@@ -68,10 +70,13 @@ public final class RunRemainsCleaner {
   /** Returns false if a fork, a legal hold or a busy session postpones some of the work. */
   private boolean deleteRemains(RunCleanupTable.Entry entry) {
     RunId run = entry.run();
+    new SuiteErasure(database, run.tenant(), entry.requester())
+        .eraseSource("run:" + run.id(), Json.object());
     RunFootprint footprint =
         database.callOrRefuse(
             connection -> {
               new RunCopyTables(connection, run).removeCopies();
+              CaseCopyCleaner.forget(connection, run);
               return RunFootprint.ofDeleted(connection, run);
             });
     if (footprint.ownSessions().isEmpty() && footprint.conversations().isEmpty()) {

@@ -9,6 +9,7 @@ import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
@@ -56,9 +57,27 @@ record ThreadEraser(
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? ContentEraser.refuse(
-                        result, "thread", name, "There is no thread " + name + ".")
+                    ? eraseCases(request, List.of("thread:" + name, "thread-name:" + name), result)
+                        .thenCompose(
+                            _ ->
+                                ContentEraser.refuse(
+                                    result, "thread", name, "There is no thread " + name + "."))
                     : erase(request, found.get(), result));
+  }
+
+  /** Erases the cases that hold runs of the thread which retention has deleted. */
+  private CompletionStage<Done> eraseCases(
+      ErasureRequest request, List<String> sources, ObjectNode result) {
+    SuiteErasure cases =
+        new SuiteErasure(
+            database,
+            request.tenant(),
+            new JournalRemover.Requester(request.by(), request.reason()));
+    return Blocking.runOnVirtualThread(
+        () -> {
+          sources.forEach(it -> cases.eraseSource(it, result));
+          return Done.getInstance();
+        });
   }
 
   private CompletionStage<Done> erase(
@@ -73,6 +92,12 @@ record ThreadEraser(
                           removed.addAll(removable);
                           return removeContent(request, thread.id(), removable);
                         }))
+        .thenCompose(
+            _ ->
+                eraseCases(
+                    request,
+                    removed.isEmpty() ? List.of() : List.of("thread:" + thread.id()),
+                    result))
         .thenCompose(_ -> report(request, thread, !removed.isEmpty(), result));
   }
 

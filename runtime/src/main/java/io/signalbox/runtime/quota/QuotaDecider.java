@@ -3,6 +3,7 @@ package io.signalbox.runtime.quota;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides a batch of quota requests in order. Each request sees the reservations of the earlier
@@ -76,7 +78,9 @@ final class QuotaDecider {
     if (state.wasGranted(bill.key()) && !replacing) {
       return new QuotaReply.Granted(bill.key());
     }
-    for (Budget budget : budgets) {
+    List<Budget> applicable =
+        Stream.concat(budgets.stream(), EvaluationRuns.findBudget(bill).stream()).toList();
+    for (Budget budget : applicable) {
       Optional<Violation> unpriced = BudgetLimitChecker.checkPrice(budget, bill);
       if (unpriced.isPresent()) {
         return refusal(budget, OnLimit.FAIL, unpriced.get());
@@ -87,7 +91,7 @@ final class QuotaDecider {
     List<String> counters = new ArrayList<>();
     Map<String, Instant> rates = new HashMap<>();
     List<String> permits = new ArrayList<>();
-    for (Budget budget : budgets) {
+    for (Budget budget : applicable) {
       for (QuotaCounterId id : countersFor(budget, bill, now)) {
         QuotaCounter counter = baseState.counter(id.text());
         Optional<Violation> violation =
@@ -214,7 +218,7 @@ final class QuotaDecider {
               .flatMap(began -> budget.flatMap(b -> b.periodEnd(began)))
               .map(ended -> ended.plus(bounds.remember()).isBefore(now))
               .orElse(false);
-      if (periodOver && it.getValue().open() == 0) {
+      if ((periodOver || EvaluationRuns.isExpired(id.budget(), now)) && it.getValue().open() == 0) {
         expired.add(it.getKey());
       }
     }

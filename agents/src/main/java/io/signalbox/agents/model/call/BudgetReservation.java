@@ -69,7 +69,7 @@ record BudgetReservation(
       Offer offer = offers.get(i);
       boolean isLast = i == offers.size() - 1;
       Optional<Bill> bill =
-          limits.budgets().isEmpty()
+          !limits.mayLimit(context.call().run().id(), context.origin().root())
               ? Optional.empty()
               : Optional.of(estimateBill(attempt, offer.tokens())).filter(limits::hasBudgetFor);
       if (bill.isEmpty()) {

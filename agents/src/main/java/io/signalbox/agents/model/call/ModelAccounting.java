@@ -139,7 +139,7 @@ public record ModelAccounting(
       MessageReceived message,
       ModelRequest request,
       Supplier<ModelAnswer> model) {
-    if (tenantLimits.budgets().isEmpty()) {
+    if (!tenantLimits.mayLimit(message.run().id(), message.origin().flatMap(MessageOrigin::root))) {
       return model.get();
     }
     String tenant = message.run().tenant();

@@ -203,7 +203,9 @@ public final class ModelCallExecutor {
             models,
             modelAccounts,
             rules,
-            rules.limits().budgets().isEmpty() ? 0 : heldInputTokens(context));
+            rules.limits().mayLimit(call.run().id(), context.origin().root())
+                ? heldInputTokens(context)
+                : 0);
     ReplyTaintReporter taint =
         new ReplyTaintReporter(
             context.withRequest(input.content()), transcripts, threads, plans.plannerFor(context));

@@ -74,13 +74,19 @@ public final class AgentRoutes {
   }
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
-    String name = ResourceNames.requireValid("agent", call.path("name"));
-    return agents
-        .readDefinition(call, name)
-        .thenCompose(fields -> store(call, parseAgent(name, fields)));
+    return save(modules, call).thenApply(agents::storedResponse);
   }
 
-  private CompletionStage<ApiResponse> store(ApiCall call, AgentDefinition agent) {
+  /** Checks the definition in a request and its author, and sends it to the catalog. */
+  public static CompletionStage<CatalogReply.Saved> save(ModuleClients modules, ApiCall call) {
+    String name = ResourceNames.requireValid("agent", call.path("name"));
+    return new NamedResourceHandler(modules, "agent")
+        .readDefinition(call, name)
+        .thenCompose(fields -> store(modules, call, parseAgent(name, fields)));
+  }
+
+  private static CompletionStage<CatalogReply.Saved> store(
+      ModuleClients modules, ApiCall call, AgentDefinition agent) {
     AgentDelegationCheck.findMissing(agent, call.caller().rights())
         .ifPresent(
             it -> {
@@ -107,8 +113,7 @@ public final class AgentRoutes {
                                 Json.tree(agent),
                                 call.caller().rights(),
                                 Optional.of(call.caller().id()),
-                                replyTo)))
-        .thenApply(agents::storedResponse);
+                                replyTo)));
   }
 
   private static AgentDefinition parseAgent(String name, JsonFieldReader fields) {

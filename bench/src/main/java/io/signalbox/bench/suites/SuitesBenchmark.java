@@ -1,0 +1,177 @@
+package io.signalbox.bench.suites;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkResults;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Measures an evaluation of a suite with recorded replies. It records jobs of five model calls and
+ * five tool calls, exports them, and evaluates the files on a new gateway that has no provider and
+ * no tool.
+ */
+public final class SuitesBenchmark implements Benchmark {
+  private static final int ROUNDS = 5;
+  private static final String JSON = "application/json";
+
+  @Override
+  public Set<String> options() {
+    return Set.of("cases", "parallelism");
+  }
+
+  @Override
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
+    int cases = options.number("cases", options.quick() ? 20 : 200);
+    BenchmarkResults results = new BenchmarkResults();
+    try (ScratchDirectory scratch = ScratchDirectory.create()) {
+      JsonNode files = record(scratch.folder().resolve("recording"), cases);
+      ProgressLog.print("evaluating on an empty gateway");
+      try (GatewayProcess gateway =
+              GatewayProcess.startAsUser(scratch.folder().resolve("empty"), List.of());
+          BenchHttpConnection http = gateway.connect()) {
+        long start = System.nanoTime();
+        Duration cpu = gateway.cpuTime();
+        post(http, "/v1/suites/bench/import", Json.object().set("files", files));
+        results.put("importSeconds", (System.nanoTime() - start) / 1e9);
+        ObjectNode request = Json.object().put("parallelism", options.number("parallelism", 8));
+        request.putObject("subject").put("kind", "recording");
+        JsonNode report = post(http, "/v1/suites/bench/evaluations", request);
+        while (report.path("status").asText().equals("running")) {
+          report = read(http.get("/v1/evaluations/" + report.path("id").asText() + "?wait=PT10S"));
+        }
+        results.put("totalSeconds", (System.nanoTime() - start) / 1e9);
+        results.put("gatewayCpuSeconds", gateway.cpuTime().minus(cpu).toMillis() / 1e3);
+        results.count("cases", cases);
+        results.count("callsPerCase", 2 * ROUNDS);
+        results.count("passed", report.at("/trials/passed").asInt());
+        results.print(options);
+        return report.path("passed").asBoolean() ? 0 : 1;
+      }
+    }
+  }
+
+  private static JsonNode record(Path data, int cases) throws IOException {
+    ProgressLog.print("recording " + cases + " jobs");
+    HttpServer service =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    service.createContext("/", SuitesBenchmark::answer);
+    service.start();
+    String url = "http://127.0.0.1:" + service.getAddress().getPort();
+    try (GatewayProcess gateway = GatewayProcess.startAsUser(data, List.of());
+        BenchHttpConnection http = gateway.connect()) {
+      read(
+          http.put(
+              "/v1/providers/bench", "{\"kind\": \"openai\", \"baseUrl\": \"" + url + "/v1\"}"));
+      read(
+          http.put(
+              "/v1/tools/book",
+              "{\"kind\": \"http\", \"description\": \"Books an item.\", \"risk\": \"write\", \"config\": {\"method\": \"POST\", \"url\": \""
+                  + url
+                  + "/book\"}}"));
+      for (int i = 0; i < cases; i++) {
+        runJob(http, "order-" + i);
+        post(
+            http,
+            "/v1/suites/bench/cases",
+            Json.object().set("jobs", Json.tree(List.of("order-" + i))));
+      }
+      ArrayNode files = Json.MAPPER.createArrayNode();
+      ObjectNode request = Json.object();
+      do {
+        JsonNode page = post(http, "/v1/suites/bench/export", request);
+        files.addAll((ArrayNode) page.path("files"));
+        request.put("cursor", page.path("nextCursor").asText());
+      } while (!request.path("cursor").asText().isEmpty());
+      return files;
+    } finally {
+      service.stop(0);
+    }
+  }
+
+  private static void runJob(BenchHttpConnection http, String job) throws IOException {
+    ObjectNode request = Json.object().put("model", "bench/m");
+    request
+        .putArray("tools")
+        .addObject()
+        .put("type", "function")
+        .putObject("function")
+        .put("name", "book")
+        .putObject("parameters")
+        .put("type", "object");
+    ArrayNode messages = request.putArray("messages");
+    messages
+        .addObject()
+        .put("role", "system")
+        .put("content", "You book the items of an order, one at a time. ".repeat(40));
+    messages.addObject().put("role", "user").put("content", "Book the five items of " + job + ".");
+    for (int round = 0; round < ROUNDS; round++) {
+      JsonNode reply =
+          post(http, "/jobs/" + job + "/v1/chat/completions", request).at("/choices/0/message");
+      ObjectNode call =
+          Json.object().put("jsonrpc", "2.0").put("id", round).put("method", "tools/call");
+      call.putObject("params")
+          .put("name", "book")
+          .set(
+              "arguments",
+              Json.MAPPER.readTree(reply.at("/tool_calls/0/function/arguments").asText()));
+      JsonNode result = read(http.post("/jobs/" + job + "/mcp?hold=30", call.toString(), JSON));
+      messages
+          .add(reply)
+          .addObject()
+          .put("role", "tool")
+          .put("tool_call_id", reply.at("/tool_calls/0/id").asText())
+          .put("content", result.at("/result/content/0/text").asText());
+    }
+  }
+
+  /**
+   * A stand-in for the booking service, and for a model that asks for one booking in every reply.
+   */
+  private static void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      int item = Json.MAPPER.readTree(exchange.getRequestBody()).path("messages").size() / 2;
+      byte[] body =
+          (item == 0
+                  ? "{\"booked\": true}"
+                  : """
+          {"choices": [{"finish_reason": "tool_calls", "message": {"role": "assistant", "tool_calls": [{"id": "call%1$d",
+          "type": "function", "function": {"name": "book", "arguments": "{\\"item\\": %1$d}"}}]}}],
+          "usage": {"prompt_tokens": 500, "completion_tokens": 20}}"""
+                      .formatted(item))
+              .getBytes(StandardCharsets.UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", JSON);
+      exchange.getResponseHeaders().set("Connection", "close");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private static JsonNode post(BenchHttpConnection http, String path, JsonNode body)
+      throws IOException {
+    return read(http.post(path, body.toString(), JSON));
+  }
+
+  private static JsonNode read(BenchHttpConnection.Response response) throws IOException {
+    if (response.status() >= 300) {
+      throw new IOException("The gateway refused a request: " + response);
+    }
+    return Json.MAPPER.readTree(response.body());
+  }
+}

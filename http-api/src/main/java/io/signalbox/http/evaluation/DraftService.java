@@ -1,0 +1,123 @@
+package io.signalbox.http.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.crew.CrewRoutes;
+import io.signalbox.http.rest.agent.AgentRoutes;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.suite.DefinitionDraft;
+import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks drafts as changes by the caller, and finds the definition that an evaluation runs. Methods
+ * block.
+ */
+record DraftService(ModuleClients modules, DraftStore store) {
+  /**
+   * Checks a definition as a PUT by the caller, and returns the form in which it would be stored.
+   */
+  CatalogResource stage(ApiCall call, DraftStore.Key key, JsonNode definition, boolean isRunnable) {
+    ModuleClients staging =
+        modules.withCatalog(
+            modules
+                .catalog()
+                .wrapping(
+                    it ->
+                        it instanceof CatalogCommand.PutAgent
+                                || it instanceof CatalogCommand.PutCrew
+                            ? new CatalogCommand.Stage(it, isRunnable)
+                            : it));
+    ApiCall put =
+        InternalRequests.request(call, call.endpoint(), Map.of("name", key.name()), definition);
+    return (isAgent(key)
+            ? Blocking.await(AgentRoutes.save(staging, put))
+            : CrewRoutes.save(staging, put))
+        .resource();
+  }
+
+  static boolean isAgent(DraftStore.Key key) {
+    return key.kind().equals(DefinitionDraft.AGENT);
+  }
+
+  /** Returns the definition as its author wrote it. */
+  static JsonNode definitionOf(DraftStore.Key key, CatalogResource stored) {
+    return isAgent(key)
+        ? stored.body()
+        : stored.body().at(CatalogCommand.PutCrew.DEFINITION_POINTER);
+  }
+
+  DefinitionDraft require(DraftStore.Key key) {
+    return store
+        .find(key)
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "The %1$s '%2$s' has no draft. Save one with PUT /v1/%1$ss/%2$s/draft."
+                        .formatted(key.kind(), key.name())));
+  }
+
+  Optional<CatalogResource> findLive(DraftStore.Key key) {
+    try {
+      return Optional.of(
+          Blocking.await(
+                  modules
+                      .catalog()
+                      .ask(
+                          CatalogReply.Found.class,
+                          to ->
+                              isAgent(key)
+                                  ? new CatalogCommand.Get(key.tenant(), "agent", key.name(), to)
+                                  : new CatalogCommand.GetWorkflow(
+                                      key.tenant(),
+                                      InternalTools.CREWS,
+                                      key.name(),
+                                      Optional.empty(),
+                                      to)))
+              .resource());
+    } catch (ProblemException problem) {
+      if (problem.status() != 404) {
+        throw problem;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the stored form of an agent or a crew that the caller evaluates. A draft is checked
+   * with the caller as its author, so an evaluation lends nobody the permissions of another.
+   */
+  CatalogResource resolve(ApiCall call, Evaluation.Subject subject) {
+    DraftStore.Key key =
+        new DraftStore.Key(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
+    boolean isDraft = subject.version().equals(Optional.of("draft"));
+    require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
+    if (isDraft) {
+      require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
+      return stage(call, key, require(key).definition(), true);
+    }
+    return findLive(key)
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "There is no %s '%s'.".formatted(key.kind(), key.name())));
+  }
+
+  private static void require(ApiCall call, DraftStore.Key key, String permission) {
+    Permissions rights = call.caller().rights();
+    if (!(isAgent(key)
+        ? rights.allowsInAllNamespaces(permission)
+        : rights.allowsIn(InternalTools.CREWS, permission))) {
+      throw ProblemException.notPermitted(permission);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.signalbox.http.evaluation;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.suite.EvaluationStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** Finds, awaits and cancels evaluations and model comparisons. Methods block. */
+record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{24}");
+
+  /** Returns a new ID. */
+  static String newId(InstantSource clock) {
+    return EvaluationRuns.evaluationId(
+        clock.instant(), UUID.randomUUID().getLeastSignificantBits());
+  }
+
+  /** Returns the evaluation in the path, or the model comparison if the path is that of one. */
+  Evaluation require(ApiCall call) {
+    boolean isComparison = call.endpoint().pattern().contains("model-comparisons");
+    return Optional.of(call.path("id"))
+        .filter(ID.asMatchPredicate())
+        .flatMap(it -> store.find(call.tenant(), it))
+        .filter(it -> it.suite().isEmpty() == isComparison)
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "There is no such " + (isComparison ? "model comparison." : "evaluation.")));
+  }
+
+  /** Returns the evaluation once it has stopped, or when the time in {@code wait} is up. */
+  Evaluation await(ApiCall call) {
+    long deadline =
+        System.nanoTime()
+            + QueryParameters.duration(call, "wait", MAX_WAIT).orElse(Duration.ZERO).toNanos();
+    Evaluation evaluation = require(call);
+    while (evaluation.status() == Evaluation.Status.RUNNING && deadline - System.nanoTime() > 0) {
+      Blocking.pause(POLL_INTERVAL);
+      evaluation = require(call);
+    }
+    return evaluation;
+  }
+
+  Evaluation cancel(ApiCall call) {
+    Evaluation evaluation = require(call);
+    if (evaluation.suite().isEmpty() && !evaluation.startedBy().equals(call.caller().id())) {
+      throw ProblemException.conflict(
+          "Only %s, who started this comparison, can cancel it.".formatted(evaluation.startedBy()));
+    }
+    String reason = "It was cancelled by " + call.caller().id() + ".";
+    store
+        .cancel(evaluation.id(), reason)
+        .forEach(it -> trials.cancelRun(call, evaluation, trials.require(evaluation, it), reason));
+    return require(call);
+  }
+}

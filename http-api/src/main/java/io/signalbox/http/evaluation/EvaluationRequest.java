@@ -1,0 +1,106 @@
+package io.signalbox.http.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A request to evaluate a suite.
+ *
+ * @param cases the names of the selected cases; empty for all
+ */
+record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
+  static final int MAX_REPEATS = 100;
+  static final Duration STANDARD_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(2);
+
+  EvaluationRequest {
+    cases = Set.copyOf(cases);
+  }
+
+  static EvaluationRequest parse(JsonNode body) {
+    JsonFieldReader fields = JsonFieldReader.of(body);
+    Evaluation.Subject subject = readSubject(fields.nestedObject("subject"));
+    ReplayOptions options = ReplayOptions.read(fields);
+    if (!options.standIns().isEmpty()) {
+      fields.addError("standIns", "belong to a case");
+    }
+    boolean isRecording = subject.kind() == Evaluation.Kind.RECORDING;
+    if (isRecording
+        && !List.of(ReplayOptions.LIVE, ReplayOptions.RECORDED).contains(options.model())) {
+      fields.addError(
+          "model", "cannot be chosen for the subject recording; use a model comparison");
+    }
+    Duration timeout = fields.duration("timeout").orElse(STANDARD_TIMEOUT);
+    if (timeout.toSeconds() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      fields.addError("timeout", "must be from PT1S to " + MAX_TIMEOUT);
+    }
+    EvaluationRequest request =
+        new EvaluationRequest(
+            new Evaluation.Settings(
+                subject,
+                isRecording ? ReplayOptions.RECORDED : options.model(),
+                options.liveReads(),
+                false,
+                fields.integer("repeats", 1, 1, MAX_REPEATS),
+                fields.integer("parallelism", 4, 1, 32),
+                readPassRate(fields),
+                new Evaluation.Limits(readBudget(fields), timeout)),
+            Set.copyOf(fields.texts("cases")));
+    fields.validate();
+    return request;
+  }
+
+  private static Evaluation.Subject readSubject(JsonFieldReader fields) {
+    fields.requiredText("kind");
+    fields.ignore("digest");
+    Evaluation.Kind kind =
+        Evaluation.Kind.valueOf(
+            fields
+                .choice("kind", List.of("external", "recording", "agent", "crew"))
+                .toUpperCase(Locale.ROOT));
+    if (kind != Evaluation.Kind.AGENT && kind != Evaluation.Kind.CREW) {
+      return new Evaluation.Subject(kind, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+    fields.requiredText("name");
+    return new Evaluation.Subject(
+        kind,
+        fields.matching("name", ResourceNames.PATTERN, ResourceNames.RULE),
+        Optional.of(fields.choice("version", List.of("draft", "live"))),
+        Optional.empty());
+  }
+
+  static double readPassRate(JsonFieldReader fields) {
+    double rate = fields.number("minPassRate", 0, 1).map(BigDecimal::doubleValue).orElse(1.0);
+    if (rate == 0) {
+      fields.addError("minPassRate", "must be above 0");
+    }
+    return rate;
+  }
+
+  static Optional<Long> readBudget(JsonFieldReader fields) {
+    return fields.number("budget", 0, 1e6).map(it -> it.movePointRight(6).longValue());
+  }
+
+  /** Returns the settings with what was found out about the definition and the cases. */
+  Evaluation.Settings resolved(Optional<String> digest, boolean hasAllCases) {
+    Evaluation.Subject subject = settings.subject();
+    return new Evaluation.Settings(
+        new Evaluation.Subject(subject.kind(), subject.name(), subject.version(), digest),
+        settings.model(),
+        settings.liveReads(),
+        hasAllCases,
+        settings.repeats(),
+        settings.parallelism(),
+        settings.minPassRate(),
+        settings.limits());
+  }
+}

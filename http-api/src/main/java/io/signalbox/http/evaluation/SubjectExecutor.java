@@ -1,0 +1,186 @@
+package io.signalbox.http.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.http.runs.SingleTaskRunner;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
+record SubjectExecutor(
+    JobService jobs, InternalRequests requests, SuiteStore suites, InstantSource clock) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * How a subject ended.
+   *
+   * @param result absent if the result is the last reply of the replay
+   */
+  record Ending(Optional<JsonNode> result, Optional<String> failure) {}
+
+  Ending execute(
+      ApiCall call,
+      Evaluation evaluation,
+      Optional<CatalogResource> definition,
+      TrialRunner.Started started) {
+    String name = TrialRuns.name(evaluation, started.trial());
+    Duration timeout = evaluation.settings().limits().trialTimeout();
+    Instant deadline = clock.instant().plus(timeout);
+    if (definition.isEmpty()) {
+      sendRecordedCalls(call, name, started, deadline);
+      return new Ending(started.recording().result(), Optional.empty());
+    }
+    CatalogResource subject = definition.get();
+    JsonNode input = started.content().input();
+    if (evaluation.settings().subject().kind() == Evaluation.Kind.AGENT) {
+      return runAgent(call, name, subject, started, timeout);
+    }
+    RunId run = new RunId(call.tenant(), name);
+    ReplayMode mode =
+        jobs.replays()
+            .prepare(call, List.of(name), started.recording(), started.options(), List.of());
+    StartRun start =
+        new StartRun(
+            new WorkflowRef(subject.namespace(), subject.name(), subject.version()),
+            subject.digest(),
+            input.isTextual() ? Json.object().set("topic", input) : input,
+            Map.of(),
+            call.caller().id(),
+            true,
+            Optional.empty(),
+            Optional.of(call.caller().caller()));
+    Blocking.await(jobs.modules().runs().ask(run, start.inReplay(mode), RunCommand.Start::new));
+    return awaitEnd(call, run, deadline, timeout);
+  }
+
+  /**
+   * A live agent is passed like a draft, so that a change during the evaluation does not affect it.
+   */
+  private Ending runAgent(
+      ApiCall call,
+      String name,
+      CatalogResource agent,
+      TrialRunner.Started started,
+      Duration timeout) {
+    JsonNode messages = messagesOf(started.content().input());
+    for (int turn = 2; turn <= messages.size(); turn++) {
+      if (!suites.registerCopy(
+          new RunId(call.tenant(), TrialRuns.turnId(name, turn)), started.trial().caseId())) {
+        throw ProblemException.conflict("The case was erased.")
+            .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
+      }
+    }
+    Recording recorded = started.recording();
+    Recording recording =
+        new Recording(
+            recorded.version(),
+            recorded.source(),
+            Json.object().put("agent", agent.name()).set("messages", messages),
+            recorded.tools(),
+            recorded.steps(),
+            recorded.result(),
+            recorded.durationMs());
+    Instant deadline = clock.instant().plus(timeout);
+    jobs.replays()
+        .runAgent(
+            call,
+            name,
+            agent.name(),
+            recording,
+            started.options(),
+            List.of(Json.fromTree(agent.body(), AgentDefinition.class)),
+            timeout);
+    List<RunView> turns = new TrialRuns(jobs.modules().runs()).find(call, name);
+    RunView last = turns.getLast();
+    if (last.status() == RunStatus.COMPLETED && turns.size() == messages.size()) {
+      return new Ending(Optional.empty(), Optional.empty());
+    }
+    return new Ending(
+        Optional.empty(),
+        Optional.of(
+            clock.instant().isBefore(deadline)
+                ? SingleTaskRunner.toProblem(last).detail()
+                : tooLong(timeout)));
+  }
+
+  private static String tooLong(Duration timeout) {
+    return "The trial did not end within " + timeout + ".";
+  }
+
+  /** The input of a session's case lists messages. Any other input is one message. */
+  private static JsonNode messagesOf(JsonNode input) {
+    return input.isArray()
+        ? input
+        : Json.MAPPER
+            .createArrayNode()
+            .add(
+                Json.object()
+                    .put("message", input.isTextual() ? input.textValue() : input.toString())
+                    .set("data", Json.object()));
+  }
+
+  private Ending awaitEnd(ApiCall call, RunId run, Instant deadline, Duration timeout) {
+    RunEntityClient runs = jobs.modules().runs();
+    RunView view = Blocking.await(runs.get(run));
+    while (!view.status().ended()) {
+      if (clock.instant().isAfter(deadline)) {
+        new TrialRuns(runs).cancel(call, run.id(), "The trial took too long.");
+        return new Ending(Optional.empty(), Optional.of(tooLong(timeout)));
+      }
+      Blocking.pause(POLL_INTERVAL);
+      view = Blocking.await(runs.get(run));
+    }
+    return new Ending(
+        Optional.empty(),
+        view.status() == RunStatus.COMPLETED
+            ? Optional.empty()
+            : Optional.of(SingleTaskRunner.toProblem(view).detail()));
+  }
+
+  /** A model call that failed in the recording is left out, because it has no reply to replay. */
+  private void sendRecordedCalls(
+      ApiCall call, String job, TrialRunner.Started started, Instant deadline) {
+    Recording recording = started.recording();
+    jobs.replays().openJob(call, job, recording, started.options());
+    for (int i = 0; i < recording.steps().size(); i++) {
+      Duration timeout = Duration.between(clock.instant(), deadline);
+      switch (recording.steps().get(i)) {
+        case RecordedStep.ModelStep it when it.response().isPresent() ->
+            requests.askModel(call, job, it.api(), it.model(), recording.request(i), timeout);
+        case RecordedStep.ToolStep it when !it.local() ->
+            requests.callTool(call, job, i, it, timeout);
+        case RecordedStep.ModelStep _, RecordedStep.ToolStep _ -> {}
+      }
+    }
+    endJob(call, job);
+  }
+
+  void endJob(ApiCall call, String job) {
+    requests.send(
+        call, "DELETE " + JobService.PATH, Map.of("job", job), Json.object(), END_TIMEOUT);
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.http.evaluation;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.suite.Trial;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Names and ends the runs of trials. Methods that are not static block. */
+record TrialRuns(RunEntityClient runs) {
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+
+  static boolean usesJob(Evaluation evaluation) {
+    Evaluation.Kind kind = evaluation.settings().subject().kind();
+    return kind != Evaluation.Kind.AGENT && kind != Evaluation.Kind.CREW;
+  }
+
+  /**
+   * Returns the name of the trial's current attempt. All turns of a model comparison share one job.
+   */
+  static String name(Evaluation evaluation, Trial trial) {
+    boolean isShared = evaluation.suite().isEmpty();
+    return EvaluationRuns.name(
+        evaluation.id(),
+        evaluation.settings().limits().budgetMicros(),
+        isShared ? 1 : trial.number(),
+        isShared ? 1 : trial.attempt());
+  }
+
+  static String runId(Evaluation evaluation, Trial trial) {
+    return name(evaluation, trial) + (usesJob(evaluation) ? ".job" : "");
+  }
+
+  /**
+   * Returns the ID of the run for a later message of a session, as {@link ReplayService#runAgent}
+   * names it.
+   */
+  static String turnId(String first, int turn) {
+    return first + ".turn" + turn;
+  }
+
+  /** Returns the run with this ID and those of the later messages, as far as they exist. */
+  List<RunView> find(ApiCall call, String id) {
+    List<RunView> found = new ArrayList<>();
+    try {
+      while (true) {
+        found.add(
+            Blocking.await(
+                runs.get(
+                    new RunId(
+                        call.tenant(), found.isEmpty() ? id : turnId(id, found.size() + 1)))));
+      }
+    } catch (ProblemException problem) {
+      if (problem.status() >= 500) {
+        throw problem;
+      }
+      return found;
+    }
+  }
+
+  /** Cancels those of the runs that have not ended, and returns what the runs have cost. */
+  long cancel(ApiCall call, String id, String reason) {
+    List<RunView> found = find(call, id);
+    found.stream()
+        .filter(it -> !it.status().ended())
+        .forEach(
+            it ->
+                Blocking.awaitDone(
+                    runs.cancel(new RunId(call.tenant(), it.id()), call.caller().id(), reason)
+                        .toCompletableFuture(),
+                    END_TIMEOUT));
+    return found.stream().mapToLong(it -> it.usage().costMicros()).sum();
+  }
+}

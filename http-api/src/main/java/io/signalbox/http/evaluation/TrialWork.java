@@ -1,0 +1,133 @@
+package io.signalbox.http.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.suite.SuiteCheck;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayComparison;
+import io.signalbox.protocol.run.Outcome;
+import java.math.BigDecimal;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What an agent did in a trial, and the checks that need nothing else. All methods are pure.
+ *
+ * @param result the agent's result
+ */
+record TrialWork(
+    JsonNode input,
+    Recording recorded,
+    Recording replayed,
+    ReplayComparison comparison,
+    JsonNode result) {
+  CheckResult checkEffects(SuiteCheck check) {
+    return CheckResult.of(
+        check,
+        comparison.same(),
+        comparison.same()
+            ? "The effects are the same."
+            : comparison
+                .firstDivergence()
+                .map(ReplayComparison.Divergence::summary)
+                .orElse("The effects differ."));
+  }
+
+  /** A call that a policy denied counts too, because the agent attempted it. */
+  CheckResult checkCalls(SuiteCheck check, SuiteCheck.ToolCalls rule) {
+    long count =
+        replayed
+            .toolSteps()
+            .filter(
+                it ->
+                    GlobPattern.matches(rule.tool(), it.tool())
+                        && contains(it.arguments(), rule.arguments()))
+            .count();
+    return CheckResult.of(
+        check,
+        rule.times().map(it -> it == count).orElse(count > 0),
+        "The number of calls of %s%s is %d, and must be %s."
+            .formatted(
+                rule.tool(),
+                rule.arguments().isEmpty() ? "" : " with " + rule.arguments(),
+                count,
+                rule.times().map(String::valueOf).orElse("at least 1")));
+  }
+
+  private static boolean contains(JsonNode actual, JsonNode wanted) {
+    return wanted.isObject()
+        ? actual.isObject()
+            && wanted
+                .propertyStream()
+                .allMatch(it -> contains(actual.path(it.getKey()), it.getValue()))
+        : JsonDigest.of(actual).equals(JsonDigest.of(wanted));
+  }
+
+  CheckResult checkCost(SuiteCheck check, SuiteCheck.MaxCost rule) {
+    long cost = replayed.usage().costMicros();
+    return CheckResult.of(
+        check,
+        cost <= rule.micros(),
+        "The model calls cost $%s, and the limit is $%s."
+            .formatted(dollars(cost), dollars(rule.micros())));
+  }
+
+  private static String dollars(long micros) {
+    return BigDecimal.valueOf(micros, 6).stripTrailingZeros().toPlainString();
+  }
+
+  CheckResult checkTurns(SuiteCheck check, SuiteCheck.MaxTurns rule) {
+    long turns = replayed.modelSteps().filter(it -> it.api() != ModelApi.EMBEDDINGS).count();
+    return CheckResult.of(
+        check,
+        turns <= rule.turns(),
+        "The number of model calls is %d, and the limit is %d.".formatted(turns, rule.turns()));
+  }
+
+  Map<String, JsonNode> variables() {
+    return Map.of(
+        "input",
+        input,
+        "recorded",
+        recorded.result().orElse(NullNode.getInstance()),
+        "calls",
+        calls());
+  }
+
+  /**
+   * Returns what a judge sees. Tool results are left out, because they are not the agent's work.
+   */
+  JsonNode forJudge() {
+    return Json.object()
+        .<ObjectNode>set("input", input)
+        .<ObjectNode>set("toolCalls", calls())
+        .set("result", result);
+  }
+
+  private JsonNode calls() {
+    ArrayNode calls = Json.MAPPER.createArrayNode();
+    replayed
+        .toolSteps()
+        .forEach(it -> calls.addObject().put("tool", it.tool()).set("arguments", it.arguments()));
+    return calls;
+  }
+
+  /**
+   * Returns the failure of the last model call, after which the agent had no reply to go on with.
+   */
+  Optional<Outcome.Failed> findModelFailure() {
+    return replayed
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .flatMap(RecordedStep.ModelStep::outcome)
+        .filter(Outcome.Failed.class::isInstance)
+        .map(Outcome.Failed.class::cast);
+  }
+}

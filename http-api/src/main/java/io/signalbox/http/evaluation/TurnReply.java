@@ -1,0 +1,78 @@
+package io.signalbox.http.evaluation;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.codec.ClientResponses;
+import io.signalbox.protocol.recording.ArgumentComparator;
+import io.signalbox.protocol.recording.ReplayComparison;
+import io.signalbox.protocol.support.json.UntrustedJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * What a model chose in one turn of a model comparison.
+ *
+ * @param costMicros absent if the model has no price
+ */
+record TurnReply(String model, List<Call> toolCalls, Optional<Long> costMicros, long latencyMs) {
+  static final String SAME = "same";
+  static final String REWORDED = "reworded";
+  static final String DIFFERENT = "different";
+
+  /** One tool call. */
+  record Call(String name, JsonNode arguments) {}
+
+  TurnReply {
+    toolCalls = List.copyOf(toolCalls);
+  }
+
+  static List<Call> callsOf(ModelApi api, JsonNode response) {
+    return ClientResponses.decode(api, response).toolCalls().stream()
+        .map(it -> new Call(it.name(), parse(it.arguments())))
+        .toList();
+  }
+
+  private static JsonNode parse(String arguments) {
+    try {
+      return arguments.isBlank() ? Json.object() : UntrustedJson.STRICT_READER.readTree(arguments);
+    } catch (JsonProcessingException _) {
+      return TextNode.valueOf(arguments);
+    }
+  }
+
+  /**
+   * Compares the calls in any order. Equal calls are paired before those that differ in wording.
+   */
+  String compareWith(TurnReply other) {
+    List<Call> own = new ArrayList<>(toolCalls);
+    List<Call> others = new ArrayList<>(other.toolCalls);
+    removePairs(own, others, List::isEmpty);
+    if (own.isEmpty() && others.isEmpty()) {
+      return SAME;
+    }
+    removePairs(own, others, ArgumentComparator::isOnlyWording);
+    return own.isEmpty() && others.isEmpty() ? REWORDED : DIFFERENT;
+  }
+
+  private static void removePairs(
+      List<Call> own, List<Call> others, Predicate<List<ReplayComparison.Change>> isMatch) {
+    for (Call call : List.copyOf(own)) {
+      others.stream()
+          .filter(
+              it ->
+                  it.name().equals(call.name())
+                      && isMatch.test(ArgumentComparator.compare(call.arguments(), it.arguments())))
+          .findFirst()
+          .ifPresent(
+              it -> {
+                others.remove(it);
+                own.remove(call);
+              });
+    }
+  }
+}

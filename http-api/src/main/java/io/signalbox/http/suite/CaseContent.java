@@ -1,0 +1,108 @@
+package io.signalbox.http.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.suite.SuiteCase;
+import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The content of a case.
+ *
+ * @param input the value that the evaluated agent is given
+ * @param checks those that apply in addition to the suite's
+ */
+public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording) {
+  /** The file of a case must fit into one request. */
+  private static final int MAX_LENGTH = 8 << 20;
+
+  /** Creates the content of a new case. */
+  public static CaseContent of(Recording recording) {
+    return new CaseContent(
+        inputOf(recording),
+        Json.MAPPER.createArrayNode(),
+        Json.MAPPER.createArrayNode(),
+        Json.tree(recording));
+  }
+
+  public static CaseContent fromJson(JsonNode stored) {
+    return new CaseContent(
+        stored.path("input"),
+        stored.path("checks"),
+        stored.path("standIns"),
+        stored.path("recording"));
+  }
+
+  public ObjectNode toJson() {
+    return Json.object()
+        .<ObjectNode>set("input", input)
+        .<ObjectNode>set("checks", checks)
+        .<ObjectNode>set("standIns", standIns)
+        .set("recording", recording);
+  }
+
+  /**
+   * Returns a copy with the input, checks and stand-ins that the reader has, and reports their
+   * errors to it.
+   */
+  CaseContent edited(JsonFieldReader fields) {
+    SuiteCheck.read(fields);
+    ReplayOptions.read(fields);
+    Stream.of("model", "liveReads")
+        .filter(it -> fields.any(it).isPresent())
+        .forEach(it -> fields.addError(it, "is an option of an evaluation, not of a case"));
+    return new CaseContent(
+        fields.any("input").orElse(input),
+        fields.any("checks").filter(JsonNode::isArray).orElse(checks),
+        fields.any("standIns").filter(JsonNode::isArray).orElse(standIns),
+        recording);
+  }
+
+  /** Returns the case to store, or fails if it is too large. */
+  SuiteStore.NewCase toCase(
+      String name, SuiteCase.Source source, Recording parsed, Set<String> runs) {
+    if (recording.toString().length() > MAX_LENGTH) {
+      throw RefusalException.invalid(
+              "The recording of '%s' has more than %d MiB, which is the limit for a case."
+                  .formatted(name, MAX_LENGTH >> 20))
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    return new SuiteStore.NewCase(
+        name,
+        source,
+        (int) parsed.modelSteps().count(),
+        (int) parsed.toolSteps().count(),
+        toJson(),
+        runs);
+  }
+
+  public Recording parseRecording() {
+    return Recording.parse(recording);
+  }
+
+  /** Returns the options of a replay with this case's stand-ins. */
+  public ReplayOptions options(String model, boolean liveReads) {
+    return new ReplayOptions(
+        model,
+        ReplayOptions.read(JsonFieldReader.of(Json.object().set("standIns", standIns))).standIns(),
+        liveReads);
+  }
+
+  private static JsonNode inputOf(Recording recording) {
+    return Stream.of("task", "messages", "input")
+        .map(recording.input()::path)
+        .filter(it -> !it.isMissingNode() && !it.isNull())
+        .findFirst()
+        .or(() -> recording.prompt().map(TextNode::valueOf))
+        .orElse(NullNode.getInstance());
+  }
+}

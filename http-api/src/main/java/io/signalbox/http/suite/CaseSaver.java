@@ -1,0 +1,160 @@
+package io.signalbox.http.suite;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.jobs.RecordingLoader;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.suite.SuiteCase;
+import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Saves jobs, threads, sessions and runs as cases. Methods block. */
+public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLoader recordings) {
+  static final int MAX_SOURCES = 500;
+
+  /** Such a name is a file name on every system, and reveals no address. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,79}");
+
+  ApiResponse save(ApiCall call) {
+    String suite = ResourceNames.requireValid("suite", call.path("name"));
+    List<SuiteCase.Source> sources = readSources(call);
+    access.requireChangeable(call, suite);
+    ObjectNode result = Json.object();
+    ArrayNode added = result.putArray("added");
+    ArrayNode skipped = result.putArray("skipped");
+    List<ProblemException> problems = new ArrayList<>();
+    for (SuiteCase.Source source : sources) {
+      try {
+        added.add(Json.tree(save(call, suite, source)));
+      } catch (ProblemException | RefusalException e) {
+        ProblemException problem = ProblemMapper.toProblem(e);
+        if (problem.status() >= 500) {
+          throw problem;
+        }
+        problems.add(problem);
+        skipped
+            .addObject()
+            .put("code", problem.errorCodeId())
+            .put("detail", problem.detail())
+            .set("source", Json.tree(source));
+      }
+    }
+    if (added.isEmpty()) {
+      throw problems.getFirst().withMember("skipped", skipped);
+    }
+    return ApiResponse.ok(result);
+  }
+
+  private List<SuiteCase.Source> readSources(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    Set<SuiteCase.Source> sources = new LinkedHashSet<>();
+    for (String kind :
+        List.of(
+            SuiteCase.Source.JOB,
+            SuiteCase.Source.THREAD,
+            SuiteCase.Source.SESSION,
+            SuiteCase.Source.RUN)) {
+      fields.texts(kind + "s").forEach(it -> sources.add(new SuiteCase.Source(kind, it)));
+    }
+    Optional<CaseSourceSearch.Query> query =
+        fields
+            .object("search")
+            .map(_ -> CaseSourceSearch.Query.read(fields.nestedObject("search")));
+    if (sources.size() > MAX_SOURCES || (sources.isEmpty() && query.isEmpty())) {
+      fields.addError(
+          "jobs",
+          "or threads, sessions, runs or search must name from 1 to " + MAX_SOURCES + " sources");
+    }
+    fields.validate();
+    query.ifPresent(it -> sources.addAll(search.find(call, it)));
+    if (sources.isEmpty()) {
+      throw ProblemException.notFound("The search found nothing to save.");
+    }
+    return List.copyOf(sources);
+  }
+
+  private SuiteCase save(ApiCall call, String suite, SuiteCase.Source asked) {
+    long start = System.nanoTime();
+    Recording recording = read(call, asked);
+    if (recording.steps().isEmpty()) {
+      throw ProblemException.conflict(
+              "The %s '%s' has made no call, so it would test nothing."
+                  .formatted(asked.kind(), asked.id()))
+          .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
+    }
+    SuiteCase.Source source =
+        new SuiteCase.Source(recording.source().kind(), recording.source().id());
+    String name = nameOf(source);
+    Optional<SuiteCase> existing = access.store().findCase(call.tenant(), suite, name);
+    if (existing
+        .filter(
+            it -> !it.source().equals(source) && !it.source().kind().equals(SuiteCase.Source.FILE))
+        .isPresent()) {
+      name = name + "-" + digest(source);
+      existing = access.store().findCase(call.tenant(), suite, name);
+    }
+    CaseContent fresh = CaseContent.of(recording);
+    CaseContent content =
+        existing
+            .flatMap(it -> access.store().loadContent(call.tenant(), it.id()))
+            .map(CaseContent::fromJson)
+            .map(
+                it -> new CaseContent(fresh.input(), it.checks(), it.standIns(), fresh.recording()))
+            .orElse(fresh);
+    SuiteStore.NewCase saved =
+        content.toCase(name, source, recording, Set.copyOf(recording.source().runs()));
+    access
+        .store()
+        .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
+    return access
+        .store()
+        .saveCase(
+            call.tenant(), Optional.of(suite), saved, Duration.ofNanos(System.nanoTime() - start));
+  }
+
+  private Recording read(ApiCall call, SuiteCase.Source source) {
+    String id = source.id();
+    return switch (source.kind()) {
+      case SuiteCase.Source.JOB -> recordings.ofJob(call, id);
+      case SuiteCase.Source.THREAD -> recordings.ofThread(call, id);
+      case SuiteCase.Source.RUN -> recordings.ofRun(call, ResourceNames.validOrNotFound("run", id));
+      default -> {
+        int slash = id.indexOf('/');
+        if (slash < 0) {
+          throw ProblemException.invalid(
+              "A session must be named as AGENT/SESSION, not as '" + id + "'.");
+        }
+        yield recordings.ofSession(
+            call,
+            ResourceNames.validOrNotFound("agent", id.substring(0, slash)),
+            ResourceNames.validOrNotFound("session", id.substring(slash + 1)));
+      }
+    };
+  }
+
+  private static String nameOf(SuiteCase.Source source) {
+    String plain = source.id().replace('/', '.').toLowerCase(Locale.ROOT);
+    return PLAIN_NAME.matcher(plain).matches() ? plain : source.kind() + "-" + digest(source);
+  }
+
+  private static String digest(SuiteCase.Source source) {
+    return JsonDigest.of(Json.tree(source)).substring(0, 10);
+  }
+}

@@ -1,0 +1,113 @@
+package io.signalbox.http.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.suite.Suite;
+import io.signalbox.protocol.suite.SuiteCase;
+import io.signalbox.protocol.suite.SuiteStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds suites and cases for a caller. The content of a case is shown only to a caller that may
+ * read all content of its source's kind, because the source itself may be gone. Methods block.
+ */
+public record SuiteAccess(SuiteStore store) {
+  /** The permission to set a requirement, and to change a suite that is required. */
+  public static final String GATE_PERMISSION = "admin:suite:write";
+
+  public Suite require(ApiCall call, String name) {
+    return store
+        .find(call.tenant(), ResourceNames.validOrNotFound("suite", name))
+        .orElseThrow(() -> ProblemException.notFound("There is no suite '" + name + "'."));
+  }
+
+  SuiteCase requireCase(ApiCall call, String suite, String name) {
+    return store
+        .findCase(
+            call.tenant(), require(call, suite).name(), ResourceNames.validOrNotFound("case", name))
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "The suite '%s' has no case '%s'.".formatted(suite, name)));
+  }
+
+  public List<SuiteCase> allCases(ApiCall call, Suite suite) {
+    return store.listCases(call.tenant(), suite.name(), "", Suite.MAX_CASES);
+  }
+
+  /** Returns a permission that the caller lacks for the content of the case. */
+  public static Optional<String> findMissingPermission(ApiCall call, SuiteCase saved) {
+    Stream<String> needed =
+        switch (saved.source().kind()) {
+          case SuiteCase.Source.FILE -> Stream.of();
+          case SuiteCase.Source.SESSION -> Stream.of("run:read", "agent:read");
+          default -> Stream.of("run:read", "thread:read");
+        };
+    return needed.filter(it -> !call.caller().rights().allowsInAllNamespaces(it)).findFirst();
+  }
+
+  public static void requireReadable(ApiCall call, SuiteCase saved) {
+    findMissingPermission(call, saved)
+        .ifPresent(
+            it -> {
+              throw ProblemException.notPermitted(
+                  it,
+                  "The case '%s' holds the content of a %s, so it needs the permission %s in every namespace."
+                      .formatted(saved.name(), saved.source().kind(), it));
+            });
+  }
+
+  /** Returns the content of a case, or fails if the caller may not read it or it has none. */
+  public CaseContent load(ApiCall call, SuiteCase saved) {
+    requireReadable(call, saved);
+    return store
+        .loadContent(call.tenant(), saved.id())
+        .map(CaseContent::fromJson)
+        .orElseThrow(() -> unusable(saved));
+  }
+
+  /**
+   * Returns the recording that {@code {suite, case}} names, for a replay in the job of the request.
+   */
+  public Recording loadForReplay(ApiCall call, JsonNode reference) {
+    if (!call.caller().rights().allowsInAllNamespaces("suite:read")) {
+      throw ProblemException.notPermitted("suite:read");
+    }
+    SuiteCase saved =
+        requireCase(call, reference.path("suite").asText(), reference.path("case").asText());
+    Recording recording = load(call, saved).parseRecording();
+    if (!store.registerCopy(JobService.runId(call), saved.id())) {
+      throw unusable(saved);
+    }
+    return recording;
+  }
+
+  public static ProblemException unusable(SuiteCase saved) {
+    return ProblemException.conflict(
+            saved.status() == SuiteCase.Status.MISSING
+                ? "The file of the case '%s' has not been imported. Import the suite again."
+                    .formatted(saved.name())
+                : "The case '%s' was erased with its source. Delete it from the suite."
+                    .formatted(saved.name()))
+        .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
+  }
+
+  /** An author who could weaken a required suite could publish anything. */
+  void requireChangeable(ApiCall call, String name) {
+    List<String> requiredBy =
+        store.find(call.tenant(), name).map(Suite::requiredBy).orElse(List.of());
+    if (!requiredBy.isEmpty() && !call.caller().rights().allowsInAllNamespaces(GATE_PERMISSION)) {
+      throw ProblemException.notPermitted(
+          GATE_PERMISSION,
+          "The suite '%s' is required by %s, so changing it needs the permission %s."
+              .formatted(name, String.join(", ", requiredBy), GATE_PERMISSION));
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package io.signalbox.http.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.suite.Pseudonymizer;
+import io.signalbox.protocol.suite.Suite;
+import io.signalbox.protocol.suite.SuiteCase;
+import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+
+/** The routes that export a suite as pseudonymised files, and import such files. */
+public record SuiteFileRoutes(
+    SuiteAccess access, Pseudonymizer pseudonymizer, CheckExpressions expressions) {
+  private static final int PAGE_LENGTH = 6 << 20;
+  private static final int MAX_TEXTS = 1_000;
+  private static final int MIN_TEXT_LENGTH = 2;
+  private static final int MAX_TEXT_LENGTH = 500;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post(SuiteRoutes.SUITE + "/export", HttpEndpoint.blocking(this::export)),
+        HttpEndpoint.post(SuiteRoutes.SUITE + "/import", HttpEndpoint.blocking(this::importFiles))
+            .requiresPermission("suite:write"));
+  }
+
+  private ApiResponse export(ApiCall call) {
+    Suite suite = access.require(call, call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Pseudonymizer.Rules rules =
+        new Pseudonymizer.Rules(
+            call.tenant(),
+            ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
+            texts(fields, "keep"),
+            texts(fields, "replace"));
+    Optional<String> cursor = fields.text("cursor");
+    fields.validate();
+    if (cursor.filter(it -> !it.startsWith(suite.revision() + "/")).isPresent()) {
+      throw ProblemException.conflict(
+              "The suite has changed since the first page. Export it again.")
+          .withCode(ErrorCode.INVALID_CURSOR);
+    }
+    List<SuiteCase> all = access.allCases(call, suite);
+    all.forEach(it -> SuiteAccess.requireReadable(call, it));
+    List<SuiteCase> ready =
+        all.stream().filter(it -> it.status() == SuiteCase.Status.READY).toList();
+    ObjectNode page = Json.object();
+    ArrayNode files = page.putArray("files");
+    ObjectNode counts = page.putObject("pseudonyms");
+    ArrayNode warnings = page.putArray("warnings");
+    if (cursor.isEmpty()) {
+      files
+          .addObject()
+          .put("path", SuiteFile.MANIFEST)
+          .put("content", manifest(suite, ready, rules));
+      all.stream()
+          .filter(it -> it.status() != SuiteCase.Status.READY)
+          .forEach(
+              it ->
+                  warnings.add(
+                      "The case '%s' is %s, so it was left out."
+                          .formatted(it.name(), it.status().text())));
+    }
+    String after = cursor.map(it -> it.substring(suite.revision().length() + 1)).orElse("");
+    long length = 0;
+    for (SuiteCase saved : ready) {
+      if (saved.name().compareTo(after) <= 0) {
+        continue;
+      }
+      if (length > PAGE_LENGTH) {
+        page.put("nextCursor", suite.revision() + "/" + after);
+        break;
+      }
+      Pseudonymizer.Result result =
+          pseudonymize(access.load(call, saved), fileName(saved, rules), suite, rules);
+      result.counts().forEach((kind, count) -> counts.put(kind, counts.path(kind).asInt() + count));
+      if (result.hasBinaryData()) {
+        warnings.add(
+            "The case '%s' has encoded data, such as an image or a document, which was not inspected."
+                .formatted(saved.name()));
+      }
+      String text = caseFile(saved, CaseContent.fromJson(result.document()));
+      files
+          .addObject()
+          .put("path", SuiteFile.casePath(fileName(saved, rules)))
+          .put("content", text);
+      length += text.length();
+      after = saved.name();
+    }
+    // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
+    return ApiResponse.ok(page)
+        .withReplayBody(
+            Json.object()
+                .put(
+                    "detail", "An export is not stored. Request it without this Idempotency-Key."));
+  }
+
+  private static Set<String> texts(JsonFieldReader fields, String name) {
+    List<String> texts = fields.texts(name);
+    if (texts.size() > MAX_TEXTS
+        || texts.stream()
+            .anyMatch(
+                it -> it.strip().length() < MIN_TEXT_LENGTH || it.length() > MAX_TEXT_LENGTH)) {
+      fields.addError(
+          name,
+          "may have at most %d texts of %d to %d characters"
+              .formatted(MAX_TEXTS, MIN_TEXT_LENGTH, MAX_TEXT_LENGTH));
+    }
+    return Set.copyOf(texts);
+  }
+
+  private String manifest(Suite suite, List<SuiteCase> cases, Pseudonymizer.Rules rules) {
+    ObjectNode fields = Json.object().put("name", suite.name());
+    JsonNode definition =
+        Json.object().put("description", suite.description()).set("checks", suite.checks());
+    fields.setAll((ObjectNode) pseudonymizer.apply(definition, rules).document());
+    return SuiteFile.write(
+        SuiteFile.SUITE_FORMAT,
+        fields.set(
+            "cases", Json.tree(cases.stream().map(it -> fileName(it, rules)).sorted().toList())));
+  }
+
+  /** A name that holds a detected value is replaced as a whole. */
+  private String fileName(SuiteCase saved, Pseudonymizer.Rules rules) {
+    JsonNode name = TextNode.valueOf(saved.name());
+    return pseudonymizer.apply(name, rules).document().equals(name)
+        ? saved.name()
+        : "case-" + HexFormat.of().formatHex(rules.key().hmac(saved.name()), 0, 6);
+  }
+
+  /**
+   * The suite's checks are inspected with the case, so that a value that they name is replaced in
+   * both.
+   */
+  private Pseudonymizer.Result pseudonymize(
+      CaseContent content, String name, Suite suite, Pseudonymizer.Rules rules) {
+    Recording recording = content.parseRecording();
+    Set<String> keep = new HashSet<>(rules.keep());
+    recording.tools().forEach(it -> keep.add(it.name()));
+    recording.toolSteps().forEach(it -> keep.add(it.tool()));
+    ObjectNode document =
+        content.toJson().set("suiteArguments", Json.tree(suite.checks().findValues("arguments")));
+    // The IDs of runs and threads mean nothing on another gateway.
+    ((ObjectNode) document.at("/recording/source"))
+        .put("id", name)
+        .<ObjectNode>set("runs", Json.MAPPER.createArrayNode())
+        .putArray("threads");
+    return pseudonymizer.apply(
+        document, new Pseudonymizer.Rules(rules.tenant(), rules.key(), keep, rules.replace()));
+  }
+
+  private static String caseFile(SuiteCase saved, CaseContent content) {
+    try {
+      content.parseRecording();
+    } catch (RefusalException e) {
+      throw ProblemException.invalid(
+          "The case '%s' would not replay with these replacements. %s"
+              .formatted(saved.name(), e.refusal().detail()));
+    }
+    return SuiteFiles.writeCase(content);
+  }
+
+  private ApiResponse importFiles(ApiCall call) {
+    String name = ResourceNames.requireValid("suite", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    List<SuiteFile> files = fields.list("files").stream().map(SuiteFileRoutes::readFile).toList();
+    boolean hasMore = fields.flag("more", false);
+    boolean appends = fields.flag("append", false);
+    boolean replaces = fields.flag("replace", false);
+    if (files.stream().map(SuiteFile::path).distinct().count() < files.size()) {
+      fields.addError("files", "must not have a path twice");
+    }
+    fields.validate();
+    access.requireChangeable(call, name);
+    if (appends) {
+      List<SuiteStore.NewCase> cases =
+          files.stream()
+              .filter(it -> !it.path().equals(SuiteFile.MANIFEST))
+              .map(SuiteFiles::readCase)
+              .toList();
+      expressions.validate(call.tenant(), cases.stream().map(it -> it.content().path("checks")));
+      access.store().importCases(call.tenant(), name, cases);
+    } else {
+      SuiteStore.Import suite = SuiteFiles.readSuite(files, hasMore, replaces);
+      expressions.validate(
+          call.tenant(),
+          Stream.concat(
+              Stream.of(suite.definition().checks()),
+              suite.cases().stream().map(it -> it.content().path("checks"))));
+      access.store().importSuite(call.tenant(), name, suite, call.caller().id());
+    }
+    return ApiResponse.ok(access.require(call, name));
+  }
+
+  private static SuiteFile readFile(JsonFieldReader fields) {
+    String path = fields.requiredText("path").replace('\\', '/');
+    Optional<String> text = fields.text("content");
+    Optional<String> encoded = fields.text("base64");
+    if (text.isPresent() == encoded.isPresent()) {
+      fields.addError("content", "or base64 is required, but not both");
+    }
+    try {
+      return new SuiteFile(
+          path,
+          encoded
+              .map(it -> ByteString.fromArrayUnsafe(Base64.getDecoder().decode(it)))
+              .orElseGet(() -> ByteString.fromString(text.orElse(""))));
+    } catch (IllegalArgumentException _) {
+      fields.addError("base64", "is not valid Base64");
+      return new SuiteFile(path, ByteString.emptyByteString());
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.signalbox.protocol.suite;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One execution of a suite, or one comparison of a model with a thread.
+ *
+ * @param suite absent for a model comparison
+ * @param suiteRevision the revision of the suite at the start
+ */
+public record Evaluation(
+    String id,
+    Optional<String> suite,
+    String suiteRevision,
+    Settings settings,
+    Status status,
+    Optional<String> detail,
+    String startedBy,
+    Instant startedAt,
+    Optional<Instant> endedAt) {
+
+  /** The phase of an evaluation. */
+  public enum Status {
+    RUNNING,
+    COMPLETED,
+    CANCELLED,
+    /** Nothing has worked on it for a while. It can be resumed. */
+    INTERRUPTED;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The kinds of subject. */
+  public enum Kind {
+    EXTERNAL,
+    RECORDING,
+    AGENT,
+    CREW,
+    /** The recorded requests of a thread, which are sent to another model. */
+    THREAD;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * The subject of an evaluation.
+   *
+   * @param version {@code draft} or {@code live}, for an agent or a crew
+   * @param digest the {@link DefinitionDraft#digestOf digest} of its definition
+   */
+  public record Subject(
+      Kind kind, Optional<String> name, Optional<String> version, Optional<String> digest) {}
+
+  /**
+   * The options of an evaluation.
+   *
+   * @param model {@code live}, {@code recorded} or the name of a model
+   * @param hasAllCases whether no case of the suite was left out
+   */
+  public record Settings(
+      Subject subject,
+      String model,
+      boolean liveReads,
+      boolean hasAllCases,
+      int repeats,
+      int parallelism,
+      double minPassRate,
+      Limits limits) {}
+
+  /** The most that an evaluation may cost, and the longest that one of its trials may take. */
+  public record Limits(Optional<Long> budgetMicros, Duration trialTimeout) {}
+}

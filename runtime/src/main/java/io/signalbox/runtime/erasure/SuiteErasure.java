@@ -1,0 +1,40 @@
+package io.signalbox.runtime.erasure;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.suite.SuiteCaseEraser;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Erases the cases of suites together with their sources. Retention leaves them. Methods block. */
+record SuiteErasure(Database database, String tenant, JournalRemover.Requester requester) {
+  private static final String RETENTION = "system:retention";
+
+  /** Selects and erases cases. */
+  @FunctionalInterface
+  interface Selection {
+    List<SuiteCaseEraser.ErasedCase> erase(SuiteCaseEraser eraser) throws SQLException;
+  }
+
+  /** Erases the cases of a source, and adds them to the list {@code erased} of the result. */
+  void eraseSource(String source, ObjectNode result) {
+    erase(it -> it.eraseSource(source), result);
+  }
+
+  void erase(Selection selection, ObjectNode result) {
+    if (!requester.by().equals(RETENTION)) {
+      database
+          .callOrRefuse(
+              it ->
+                  selection.erase(
+                      new SuiteCaseEraser(it, tenant, requester.by(), requester.reason())))
+          .forEach(
+              it ->
+                  result
+                      .withArray("erased")
+                      .addObject()
+                      .put("suite", it.suite())
+                      .put("case", it.name()));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.signalbox.runtime.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * Compresses the content of a case and of its trials, and encrypts it with the key of the case. The
+ * first byte of the stored form says whether it is encrypted.
+ */
+record CaseContentCodec(Optional<ContentCipher> key) {
+  private static final byte PLAIN = 0;
+  private static final byte ENCRYPTED = 1;
+
+  static String keyId(String caseId) {
+    return "suite-case|" + caseId;
+  }
+
+  static CaseContentCodec load(Connection connection, ContentKeyStore keys, String caseId)
+      throws SQLException {
+    return new CaseContentCodec(keys.of(connection, keyId(caseId)));
+  }
+
+  /** Creates the key if content is encrypted and the case has none. The case must be locked. */
+  static CaseContentCodec loadOrCreate(Connection connection, ContentKeyStore keys, String caseId)
+      throws SQLException {
+    CaseContentCodec found = load(connection, keys, caseId);
+    if (found.key.isPresent() || !keys.isEnabled()) {
+      return found;
+    }
+    ContentCipher created = ContentCipher.generate();
+    keys.store(connection, keyId(caseId), created);
+    return new CaseContentCodec(Optional.of(created));
+  }
+
+  byte[] encode(JsonNode content) {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(compressed)) {
+      out.write(Json.MAPPER.writeValueAsBytes(content));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    byte[] plain = compressed.toByteArray();
+    byte[] body = key.map(it -> it.encrypt(plain)).orElse(plain);
+    return ByteBuffer.allocate(1 + body.length)
+        .put(key.isPresent() ? ENCRYPTED : PLAIN)
+        .put(body)
+        .array();
+  }
+
+  /** Returns nothing if the key has been destroyed. */
+  Optional<JsonNode> decode(byte[] stored) {
+    byte[] body = Arrays.copyOfRange(stored, 1, stored.length);
+    return (stored[0] == PLAIN ? Optional.of(body) : key.map(it -> it.decrypt(body)))
+        .map(CaseContentCodec::inflate);
+  }
+
+  private static JsonNode inflate(byte[] compressed) {
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
+      return Json.MAPPER.readTree(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

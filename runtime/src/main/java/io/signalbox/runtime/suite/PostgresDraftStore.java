@@ -1,0 +1,131 @@
+package io.signalbox.runtime.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.suite.DefinitionDraft;
+import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.security.Key;
+import java.time.ZoneOffset;
+import java.util.Optional;
+
+/**
+ * Keeps drafts in the table {@code definition_draft}, and requirements in {@code required_suite}.
+ */
+public record PostgresDraftStore(Database database) implements DraftStore {
+  private static final String IS_KEY = " where tenant = ? and kind = ? and name = ?";
+
+  private static final String PUT =
+      """
+      insert into definition_draft values (?, ?, ?, cast(? as json), ?, ?, nullif(?, ''), ?)
+      on conflict (tenant, kind, name) do update set definition = excluded.definition, digest = excluded.digest,
+        author = excluded.author, base_version = excluded.base_version, updated_at = excluded.updated_at
+      """;
+
+  private static final String REQUIRE =
+      """
+      insert into required_suite select tenant, ?, ?, name, ?, ? from suite where tenant = ? and name = ?
+      on conflict (tenant, kind, name) do update set suite = excluded.suite,
+        min_pass_rate = excluded.min_pass_rate, min_repeats = excluded.min_repeats
+      """;
+
+  @Override
+  public Optional<DefinitionDraft> find(Key key) {
+    return database
+        .callOrRefuse(
+            it ->
+                Sql.query(
+                    it,
+                    "select definition, digest, author, base_version, updated_at from definition_draft"
+                        + IS_KEY,
+                    row ->
+                        new DefinitionDraft(
+                            key.name(),
+                            Sql.parseJson(row.getString(1), JsonNode.class),
+                            row.getString(2),
+                            row.getString(3),
+                            Optional.ofNullable(row.getString(4)),
+                            Sql.optionalInstant(row, "updated_at").orElseThrow()),
+                    key.tenant(),
+                    key.kind(),
+                    key.name()))
+        .stream()
+        .findFirst();
+  }
+
+  @Override
+  public void put(Key key, DefinitionDraft draft) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                PUT,
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                draft.definition().toString(),
+                draft.digest(),
+                draft.author(),
+                draft.baseVersion().orElse(""),
+                draft.updatedAt().atOffset(ZoneOffset.UTC)));
+  }
+
+  @Override
+  public void delete(Key key, String digest) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "delete from definition_draft" + IS_KEY + " and digest = ?",
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                digest));
+  }
+
+  @Override
+  public Optional<Requirement> findRequirement(Key key) {
+    return database.callOrRefuse(it -> new PublicationGate(it, key).findRequirement());
+  }
+
+  @Override
+  public void putRequirement(Key key, Requirement required) {
+    int stored =
+        database.callOrRefuse(
+            connection -> {
+              SuiteCaseEraser.lock(connection, key.tenant());
+              return Sql.update(
+                  connection,
+                  REQUIRE,
+                  key.kind(),
+                  key.name(),
+                  required.minPassRate(),
+                  required.minRepeats(),
+                  key.tenant(),
+                  required.suite());
+            });
+    if (stored == 0) {
+      throw RefusalException.invalid(
+          "There is no suite '" + required.suite() + "'. Create it first.");
+    }
+  }
+
+  @Override
+  public boolean deleteRequirement(Key key) {
+    return database.callOrRefuse(
+            it ->
+                Sql.update(
+                    it,
+                    "delete from required_suite" + IS_KEY,
+                    key.tenant(),
+                    key.kind(),
+                    key.name()))
+        > 0;
+  }
+
+  @Override
+  public Optional<String> findObstacle(Key key, String digest) {
+    return database.callOrRefuse(it -> new PublicationGate(it, key).findObstacle(digest));
+  }
+}

@@ -1,0 +1,316 @@
+package io.signalbox.runtime.suite;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.suite.Evaluation;
+import io.signalbox.protocol.suite.EvaluationStore;
+import io.signalbox.protocol.suite.SuiteCase;
+import io.signalbox.protocol.suite.Trial;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Keeps evaluations in the tables {@code evaluation} and {@code evaluation_trial}. */
+public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
+    implements EvaluationStore {
+  /**
+   * The number of evaluations that are kept for each suite, and of model comparisons for each
+   * tenant.
+   */
+  private static final int KEPT = 200;
+
+  private static final String LEASE_END = "now() + ? * interval '1 millisecond'";
+  private static final String IS_OPEN = "status in ('pending', 'running')";
+
+  private static final String SELECT =
+      """
+      select id, suite, suite_revision, settings, detail, started_by, started_at, ended_at,
+        case when status = 'running' and lease_until <= now() then 'interrupted' else status end as shown
+      from evaluation where tenant = ? and
+      """;
+
+  /** The repeats of a case are spread out, so that every case has run once before a budget ends. */
+  private static final String INSERT_TRIALS =
+      """
+      insert into evaluation_trial (evaluation, number, case_id, case_name, repeat)
+      select ?, row_number() over (order by r, c.position), c.id, c.name, r
+      from unnest(cast(? as text[]), cast(? as text[])) with ordinality c (id, name, position), generate_series(1, ?) r
+      """;
+
+  private static final String PRUNE =
+      """
+      with old as (delete from evaluation where id in (select id from evaluation
+        where tenant = ? and coalesce(suite, '') = ? order by started_at desc offset ?)
+        and (status <> 'running' or lease_until < now()) returning id, suite)
+      select distinct t.case_id from old join evaluation_trial t on t.evaluation = old.id where old.suite is null
+      """;
+
+  @Override
+  public void create(String tenant, Evaluation evaluation, List<SuiteCase> cases, Lease lease) {
+    String suite = evaluation.suite().orElse("");
+    database.callOrRefuse(
+        connection -> {
+          SuiteCaseEraser.lock(connection, tenant);
+          Sql.update(
+              connection,
+              "insert into evaluation (id, tenant, suite, suite_revision, settings, status, driver, lease_until, started_by)"
+                  + " values (?, ?, nullif(?, ''), ?, cast(? as json), 'running', ?, "
+                  + LEASE_END
+                  + ", ?)",
+              evaluation.id(),
+              tenant,
+              suite,
+              evaluation.suiteRevision(),
+              Json.tree(evaluation.settings()).toString(),
+              lease.driver(),
+              lease.length().toMillis(),
+              evaluation.startedBy());
+          Sql.update(
+              connection,
+              INSERT_TRIALS,
+              evaluation.id(),
+              Sql.textArray(connection, cases, SuiteCase::id),
+              Sql.textArray(connection, cases, SuiteCase::name),
+              evaluation.settings().repeats());
+          SuiteCaseEraser eraser =
+              new SuiteCaseEraser(
+                  connection, tenant, "system:retention", "Its model comparison was removed.");
+          eraser.delete(eraser.findIds(PRUNE, tenant, suite, KEPT));
+          return true;
+        });
+  }
+
+  @Override
+  public Optional<Evaluation> find(String tenant, String id) {
+    return query("id = ?", tenant, id).stream().findFirst();
+  }
+
+  @Override
+  public List<Evaluation> list(String tenant, String suite, Optional<String> before, int limit) {
+    return query(
+        "suite = ? and (? = '' or (started_at, id) < (select started_at, id from evaluation where id = ?))"
+            + " order by started_at desc, id desc limit ?",
+        tenant,
+        suite,
+        before.orElse(""),
+        before.orElse(""),
+        limit);
+  }
+
+  private List<Evaluation> query(String condition, Object... values) {
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it,
+                SELECT + condition,
+                row ->
+                    new Evaluation(
+                        row.getString(1),
+                        Optional.ofNullable(row.getString(2)),
+                        row.getString(3),
+                        Sql.parseJson(row.getString(4), Evaluation.Settings.class),
+                        Evaluation.Status.valueOf(row.getString("shown").toUpperCase(Locale.ROOT)),
+                        Optional.ofNullable(row.getString(5)),
+                        row.getString(6),
+                        Sql.optionalInstant(row, "started_at").orElseThrow(),
+                        Sql.optionalInstant(row, "ended_at")),
+                values));
+  }
+
+  @Override
+  public List<Tally> tally(String id) {
+    return database.callOrRefuse(it -> tally(it, id));
+  }
+
+  static List<Tally> tally(Connection connection, String id) throws SQLException {
+    return Sql.query(
+        connection,
+        "select case_name, status, count(*), sum(cost_micros) from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
+        row -> new Tally(row.getString(1), status(row.getString(2)), row.getInt(3), row.getLong(4)),
+        id);
+  }
+
+  private static Trial.Status status(String text) {
+    return Trial.Status.valueOf(text.toUpperCase(Locale.ROOT));
+  }
+
+  @Override
+  public List<Trial> listTrials(String id, int after, int limit) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                "select t.*, k.master, k.wrapped from evaluation_trial t left join content_key k"
+                    + " on t.result is not null and k.persistence_id = 'suite-case|' || t.case_id"
+                    + " where evaluation = ? and number > ? order by number limit ?",
+                this::readTrial,
+                id,
+                after,
+                limit));
+  }
+
+  private Trial readTrial(ResultSet row) throws SQLException {
+    CaseContentCodec codec =
+        new CaseContentCodec(
+            keys.unwrap(
+                String.valueOf(row.getString("master")),
+                Optional.ofNullable(row.getBytes("wrapped"))));
+    Optional<Instant> end = Sql.optionalInstant(row, "ended_at");
+    return new Trial(
+        row.getInt("number"),
+        row.getString("case_id"),
+        row.getString("case_name"),
+        row.getInt("repeat"),
+        row.getInt("attempt"),
+        new Trial.Result(
+            status(row.getString("status")),
+            Optional.ofNullable(row.getString("detail")),
+            row.getLong("cost_micros"),
+            Optional.ofNullable(row.getBytes("result")).flatMap(codec::decode)),
+        Sql.optionalInstant(row, "started_at")
+            .flatMap(start -> end.map(it -> Duration.between(start, it))));
+  }
+
+  @Override
+  public List<Integer> listNumbers(String id, Trial.Status status) {
+    return database.callOrRefuse(it -> listNumbers(it, id, status));
+  }
+
+  private static List<Integer> listNumbers(Connection connection, String id, Trial.Status status)
+      throws SQLException {
+    return Sql.query(
+        connection,
+        "select number from evaluation_trial where evaluation = ? and status = ? order by number",
+        row -> row.getInt(1),
+        id,
+        status.text());
+  }
+
+  @Override
+  public boolean renew(String id, Lease lease) {
+    return update(
+        "update evaluation set lease_until = "
+            + LEASE_END
+            + " where id = ? and status = 'running' and driver = ?",
+        lease.length().toMillis(),
+        id,
+        lease.driver());
+  }
+
+  @Override
+  public void interrupt(String id, String driver, String detail) {
+    update(
+        "update evaluation set lease_until = now(), driver = '', detail = ? where id = ? and status = 'running' and driver = ?",
+        detail,
+        id,
+        driver);
+  }
+
+  @Override
+  public boolean resume(String id, Lease lease) {
+    return update(
+        "update evaluation set driver = ?, detail = null, lease_until = "
+            + LEASE_END
+            + " where id = ? and status = 'running' and lease_until <= now()",
+        lease.driver(),
+        lease.length().toMillis(),
+        id);
+  }
+
+  @Override
+  public boolean startTrial(String id, int number, int lastAttempt) {
+    return update(
+        "update evaluation_trial set status = 'running', attempt = attempt + 1, started_at = now()"
+            + " where evaluation = ? and number = ? and attempt = ? and "
+            + IS_OPEN,
+        id,
+        number,
+        lastAttempt);
+  }
+
+  @Override
+  public void addCost(String id, int number, long costMicros) {
+    update(
+        "update evaluation_trial set cost_micros = cost_micros + ? where evaluation = ? and number = ?",
+        costMicros,
+        id,
+        number);
+  }
+
+  @Override
+  public void finishTrial(String id, Trial trial, Trial.Result result) {
+    database.callOrRefuse(
+        connection -> {
+          boolean hasCase =
+              !Sql.query(
+                      connection,
+                      "select 1 from suite_case where id = ? and status = 'ready' for share",
+                      _ -> true,
+                      trial.caseId())
+                  .isEmpty();
+          // The lock makes the last of several parallel trials see the results of the others.
+          lock(connection, id);
+          byte[] content =
+              hasCase && result.content().isPresent()
+                  ? CaseContentCodec.load(connection, keys, trial.caseId())
+                      .encode(result.content().get())
+                  : new byte[0];
+          Sql.update(
+              connection,
+              "update evaluation_trial set status = ?, detail = nullif(?, ''), cost_micros = cost_micros + ?, ended_at = now(),"
+                  + " result = nullif(?, cast('' as bytea)) where evaluation = ? and number = ? and attempt = ? and "
+                  + IS_OPEN,
+              result.status().text(),
+              result.detail().orElse(""),
+              result.costMicros(),
+              content,
+              id,
+              trial.number(),
+              trial.attempt());
+          return Sql.update(
+              connection,
+              "update evaluation set status = 'completed', detail = null, ended_at = now() where id = ? and status = 'running' and not exists"
+                  + " (select from evaluation_trial where evaluation = ? and "
+                  + IS_OPEN
+                  + ")",
+              id,
+              id);
+        });
+  }
+
+  @Override
+  public List<Integer> cancel(String id, String detail) {
+    return database.callOrRefuse(
+        connection -> {
+          lock(connection, id);
+          List<Integer> running = listNumbers(connection, id, Trial.Status.RUNNING);
+          Sql.update(
+              connection,
+              "update evaluation set status = 'cancelled', detail = ?, ended_at = now() where id = ? and status = 'running'",
+              detail,
+              id);
+          Sql.update(
+              connection,
+              "update evaluation_trial set status = 'skipped', detail = ?, ended_at = now() where evaluation = ? and "
+                  + IS_OPEN,
+              detail,
+              id);
+          return running;
+        });
+  }
+
+  private static void lock(Connection connection, String id) throws SQLException {
+    Sql.query(connection, "select 1 from evaluation where id = ? for no key update", _ -> true, id);
+  }
+
+  private boolean update(String statement, Object... values) {
+    return database.callOrRefuse(it -> Sql.update(it, statement, values)) > 0;
+  }
+}

@@ -1,0 +1,149 @@
+package io.signalbox.runtime.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Removes the content of cases and of their trials, destroys their keys, and queues the runs that
+ * hold copies for erasure. It works in the transaction of the given connection.
+ *
+ * @param by the responsible principal
+ */
+public record SuiteCaseEraser(Connection connection, String tenant, String by, String reason) {
+  private static final String CLEAR =
+      """
+      with gone as (select unnest(cast(? as text[])) as id),
+        keys as (delete from content_key where persistence_id in (select 'suite-case|' || id from gone)),
+        sources as (delete from suite_case_source where case_id in (select id from gone)),
+        results as (update evaluation_trial set result = null where case_id in (select id from gone))
+      update suite_case_copy set due = now(), actor = ?, reason = ?
+      where case_id in (select id from gone) and due is null
+      """;
+
+  private static final String ERASE =
+      """
+      with erased as (update suite_case set status = 'erased', content = null, digest = null
+          where id = any (?) and status = 'ready' returning suite, name),
+        revised as (update suite set revision = gen_random_uuid(), updated_at = now()
+          where tenant = ? and name in (select suite from erased))
+      select suite, name from erased where suite is not null order by suite, name
+      """;
+
+  private static final String WITHOUT_RUNS =
+      """
+      select id from suite_case c where tenant = ? and status = 'ready' and (source_kind = 'file'
+        or exists (select from suite_case_source s where s.case_id = c.id and starts_with(s.source, 'run:')
+          and not exists (select from run_view v where v.tenant = s.tenant and v.id = substr(s.source, 5))))
+      """;
+
+  /** A case that was erased. */
+  public record ErasedCase(String suite, String name) {}
+
+  /** Serializes the changes of a tenant's suites with each other and with erasures. */
+  static void lock(Connection connection, String tenant) throws SQLException {
+    Sql.query(
+        connection,
+        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
+        _ -> true,
+        tenant + "|suites");
+  }
+
+  /** Erases the cases that hold content of a source, such as {@code run:ID}. */
+  public List<ErasedCase> eraseSource(String source) throws SQLException {
+    lock(connection, tenant);
+    Sql.update(
+        connection,
+        "delete from suite_erased_source where tenant = ? and erased_at < now() - interval '1 day'",
+        tenant);
+    Sql.update(
+        connection,
+        "insert into suite_erased_source values (?, ?, clock_timestamp())"
+            + " on conflict (tenant, source) do update set erased_at = excluded.erased_at",
+        tenant,
+        source);
+    return erase(
+        findIds(
+            "select case_id from suite_case_source where tenant = ? and source = ?",
+            tenant,
+            source));
+  }
+
+  /** Erases the cases of the runs that had these labels and are no longer retained. */
+  public List<ErasedCase> eraseByLabels(Map<String, String> labels) throws SQLException {
+    lock(connection, tenant);
+    return erase(
+        findIds(
+            "select distinct case_id from suite_case_source s where tenant = ? and labels @> cast(? as jsonb)"
+                + " and not exists (select from run_view v where v.tenant = s.tenant and v.id = substr(s.source, 5))",
+            tenant,
+            Json.tree(labels).toString()));
+  }
+
+  /**
+   * Erases the cases that contain the value and have no retained run through which it could be
+   * found.
+   */
+  public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value) throws SQLException {
+    Pattern word =
+        Pattern.compile("(?<![\\p{L}\\p{N}])" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])");
+    List<String> found = new ArrayList<>();
+    for (String id : findIds(WITHOUT_RUNS, tenant)) {
+      if (!value.isBlank()
+          && new SuiteCaseTable(connection, keys, tenant)
+              .loadContent(id)
+              .filter(it -> contains(it, word))
+              .isPresent()) {
+        found.add(id);
+      }
+    }
+    lock(connection, tenant);
+    return erase(found);
+  }
+
+  private static boolean contains(JsonNode node, Pattern word) {
+    return node.isValueNode()
+        ? word.matcher(node.asText().replace("\\n", " ")).find()
+        : node.valueStream().anyMatch(it -> contains(it, word));
+  }
+
+  /** Deletes cases. The tenant's suites must be locked. */
+  void delete(List<String> ids) throws SQLException {
+    if (!ids.isEmpty()) {
+      Array array = connection.createArrayOf("text", ids.toArray());
+      Sql.update(connection, "delete from suite_case where id = any (?)", array);
+      Sql.update(connection, CLEAR, array, by, reason);
+    }
+  }
+
+  /**
+   * The cases are changed first, which waits for the trials that are writing a result or a copy.
+   */
+  private List<ErasedCase> erase(List<String> ids) throws SQLException {
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    Array array = connection.createArrayOf("text", ids.toArray());
+    List<ErasedCase> erased =
+        Sql.query(
+            connection,
+            ERASE,
+            row -> new ErasedCase(row.getString(1), row.getString(2)),
+            array,
+            tenant);
+    Sql.update(connection, CLEAR, array, by, reason);
+    return erased;
+  }
+
+  List<String> findIds(String query, Object... values) throws SQLException {
+    return Sql.query(connection, query, row -> row.getString(1), values);
+  }
+}
