@@ -76,6 +76,14 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void memoriesAreRecalledWithoutAToolCallAndUnderTheControlsOfASearch() throws Exception {
+    MemoryRecallScenarios recall = new MemoryRecallScenarios(client, MODEL);
+    recall.factsStayWithTheirPerson();
+    recall.controlsApply();
+    recall.untrustedMemoriesCannotSteer();
+  }
+
+  @Test
   void imagesAndFilesReachTheModelAndTheCaller() throws Exception {
     new AgentConversationScenarios(client, MODEL).files();
   }

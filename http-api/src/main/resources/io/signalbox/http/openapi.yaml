@@ -4917,6 +4917,7 @@ components:
         topics: {type: array, items: {type: string}}
         memory: {type: array, items: {type: string}}
         record: {type: string}
+        recall: {type: integer, minimum: 1, maximum: 20, description: The number of memories that are searched for and shown with each message. It needs `memory` or `knowledge`.}
         knowledge: {type: array, items: {type: string}}
         guardrails: {type: array, items: {type: string}}
         window:

@@ -75,11 +75,13 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return messageContext().conversationAccess().isPresent() && messageContext().hop().isEmpty();
   }
 
-  /** Returns the latest step if it has this type. */
+  /** Returns the latest step, apart from a recall, if it has this type. */
   <T extends SessionEvent> Optional<T> lastStep(Class<T> kind) {
-    return steps.isEmpty()
-        ? Optional.empty()
-        : Optional.of(steps.getLast()).filter(kind::isInstance).map(kind::cast);
+    return steps.reversed().stream()
+        .filter(it -> !MemoryRecall.isResult(it))
+        .findFirst()
+        .filter(kind::isInstance)
+        .map(kind::cast);
   }
 
   boolean undelivered() {
@@ -190,7 +192,7 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /** Returns the memories that were recalled for the message. */
   Optional<JsonNode> recalled() {
-    return modelReplies().flatMap(it -> it.recalled().stream()).findFirst();
+    return MemoryRecall.shown(this);
   }
 
   /** Returns whether the call in flight is the first that shows the message to a model. */
@@ -211,9 +213,11 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
         .filter(tool -> tool.trust().sensitive())
         .anyMatch(
             tool ->
-                Stream.concat(
+                Stream.of(
                         calls().stream().map(ModelAnswer.Call::tool),
+                        recalled().map(_ -> InternalTools.SEARCH).stream(),
                         earlierCalls().stream().map(EarlierCall::tool))
+                    .flatMap(it -> it)
                     .anyMatch(tool.name()::equals));
   }
 

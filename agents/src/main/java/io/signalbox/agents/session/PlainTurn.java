@@ -35,7 +35,7 @@ record PlainTurn(String message, String input, String calls, String reply, List<
             .map(
                 it ->
                     "\nMemories that may be relevant: "
-                        + PromptTokens.shorten(it.toString(), input.maxTokens()))
+                        + PromptTokens.shorten(it.toString(), input.maxMemoryTokens()))
             .orElse("");
   }
 

@@ -199,8 +199,11 @@ record SessionDecider(int maxQueue) {
   Decision toolSettled(SessionState state, SessionCommand.ToolSettled settled, Instant at) {
     boolean awaited =
         state.active().filter(exchange -> exchange.key().equals(settled.key())).stream()
-            .flatMap(exchange -> exchange.pending().stream())
-            .anyMatch(call -> call.id().equals(settled.callId()));
+            .anyMatch(
+                exchange ->
+                    MemoryRecall.isCall(settled.callId())
+                        ? MemoryRecall.isPending(exchange)
+                        : exchange.pending().stream().anyMatch(it -> it.id().equals(settled.callId())));
     return awaited
         ? advance(
             state,

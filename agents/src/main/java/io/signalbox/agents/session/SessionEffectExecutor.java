@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -62,6 +63,7 @@ record SessionEffectExecutor(
     boolean runKnowsAll =
         state.shownHistory().isEmpty()
             && !ConversationContextLoader.isNeeded(exchange)
+            && !MemoryRecall.isCall(request.call().id())
             && exchange.recalled().isEmpty()
             && exchange.messageContext().attachments().isEmpty()
             && exchange.settled().isEmpty();
@@ -70,8 +72,9 @@ record SessionEffectExecutor(
       return;
     }
     var _ =
-        Blocking.runOnVirtualThread(() -> shownContents(state, exchange))
-            .thenAccept(shown -> send(state, request, shown))
+        Blocking.runOnVirtualThread(
+                () -> Map.entry(withQuery(request, exchange), shownContents(state, exchange)))
+            .thenAccept(it -> send(state, it.getKey(), it.getValue()))
             .exceptionally(
                 failure -> {
                   context
@@ -83,6 +86,18 @@ record SessionEffectExecutor(
                           failure);
                   return null;
                 });
+  }
+
+  /** The query of a recall is the message, which may be stored as a blob. */
+  private SessionEffect.RequestTool withQuery(
+      SessionEffect.RequestTool request, AgentExchange exchange) {
+    if (!MemoryRecall.isCall(request.call().id())) {
+      return request;
+    }
+    var received =
+        Blocking.await(dependencies.blobs().resolve(request.run().tenant(), exchange.received()));
+    return new SessionEffect.RequestTool(
+        request.run(), request.key(), MemoryRecall.call(received.withResolvedMessage()));
   }
 
   private List<ShownContent> shownContents(SessionState state, AgentExchange exchange) {

@@ -26,6 +26,7 @@ final class SessionEffectPlanner {
                     it ->
                         modelRequested
                             || modelReplied
+                            || state.active().filter(MemoryRecall::isPending).isPresent()
                             || (toolSettled
                                 && it instanceof SessionEffect.RequestTool next
                                 && AgentExchange.sendsMessage(next.call()))))
@@ -64,6 +65,11 @@ final class SessionEffectPlanner {
   private static Stream<SessionEffect> inFlight(AgentExchange exchange) {
     if (exchange.lastStep(SessionEvent.Concluded.class).isPresent()) {
       return Stream.of(new SessionEffect.StoreReply(exchange.key()));
+    }
+    if (MemoryRecall.isPending(exchange)) {
+      var received = exchange.received();
+      return Stream.of(
+          new SessionEffect.RequestTool(received.run(), exchange.key(), MemoryRecall.call(received)));
     }
     return exchange.awaitsModel()
         ? Stream.of(new SessionEffect.CallModel(exchange.key(), exchange.asked()))

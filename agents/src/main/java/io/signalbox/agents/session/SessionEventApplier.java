@@ -91,6 +91,7 @@ final class SessionEventApplier {
         .filter(
             it ->
                 settled.outcome() instanceof Outcome.Succeeded
+                    && !MemoryRecall.isResult(settled)
                     && it.offeredTool(InternalTools.PIN).isPresent())
         .map(it -> it.settled().getLast().call())
         .filter(it -> it.tool().equals(InternalTools.PIN))

@@ -35,6 +35,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     return state
         .active()
         .filter(it -> !it.awaitsModel() && it.lastStep(SessionEvent.Concluded.class).isEmpty())
+        .filter(it -> !MemoryRecall.isPending(it))
         .flatMap(it -> new SessionStepPlanner(state, it).next());
   }
 

@@ -11,6 +11,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionView.Entry;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +183,9 @@ final class SessionTranscript {
   }
 
   private static Optional<String> tool(AgentExchange exchange, String callId) {
+    if (MemoryRecall.isCall(callId)) {
+      return Optional.of(InternalTools.SEARCH);
+    }
     return exchange.calls().stream()
         .filter(call -> call.id().equals(callId))
         .map(ModelAnswer.Call::tool)

@@ -24,11 +24,19 @@ record TurnInput(
   /** Returns the size of everything but the message's text. */
   int tokens() {
     return Math.min(maxTokens, PromptTokens.of(data))
-        + recalled.map(it -> Math.min(maxTokens, PromptTokens.of(it))).orElse(0)
+        + recalled.map(it -> Math.min(maxMemoryTokens(), PromptTokens.of(it))).orElse(0)
         + attachments.stream()
             .flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it))
             .mapToInt(it -> Math.min(maxTokens, PromptTokens.of(it)))
             .sum();
+  }
+
+  int maxMemoryTokens() {
+    return Math.min(maxTokens, MemoryRecall.MAX_TOKENS);
+  }
+
+  TurnInput withoutMemories() {
+    return new TurnInput(sender, claimed, data, attachments, Optional.empty(), maxTokens);
   }
 
   boolean hasData() {

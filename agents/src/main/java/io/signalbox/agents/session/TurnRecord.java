@@ -155,6 +155,11 @@ record TurnRecord(
     return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
   }
 
+  TurnRecord withoutMemories() {
+    return new TurnRecord(
+        key, input.withoutMemories(), rounds, omitted, sensitive, handedTo, replyFiles);
+  }
+
   /** Returns what later turns see of a turn that has succeeded. */
   TurnRecord completed() {
     return withRounds(

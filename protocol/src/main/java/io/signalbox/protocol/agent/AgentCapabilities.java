@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param topics patterns of the topics that it subscribes to
  * @param memory memory scopes that it may search and add to
  * @param record the memory scope that stores its messages and replies
+ * @param recall the number of memories that are searched for and shown with each message
  * @param knowledge document collections that it may search
  * @param guardrails guardrails that apply to it regardless of their own targets
  * @param handoffFilter the part of the conversation that its handoffs carry
@@ -32,6 +33,7 @@ public record AgentCapabilities(
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> topics,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> memory,
     Optional<String> record,
+    Optional<Integer> recall,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> knowledge,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> guardrails,
     Optional<Window> window,
@@ -42,6 +44,7 @@ public record AgentCapabilities(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
     Optional<AgentModelOptions> modelOptions) {
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
+  public static final int MAX_RECALL = 20;
   public static final AgentCapabilities NONE =
       new AgentCapabilities(
           List.of(),
@@ -49,6 +52,7 @@ public record AgentCapabilities(
           List.of(),
           List.of(),
           List.of(),
+          Optional.empty(),
           Optional.empty(),
           List.of(),
           List.of(),

@@ -30,6 +30,9 @@ public final class InternalTools {
   /** The name of an agent's {@code record} in a run's history. No tool has this name. */
   public static final String RECORD = "memory.record";
 
+  /** The id of the search that an agent with {@code recall} makes before a turn. */
+  public static final String RECALL_CALL_ID = "recall";
+
   public static final String SAY = "conversation.say";
   public static final String READ = "conversation.read";
 

@@ -22,6 +22,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,11 +103,12 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
             it.outcome() instanceof Outcome.Succeeded ok
                 ? ok.result()
                 : Json.tree(it.outcome()).path("detail");
-        messages.add(
-            Json.object()
-                .put("role", "tool")
-                .put("tool_call_id", it.callId())
-                .put("content", result.toString()));
+        // No call of the model precedes a recall, so it cannot be a tool's message.
+        ObjectNode message =
+            it.callId().equals(InternalTools.RECALL_CALL_ID)
+                ? Json.object().put("role", "user")
+                : Json.object().put("role", "tool").put("tool_call_id", it.callId());
+        messages.add(message.put("content", result.toString()));
       }
       return event instanceof SessionEvent.ModelReplied it
           ? Optional.of(reply(it.answer(), at))

@@ -175,6 +175,11 @@ public final class AgentRoutes {
     record
         .filter(it -> !memory.contains(it))
         .ifPresent(_ -> fields.addError("record", "must be one of the scopes in memory"));
+    List<String> knowledge = validatedList(fields, "knowledge", name, "names");
+    Optional<Integer> recall = optionalInteger(fields, "recall", 1, AgentCapabilities.MAX_RECALL);
+    if (recall.isPresent() && memory.isEmpty() && knowledge.isEmpty()) {
+      fields.addError("recall", "needs a scope in memory or a knowledge base in knowledge");
+    }
     return new AgentCapabilities(
         validatedList(
             fields, "fallbacks", MODEL.asMatchPredicate(), "names of the form provider/model"),
@@ -183,7 +188,8 @@ public final class AgentRoutes {
         validatedList(fields, "topics", pattern, "names or patterns"),
         memory,
         record,
-        validatedList(fields, "knowledge", name, "names"),
+        recall,
+        knowledge,
         validatedList(fields, "guardrails", name, "names"),
         fields.object("window").map(_ -> parseWindow(fields.nestedObject("window"))),
         fields
