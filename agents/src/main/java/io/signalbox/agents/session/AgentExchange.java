@@ -195,13 +195,6 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return MemoryRecall.shown(this);
   }
 
-  /** Returns whether the call in flight is the first that shows the message to a model. */
-  boolean needsRecall() {
-    Optional<String> summary = Optional.of(SessionStepPlanner.SUMMARY);
-    return !purpose(asked).equals(summary)
-        && modelReplies().allMatch(it -> purpose(it.call()).equals(summary));
-  }
-
   /** Returns the agent's calls in earlier attempts of the same task. */
   List<EarlierCall> earlierCalls() {
     return messageContext().earlierCalls().orElse(List.of());

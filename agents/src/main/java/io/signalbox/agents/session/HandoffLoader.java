@@ -92,7 +92,8 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
       RememberedTurn turn =
           crowded && age >= UNTRIMMED_TURNS ? wanted.get(i).trim() : wanted.get(i);
       RememberedTurn loaded = Blocking.await(blobs.resolve(first.session().tenant(), turn));
-      PlainTurn plain = PlainTurn.of(first.filter().tools() ? loaded : MemoryRecall.removeFrom(loaded));
+      PlainTurn plain =
+          PlainTurn.of(first.filter().tools() ? loaded : MemoryRecall.removeFrom(loaded));
       String own = age < MAX_OWN_TURNS ? ownCalls(receiver, loaded, shown) : "";
       plain =
           plain

@@ -19,14 +19,8 @@ import java.util.stream.Stream;
 /**
  * Builds the request for an exchange's current model call. The blobs of the exchange and of the
  * earlier turns must have been loaded. This class is pure.
- *
- * @param recalled the memories that were just recalled for the turn, which are not yet journalled
  */
-record PromptBuilder(
-    SessionState state,
-    AgentExchange exchange,
-    ConversationContext context,
-    Optional<JsonNode> recalled) {
+record PromptBuilder(SessionState state, AgentExchange exchange, ConversationContext context) {
   private static final int MAX_EARLIER_CALLS_LENGTH = 30_000;
 
   static ModelRequest build(
@@ -34,7 +28,7 @@ record PromptBuilder(
       AgentExchange exchange,
       ConversationContext context,
       Optional<StreamedOutput> live) {
-    return new PromptBuilder(state, exchange, context, Optional.empty()).request(live);
+    return new PromptBuilder(state, exchange, context).request(live);
   }
 
   ModelRequest request(Optional<StreamedOutput> live) {
@@ -80,7 +74,7 @@ record PromptBuilder(
         .forEach(it -> prompt.add(it, hasTools));
     prompt.addWork(
         conversationText() + exchange.received().message() + earlierAttemptsText(),
-        TurnRecord.of(exchange).with(recalled, context.handed().files()),
+        TurnRecord.of(exchange).withFiles(context.handed().files()),
         true);
     if (plans) {
       prompt.addPlanRequest();

@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -17,7 +16,6 @@ final class PromptLoader {
   private final SessionState state;
   private final AgentExchange exchange;
   private final Optional<StreamedOutput> live;
-  private volatile Optional<JsonNode> recalled = Optional.empty();
 
   PromptLoader(
       SessionDependencies dependencies,
@@ -44,18 +42,8 @@ final class PromptLoader {
                     dependencies
                         .contextLoader()
                         .load(exchange, ContextWindow.contextTokens(state, exchange)));
-    Optional<JsonNode> memories =
-        exchange.needsRecall()
-            ? dependencies.recall().recall(state.id(), loaded.received())
-            : Optional.empty();
-    recalled = Blocking.await(blobs.externalize(tenant, memories));
     SessionHistory history = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
-    return new PromptBuilder(state.withHistory(history), loaded, context, memories).request(live);
-  }
-
-  /** Returns the memories that {@link #load} has recalled. */
-  Optional<JsonNode> recalled() {
-    return recalled;
+    return new PromptBuilder(state.withHistory(history), loaded, context).request(live);
   }
 
   /** Stores the model's files as blobs, and adds the prompt's size to an overflow. */

@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -109,14 +108,6 @@ record SessionDecider(int maxQueue) {
   }
 
   Decision modelReplied(SessionState state, SessionCommand.ModelReplied reply, Instant at) {
-    return modelReplied(state, reply, Optional.empty(), at);
-  }
-
-  Decision modelReplied(
-      SessionState state,
-      SessionCommand.ModelReplied reply,
-      Optional<JsonNode> recalled,
-      Instant at) {
     boolean awaited =
         state
             .active()
@@ -134,7 +125,7 @@ record SessionDecider(int maxQueue) {
           new ModelAnswer.Failed(
               502, "The model called a tool instead of writing a summary.", answer.usage());
     }
-    var replied = new SessionEvent.ModelReplied(reply.key(), reply.call(), answer, recalled);
+    var replied = new SessionEvent.ModelReplied(reply.key(), reply.call(), answer);
     if (!(answer instanceof ModelAnswer.ToolCalls requested)) {
       return advance(state, at, replied);
     }
@@ -203,7 +194,8 @@ record SessionDecider(int maxQueue) {
                 exchange ->
                     MemoryRecall.isCall(settled.callId())
                         ? MemoryRecall.isPending(exchange)
-                        : exchange.pending().stream().anyMatch(it -> it.id().equals(settled.callId())));
+                        : exchange.pending().stream()
+                            .anyMatch(it -> it.id().equals(settled.callId())));
     return awaited
         ? advance(
             state,

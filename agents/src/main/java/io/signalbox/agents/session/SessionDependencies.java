@@ -16,10 +16,9 @@ public record SessionDependencies(
     GuardrailEnforcer guardrails,
     BlobStore blobs,
     SharedAgentServices services,
-    TurnRecall recall,
     SessionReplayCache sessions) {
 
-  /** Creates the dependencies of sessions that recall no memories. */
+  /** Creates the dependencies with an empty cache of sessions. */
   public SessionDependencies(
       SessionSettings settings,
       ModelClient model,
@@ -28,16 +27,7 @@ public record SessionDependencies(
       GuardrailEnforcer guardrails,
       BlobStore blobs,
       SharedAgentServices services) {
-    this(
-        settings,
-        model,
-        accounts,
-        runs,
-        guardrails,
-        blobs,
-        services,
-        TurnRecall.NONE,
-        new SessionReplayCache());
+    this(settings, model, accounts, runs, guardrails, blobs, services, new SessionReplayCache());
   }
 
   ConversationContextLoader contextLoader() {

@@ -69,7 +69,8 @@ final class SessionEffectPlanner {
     if (MemoryRecall.isPending(exchange)) {
       var received = exchange.received();
       return Stream.of(
-          new SessionEffect.RequestTool(received.run(), exchange.key(), MemoryRecall.call(received)));
+          new SessionEffect.RequestTool(
+              received.run(), exchange.key(), MemoryRecall.call(received)));
     }
     return exchange.awaitsModel()
         ? Stream.of(new SessionEffect.CallModel(exchange.key(), exchange.asked()))

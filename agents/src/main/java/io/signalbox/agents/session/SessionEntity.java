@@ -228,8 +228,7 @@ public final class SessionEntity
                     .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
     var reply =
         new SessionCommand.ModelReplied(completed.key(), completed.call(), completed.answer());
-    return writer.persistDecision(
-        state, decider.modelReplied(state, reply, completed.recalled(), now), now);
+    return writer.persistDecision(state, decider.modelReplied(state, reply, now), now);
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> wake(

@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -41,8 +40,7 @@ final class SessionModelCaller {
   }
 
   /** One attempt of a model call has ended. */
-  record ModelCallCompleted(
-      String key, int call, int attempt, ModelAnswer answer, Optional<JsonNode> recalled)
+  record ModelCallCompleted(String key, int call, int attempt, ModelAnswer answer)
       implements SessionCommand {}
 
   /** The delay before the next attempt of a model call has passed. */
@@ -106,11 +104,7 @@ final class SessionModelCaller {
         answer,
         (completed, failure) ->
             new ModelCallCompleted(
-                key,
-                call,
-                attempt,
-                failure == null ? completed : modelService.toFailure(failure),
-                prompt.recalled()));
+                key, call, attempt, failure == null ? completed : modelService.toFailure(failure)));
   }
 
   /**

@@ -140,8 +140,8 @@ record TurnRecord(
     return new TurnRecord(key, input.limitedTo(limit), kept, gone, sensitive, handedTo, replyFiles);
   }
 
-  /** Returns the turn in progress with memories that were just recalled and handed-off files. */
-  TurnRecord with(Optional<JsonNode> recalled, List<Attachment> handedFiles) {
+  /** Returns the turn in progress with handed-off files. */
+  TurnRecord withFiles(List<Attachment> handedFiles) {
     List<Attachment> files =
         Stream.concat(input.files().stream(), handedFiles.stream()).distinct().toList();
     TurnInput extended =
@@ -150,7 +150,7 @@ record TurnRecord(
             input.claimed(),
             input.data(),
             Optional.of(Attachment.toJson(files)),
-            input.recalled().or(() -> recalled),
+            input.recalled(),
             input.maxTokens());
     return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
   }

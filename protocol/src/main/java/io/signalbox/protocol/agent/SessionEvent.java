@@ -199,21 +199,8 @@ public sealed interface SessionEvent {
     }
   }
 
-  /**
-   * A model call has ended.
-   *
-   * @param recalled the text of the memories that followed the message in this call, if they were
-   *     recalled for it; later calls show the same text
-   */
-  record ModelReplied(String key, int call, ModelAnswer answer, Optional<JsonNode> recalled)
-      implements SessionEvent {
-    @JsonCreator
-    public ModelReplied {}
-
-    public ModelReplied(String key, int call, ModelAnswer answer) {
-      this(key, call, answer, Optional.empty());
-    }
-  }
+  /** A model call has ended. */
+  record ModelReplied(String key, int call, ModelAnswer answer) implements SessionEvent {}
 
   /**
    * A tool call has ended.

@@ -87,8 +87,7 @@ final class HeldReplyFilter {
 
   SessionEvent apply(SessionEvent event) {
     if (event instanceof SessionEvent.ModelReplied it) {
-      return new SessionEvent.ModelReplied(
-          it.key(), it.call(), answer(it.key(), it.answer()), it.recalled());
+      return new SessionEvent.ModelReplied(it.key(), it.call(), answer(it.key(), it.answer()));
     }
     if (event instanceof SessionEvent.Concluded it) {
       return new SessionEvent.Concluded(it.key(), result(it.key(), it.result()));
