@@ -314,19 +314,22 @@ public final class AgentsModule {
    * Returns a function that downloads documents, subject to the egress rules. The function blocks
    * and throws {@link RefusalException} on failure.
    */
-  public static Function<URI, byte[]> documentFetcher(AgentsSettings settings) {
+  public static Function<URI, KnowledgeService.DocumentContent> documentFetcher(
+      AgentsSettings settings) {
     return address -> {
       try (OutboundHttpTransport transport =
           new OutboundHttpTransport(
               settings.tools().http(), settings.tools().egress(), InstantSource.system())) {
-        return DocumentFetcher.get(
+        var response =
+            DocumentFetcher.fetch(
                 transport
                     .scope(Duration.ofMinutes(1))
                     .withMaxBytes(KnowledgeService.MAX_DOCUMENT_BYTES),
                 address,
                 RequestAuthorization.NONE,
-                "the document")
-            .toArray();
+                "the document");
+        return new KnowledgeService.DocumentContent(
+            response.body(), response.headers().firstValue("content-type").orElse(""));
       } catch (CallException e) {
         throw RefusalException.invalid(
             e.outcome() instanceof Outcome.Failed failed

@@ -9,6 +9,7 @@ import io.signalbox.bench.governance.GovernanceBench;
 import io.signalbox.bench.hostile.HostileBench;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkUsageException;
+import io.signalbox.bench.knowledge.KnowledgeBenchmark;
 import io.signalbox.bench.listen.ListenBench;
 import io.signalbox.bench.memory.MemoryBenchmark;
 import io.signalbox.bench.model.ModelBenchmark;
@@ -41,6 +42,7 @@ public final class Main {
               Map.entry("agents", new AgentsBenchmark()),
               Map.entry("crews", new CrewsBenchmark()),
               Map.entry("memory", new MemoryBenchmark()),
+              Map.entry("knowledge", new KnowledgeBenchmark()),
               Map.entry("model", new ModelBenchmark()),
               Map.entry("crash", new CrashBenchmark()),
               Map.entry("failover", new FailoverBench()),

@@ -4,6 +4,7 @@ import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
 import io.signalbox.cli.admin.IncidentCommand;
 import io.signalbox.cli.admin.KeysCommand;
+import io.signalbox.cli.admin.KnowledgeCommand;
 import io.signalbox.cli.admin.OpenJobCommand;
 import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
       PolicyTemplatesCommand.class,
       KeysCommand.class,
       CallsCommand.class,
+      KnowledgeCommand.class,
       IncidentCommand.class,
       UsageCommand.class,
       OpenJobCommand.class,

@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -135,7 +134,7 @@ final class NodeAssembly implements AutoCloseable {
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     CompletableFuture<TranscriptAnalyzer> transcripts = new CompletableFuture<>();
     CompletableFuture<MemoryCallGuard> memoryCalls = new CompletableFuture<>();
-    Function<URI, byte[]> fetcher = AgentsModule.documentFetcher(settings.agents());
+    var fetcher = AgentsModule.documentFetcher(settings.agents());
     SharedAgentServices sharedServices =
         SharedServicesModule.start(
             system,

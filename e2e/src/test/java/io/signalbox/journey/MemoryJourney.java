@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,7 @@ class MemoryJourney {
                         200,
                         "text/html",
                         "<html><h1>Parking</h1><p>Behind the hall.</p></html>"))) {
-      Path folder = Files.createDirectory(HOME.resolve("open"));
+      Path folder = Files.createDirectories(HOME.resolve("open"));
       Path file = Files.writeString(folder.resolve("a.md"), "# Lunch\nAt noon.");
       Files.createSymbolicLink(folder.resolve("link.txt"), HOME.resolve("key"));
       client.put("/v1/knowledge/site", "folders: [" + folder + "/..]").problem(422);
@@ -241,6 +242,45 @@ class MemoryJourney {
       client.send("DELETE", "/v1/knowledge/site", "").expect(204);
       knows();
     }
+  }
+
+  @Test
+  void knowledgeFindsFileNamesAndCellsAndReadsAgainWhatAnEarlierReaderStored() throws Exception {
+    Path folder = Files.createDirectories(HOME.resolve("open/.terms"));
+    for (String firm : List.of("Harlow", "Brandt", "Castell")) {
+      Files.writeString(folder.resolve(firm + "_contract.md"), "# Notice\nThe period is 30 days.");
+      Files.writeString(folder.resolve(firm + ".tsv"), "part,stock\n17," + (1000 + firm.charAt(0)));
+    }
+    Files.writeString(folder.resolve("logo.gif"), "GIF89a");
+    crews.put("knowledge/terms", "{folders: [%s], every: PT1S}".formatted(folder));
+    client.send("PUT", "/v1/knowledge/terms/documents/up.txt", "Doors close at six.").expect(200);
+    JsonNode read =
+        Eventually.get(
+            "it is read", () -> client.get("/v1/knowledge/terms").json(), it -> it.has("lookedAt"));
+
+    assertThat(read.at("/skipped/0/part").asText()).endsWith("logo.gif");
+    assertThat(search("knowledge:terms", "notice in the Brandt contract").at("/0/by").asText())
+        .isEqualTo("Brandt_contract.md");
+    assertThat(search("knowledge:terms", "1067").at("/0/by").asText()).isEqualTo("Castell.tsv");
+
+    try (var connection = DriverManager.getConnection(LiveGateway.address(GATEWAY.database()));
+        var statement = connection.createStatement()) {
+      statement.execute(
+          "update library_document set reader = null, report = null where library = 'terms'");
+    }
+    Eventually.get(
+        "only the upload is outdated",
+        () ->
+            client
+                .get("/v1/knowledge/terms")
+                .json()
+                .path("documents")
+                .valueStream()
+                .filter(it -> it.path("outdated").asBoolean())
+                .map(it -> it.path("name").asText())
+                .toList(),
+        List.of("up.txt")::equals);
+    client.send("DELETE", "/v1/knowledge/terms", "").expect(204);
   }
 
   private void knows(String... texts) throws Exception {

@@ -2365,7 +2365,7 @@ paths:
     put:
       operationId: uploadDocument
       summary: Upload a document
-      description: Accepts text, Markdown, HTML, PDF and Office files. A document with the same name is replaced.
+      description: Accepts text, Markdown, CSV, HTML, PDF, RTF, Office, OpenDocument, EPUB and mail files. The content decides the format, and a `charset` in the Content-Type names the encoding of a text. A document with the same name is replaced.
       tags: [memory]
       requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
@@ -5347,6 +5347,13 @@ components:
         sources: {$ref: "#/components/schemas/KnowledgeSources"}
         lookedAt: {type: string, format: date-time}
         documents: {type: array, items: {$ref: "#/components/schemas/KnowledgeDocument"}}
+        skipped: {type: array, description: The files of the folders that are not read., items: {$ref: "#/components/schemas/SkippedPart"}}
+    SkippedPart:
+      type: object
+      required: [part, reason]
+      properties:
+        part: {type: string, examples: [page 3]}
+        reason: {type: string}
     KnowledgePage:
       type: object
       required: [items]
@@ -5371,6 +5378,11 @@ components:
         passages: {type: integer}
         readAt: {type: string, format: date-time}
         trouble: {type: string}
+        format: {type: string, description: The format that was found in the content., examples: [PDF]}
+        encoding: {type: string, description: The encoding of a text format.}
+        encodingDetected: {type: boolean, description: Whether the encoding was inferred from the statistics of the bytes.}
+        skipped: {type: array, description: The parts of the document that are not indexed., items: {$ref: "#/components/schemas/SkippedPart"}}
+        outdated: {type: boolean, description: Whether an earlier version's reader made the passages. An upload must then be sent again.}
     Budget:
       type: object
       properties:

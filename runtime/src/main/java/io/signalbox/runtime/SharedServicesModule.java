@@ -5,6 +5,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.memory.TextReranker;
 import io.signalbox.protocol.suite.Pseudonymizer;
@@ -66,7 +67,7 @@ public final class SharedServicesModule {
       TextEmbeddingModel embeddings,
       Optional<TextReranker> reranker,
       CallLog.Pricing pricing,
-      BiFunction<String, URI, byte[]> fetcher,
+      BiFunction<String, URI, KnowledgeService.DocumentContent> fetcher,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
       Predicate<String> isFrozen) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());

@@ -1,10 +1,12 @@
 package io.signalbox.protocol.memory;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.signalbox.protocol.RefusalException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Manages collections of documents, each searchable as the scope {@code knowledge:NAME}. Every
@@ -25,20 +27,55 @@ public interface KnowledgeService {
     }
   }
 
+  /** The bytes of a document, and the Content-Type header that came with them, if any. */
+  record DocumentContent(ByteString bytes, String contentType) {}
+
+  /** A file, or a part of a document, that is not indexed. */
+  record SkippedPart(String part, String reason) {}
+
+  /**
+   * How a document was read.
+   *
+   * @param encodingDetected whether the encoding was inferred from the statistics of the bytes
+   */
+  record ReadReport(
+      Optional<String> format,
+      Optional<String> encoding,
+      boolean encodingDetected,
+      List<SkippedPart> skipped) {
+    public static final ReadReport NONE =
+        new ReadReport(Optional.empty(), Optional.empty(), false, List.of());
+
+    public ReadReport {
+      skipped = List.copyOf(skipped);
+    }
+  }
+
   /**
    * An indexed document. {@code trouble} explains why the last read failed; the earlier content
-   * then stays indexed.
+   * then stays indexed. {@code outdated} tells that an earlier version's reader made the passages.
    */
-  record Document(String name, int passages, Instant readAt, Optional<String> trouble) {}
+  record Document(
+      String name,
+      int passages,
+      Instant readAt,
+      Optional<String> trouble,
+      @JsonUnwrapped ReadReport report,
+      boolean outdated) {}
 
   /**
    * A collection and its documents. {@code lookedAt} is absent until the current sources have been
-   * read once.
+   * read once. {@code skipped} lists the files of its folders that are not documents.
    */
   record KnowledgeCollection(
-      String name, Sources sources, Optional<Instant> lookedAt, List<Document> documents) {
+      String name,
+      Sources sources,
+      Optional<Instant> lookedAt,
+      List<Document> documents,
+      List<SkippedPart> skipped) {
     public KnowledgeCollection {
       documents = List.copyOf(documents);
+      skipped = List.copyOf(skipped);
     }
   }
 
@@ -68,7 +105,7 @@ public interface KnowledgeService {
   void delete(String tenant, String name);
 
   /** Adds a document, replacing any document of the same name. */
-  Document upload(String tenant, String name, String document, byte[] content);
+  Document upload(String tenant, String name, String document, DocumentContent content);
 
   void remove(String tenant, String name, String document);
 }

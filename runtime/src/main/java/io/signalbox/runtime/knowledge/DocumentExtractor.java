@@ -7,11 +7,16 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
+import io.signalbox.runtime.knowledge.text.DocumentKind;
+import io.signalbox.runtime.knowledge.text.ExtractedDocument;
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.ReaderOutcome;
+import io.signalbox.runtime.knowledge.text.TextDocumentReader;
 import io.signalbox.runtime.memory.MemorySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -21,27 +26,37 @@ import java.util.concurrent.TimeUnit;
  * RefusalException} with the cause of a failure.
  */
 final class DocumentExtractor {
+  /** Raise this when a change of the readers is worth reading all folders and URLs again. */
+  static final int VERSION = 2;
+
+  /** The class is only named, because it cannot be loaded without the optional part. */
+  private static final String READER_CLASS =
+      "io.signalbox.runtime.knowledge.format.DocumentReaderProcess";
+
+  private static final int GRACE_MILLIS = 5_000;
+  private static final int OUT_OF_MEMORY_EXIT_CODE = 3;
   private final Semaphore permits = new Semaphore(2, true);
   private final MemorySettings settings;
   private final Installation installation;
-
-  /** The result of an extraction. {@code otherwise} is the reason if there are no passages. */
-  record Result(List<PassageSplitter.Passage> passages, String otherwise) {}
 
   DocumentExtractor(MemorySettings settings, Installation installation) {
     this.installation = installation;
     this.settings = settings;
   }
 
-  List<PassageSplitter.Passage> extract(String name, byte[] content) {
-    if (PlainTextExtractor.supports(name) || content.length == 0) {
-      return PlainTextExtractor.extract(content);
+  ExtractedDocument extract(String name, String contentType, byte[] content) {
+    DocumentKind kind = DocumentKind.of(name, contentType, content);
+    if (kind.whyUnreadable().isPresent()) {
+      throw RefusalException.invalid(kind.whyUnreadable().get());
+    } else if (kind == DocumentKind.TEXT) {
+      return TextDocumentReader.read(name, contentType, content);
     }
     Optional<String> missing = installation.whyUnavailable(OptionalPart.DOCUMENTS);
     if (missing.isPresent()) {
       // The document is not invalid, so a synchronization tries it again once the part is there.
       throw RefusalException.conflict(
-              missing.get() + " Without it, only .txt, .md, .csv and .rst files can be read.")
+              missing.get()
+                  + " Without it, only text formats such as Markdown and CSV can be read.")
           .withCode(ErrorCode.PART_NOT_INSTALLED);
     }
     try {
@@ -50,11 +65,7 @@ final class DocumentExtractor {
             .withCode(ErrorCode.OVERLOADED);
       }
       try {
-        Result result = extractInChildProcess(name, content);
-        if (result.passages().isEmpty()) {
-          throw RefusalException.invalid(result.otherwise());
-        }
-        return result.passages();
+        return extractInChildProcess(kind, contentType, content);
       } finally {
         permits.release();
       }
@@ -67,7 +78,8 @@ final class DocumentExtractor {
     }
   }
 
-  private Result extractInChildProcess(String name, byte[] content)
+  private ExtractedDocument extractInChildProcess(
+      DocumentKind kind, String contentType, byte[] content)
       throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("signalbox-document");
     try {
@@ -85,26 +97,49 @@ final class DocumentExtractor {
               "-Dpdfbox.fontcache=" + folder,
               "-cp",
               System.getProperty("java.class.path", ""),
-              TikaExtractionProcess.class.getName(),
+              READER_CLASS,
               Files.write(folder.resolve("document"), content).toString(),
-              name.replaceAll("[^\\w.]", "_"),
+              kind.name(),
+              "type " + InlineMarkup.clip(contentType, 200).replaceAll("[^\\w/;=.:+-]", ""),
               result.toString(),
-              Long.toString(millis));
+              Long.toString(millis + GRACE_MILLIS));
       builder.environment().clear(); // The environment contains the gateway's keys.
       Process process =
           builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
       try {
-        return process.waitFor(millis, TimeUnit.MILLISECONDS) && process.exitValue() == 0
-            ? Json.MAPPER.readValue(result.toFile(), Result.class)
-            : new Result(
-                List.of(),
-                "The document cannot be read within reader-timeout and reader-heap"
-                    + " (signalbox.runtime.memories). Split it or raise these limits.");
+        if (!process.waitFor(millis, TimeUnit.MILLISECONDS)) {
+          throw timedOut(
+              process.info().totalCpuDuration().orElse(Duration.ZERO), settings.readerTimeout());
+        }
+        return switch (process.exitValue()) {
+          case 0 -> Json.MAPPER.readValue(result.toFile(), ReaderOutcome.class).orElseThrow();
+          case OUT_OF_MEMORY_EXIT_CODE -> throw exceedsLimits();
+          default ->
+              throw RefusalException.busy(
+                  "The process that reads the document ended with the exit code "
+                      + process.exitValue()
+                      + ". Try again later.");
+        };
       } finally {
         process.destroyForcibly().waitFor();
       }
     } finally {
       MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
     }
+  }
+
+  /** A timeout is the document's fault only if its reader had a processor for most of the time. */
+  static RefusalException timedOut(Duration processorTime, Duration timeout) {
+    return processorTime.multipliedBy(4).compareTo(timeout.multipliedBy(3)) >= 0
+        ? exceedsLimits()
+        : RefusalException.busy(
+                "The node was too busy to read the document within reader-timeout (signalbox.runtime.memories). Try again later.")
+            .withCode(ErrorCode.OVERLOADED);
+  }
+
+  private static RefusalException exceedsLimits() {
+    return RefusalException.invalid(
+        "The document cannot be read within reader-timeout and reader-heap"
+            + " (signalbox.runtime.memories). Split it or raise these limits.");
   }
 }

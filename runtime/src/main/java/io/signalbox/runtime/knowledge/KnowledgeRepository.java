@@ -10,11 +10,14 @@ import io.signalbox.protocol.memory.KnowledgeService.Sources;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.runtime.knowledge.text.ExtractedDocument;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +30,10 @@ public final class KnowledgeRepository implements KnowledgeService {
   static final int MAX_DOCUMENTS = 10_000;
   private static final String UPSERT_DOCUMENT =
       """
-      insert into library_document as d values (?, ?, ?, ?, ?, ?, now(), nullif(?, ''))
+      insert into library_document as d values (?, ?, ?, ?, ?, ?, now(), nullif(?, ''), ?, cast(nullif(?, '') as jsonb))
       on conflict (tenant, library, name) do update set source = excluded.source, digest = excluded.digest, read_at = now(),
-        trouble = excluded.trouble, passages = case when excluded.trouble is null then excluded.passages else d.passages end
+        trouble = excluded.trouble, passages = case when excluded.trouble is null then excluded.passages else d.passages end,
+        reader = excluded.reader, report = case when excluded.trouble is null then excluded.report else d.report end
       """;
   private final Database database;
   private final PostgresMemoryStore memories;
@@ -98,7 +102,7 @@ public final class KnowledgeRepository implements KnowledgeService {
             connection ->
                 Sql.query(
                     connection,
-                    "select sources, looked_at from library where tenant = ? and name = ?",
+                    "select sources, looked_at, coalesce(skipped, '[]') from library where tenant = ? and name = ?",
                     row ->
                         new KnowledgeCollection(
                             name,
@@ -106,22 +110,50 @@ public final class KnowledgeRepository implements KnowledgeService {
                             Sql.optionalInstant(row, "looked_at"),
                             Sql.query(
                                 connection,
-                                "select name, passages, read_at, trouble from library_document"
+                                "select name, passages, read_at, trouble, report, reader, digest from library_document"
                                     + " where tenant = ? and library = ? order by name limit ?",
-                                it ->
-                                    new Document(
-                                        it.getString(1),
-                                        it.getInt(2),
-                                        Sql.optionalInstant(it, "read_at").orElseThrow(),
-                                        Optional.ofNullable(it.getString(4))),
+                                KnowledgeRepository::readDocument,
                                 tenant,
                                 name,
-                                MAX_DOCUMENTS)),
+                                MAX_DOCUMENTS),
+                            List.of(Sql.parseJson(row.getString(3), SkippedPart[].class))),
                     tenant,
                     name))
         .stream()
         .findFirst()
         .orElseThrow(KnowledgeRepository::collectionNotFound);
+  }
+
+  private static Document readDocument(ResultSet row) throws SQLException {
+    Optional<String> trouble = Optional.ofNullable(row.getString("trouble"));
+    Optional<ReadReport> report =
+        Optional.ofNullable(row.getString("report")).map(it -> Sql.parseJson(it, ReadReport.class));
+    boolean current =
+        report.isPresent()
+            && (trouble.isPresent()
+                || readMark(row.getString("digest")).equals(row.getString("reader")));
+    return new Document(
+        row.getString("name"),
+        row.getInt("passages"),
+        Sql.optionalInstant(row, "read_at").orElseThrow(),
+        trouble,
+        report.orElse(ReadReport.NONE),
+        !current && row.getInt("passages") > 0);
+  }
+
+  /** Names the reader's version and a content that it has read. */
+  private static String readMark(String digest) {
+    return DocumentExtractor.VERSION + ":" + digest;
+  }
+
+  /** Names a content that was refused. With other limits, it is worth another attempt. */
+  private String refusalMark(String digest) {
+    return readMark(digest) + ":" + settings.readerHeap() + ":" + settings.readerTimeout();
+  }
+
+  /** Returns whether a document's stored mark says that this reader has had this content. */
+  boolean isCurrent(String mark, String digest) {
+    return mark.equals(readMark(digest)) || mark.equals(refusalMark(digest));
   }
 
   @Override
@@ -163,13 +195,20 @@ public final class KnowledgeRepository implements KnowledgeService {
   }
 
   @Override
-  public Document upload(String tenant, String name, String document, byte[] content) {
-    var _ = get(tenant, name);
-    return new Document(
-        document,
-        index(new Id(tenant, name), "", document, content),
-        Instant.now(),
-        Optional.empty());
+  public Document upload(String tenant, String name, String document, DocumentContent content) {
+    if (database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select 1 from library where tenant = ? and name = ?",
+                    _ -> 1,
+                    tenant,
+                    name))
+        .isEmpty()) {
+      throw collectionNotFound();
+    }
+    return index(new Id(tenant, name), "", document, content);
   }
 
   @Override
@@ -191,10 +230,12 @@ public final class KnowledgeRepository implements KnowledgeService {
         });
   }
 
-  /** Indexes a document and returns its number of passages. */
-  int index(Id collection, String source, String document, byte[] content) {
+  Document index(Id collection, String source, String document, DocumentContent content) {
+    ExtractedDocument extracted =
+        extractor.extract(document, content.contentType(), content.bytes().toArrayUnsafe());
+    String digest = digest(content);
     List<MemoryNote> notes =
-        extractor.extract(document, content).stream()
+        extracted.passages().stream()
             .map(
                 it -> {
                   ObjectNode origin =
@@ -221,12 +262,15 @@ public final class KnowledgeRepository implements KnowledgeService {
               collection.name(),
               document,
               source,
-              digest(content),
+              digest,
               notes.size(),
-              "");
+              "",
+              readMark(digest),
+              Json.tree(extracted.report()).toString());
           return replace.execute(connection);
         });
-    return notes.size();
+    return new Document(
+        document, notes.size(), Instant.now(), Optional.empty(), extracted.report(), false);
   }
 
   void recordFailure(Id collection, String source, String document, String digest, String reason) {
@@ -241,10 +285,12 @@ public final class KnowledgeRepository implements KnowledgeService {
                 source,
                 digest,
                 0,
-                reason));
+                reason,
+                refusalMark(digest),
+                ""));
   }
 
-  static String digest(byte[] content) {
-    return Hashing.sha256().hashBytes(content).toString();
+  static String digest(DocumentContent content) {
+    return Hashing.sha256().hashBytes(content.bytes().toArrayUnsafe()).toString();
   }
 }

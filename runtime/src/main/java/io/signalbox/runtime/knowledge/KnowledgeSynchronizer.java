@@ -1,10 +1,13 @@
 package io.signalbox.runtime.knowledge;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeService.DocumentContent;
+import io.signalbox.protocol.memory.KnowledgeService.SkippedPart;
 import io.signalbox.protocol.memory.KnowledgeService.Sources;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -16,14 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Reindexes changed documents from folders and URLs. One instance runs on every node, and a lease
@@ -33,7 +36,7 @@ import java.util.stream.Stream;
 public record KnowledgeSynchronizer(
     Database database,
     KnowledgeRepository collections,
-    BiFunction<String, URI, byte[]> fetcher,
+    BiFunction<String, URI, DocumentContent> fetcher,
     Predicate<String> isFrozen) {
   /** If a node stops while synchronizing, another takes over when this lease expires. */
   private static final String LEASE = "now() + interval '5 minutes'";
@@ -44,14 +47,11 @@ public record KnowledgeSynchronizer(
           + " where (tenant, name) = (select tenant, name from library where due <= now() order by"
           + " due limit 1 for update skip locked) returning tenant, name, sources";
   private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
-  private static final Pattern SUPPORTED_FILES =
-      Pattern.compile("(?i)[^~].*\\.(txt|md|markdown|csv|rst|html?|pdf|rtf|docx?|xlsx?|pptx?)");
-
   private static final Duration FREEZE_RECHECK = Duration.ofSeconds(5);
 
   private record DueCollection(KnowledgeRepository.Id id, Sources sources) {}
 
-  private record IndexedDocument(String source, String digest) {}
+  private record IndexedDocument(String source, String mark) {}
 
   /** Synchronizes up to 100 collections that are due. */
   public void synchronize() {
@@ -92,7 +92,7 @@ public record KnowledgeSynchronizer(
             connection ->
                 Sql.query(
                     connection,
-                    "select name, source, digest from library_document where tenant = ? and library"
+                    "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end from library_document where tenant = ? and library"
                         + " = ? and source <> ''",
                     row ->
                         Map.entry(
@@ -111,9 +111,13 @@ public record KnowledgeSynchronizer(
         return false;
       }
     }
+    List<SkippedPart> skipped = new ArrayList<>();
     for (String folder : sources.folders()) {
       try {
-        for (Path file : listFiles(id, folder)) {
+        FolderListing listing = listFiles(id, folder);
+        skipped.addAll(listing.skipped());
+        unseen.keySet().removeIf(listing::isUnreachable);
+        for (Path file : listing.documents()) {
           if (!indexIfChanged(id, folder, file.toString(), unseen, () -> readFile(file))) {
             return false;
           }
@@ -131,8 +135,9 @@ public record KnowledgeSynchronizer(
         connection ->
             Sql.update(
                 connection,
-                "update library set looked_at = now(), due = now() + ? * interval '1 second'"
+                "update library set skipped = cast(? as jsonb), looked_at = now(), due = now() + ? * interval '1 second'"
                     + UNCHANGED,
+                Json.tree(FolderListing.limit(skipped)).toString(),
                 sources.every().toSeconds(),
                 id.tenant(),
                 id.name()));
@@ -145,13 +150,13 @@ public record KnowledgeSynchronizer(
       String source,
       String name,
       Map<String, IndexedDocument> unseen,
-      Supplier<byte[]> document) {
+      Supplier<DocumentContent> document) {
     IndexedDocument indexed = unseen.remove(name);
     String digest = "";
     try {
-      byte[] content = document.get();
+      DocumentContent content = document.get();
       digest = KnowledgeRepository.digest(content);
-      if (indexed == null || !indexed.digest().equals(digest)) {
+      if (indexed == null || !collections.isCurrent(indexed.mark(), digest)) {
         database.callOrRefuse(
             connection ->
                 Sql.update(
@@ -159,13 +164,13 @@ public record KnowledgeSynchronizer(
                     "update library set due = " + LEASE + UNCHANGED,
                     id.tenant(),
                     id.name()));
-        collections.index(id, source, name, content);
+        var _ = collections.index(id, source, name, content);
       }
     } catch (RefusalException e) {
       if (e.refusal().code().equals(ErrorCode.FROZEN.asField())) {
         return false;
       }
-      // An invalid file is not indexed again until it changes.
+      // An invalid file is not indexed again until it, the reader or the reader's limits change.
       collections.recordFailure(
           id,
           source,
@@ -176,33 +181,15 @@ public record KnowledgeSynchronizer(
     return true;
   }
 
-  /**
-   * Lists the supported files. Hidden files are skipped, and so are symbolic links, which could
-   * point anywhere.
-   */
-  private List<Path> listFiles(KnowledgeRepository.Id id, String folder) throws IOException {
+  private FolderListing listFiles(KnowledgeRepository.Id id, String folder) throws IOException {
     Path root = Path.of(folder).toRealPath();
     if (!root.startsWith(collections.findAllowedRoot(id.tenant(), folder).toRealPath())) {
       throw new IOException("it is a link to a location that is not allowed");
     }
-    try (Stream<Path> all =
-        Files.find(
-            root,
-            20,
-            (path, attributes) ->
-                attributes.isRegularFile()
-                    && SUPPORTED_FILES.matcher(path.getFileName().toString()).matches()
-                    && !("/" + root.relativize(path)).contains("/."))) {
-      List<Path> files = all.limit(KnowledgeRepository.MAX_DOCUMENTS + 1L).sorted().toList();
-      if (files.size() > KnowledgeRepository.MAX_DOCUMENTS) {
-        throw new IOException(
-            "it has more than " + KnowledgeRepository.MAX_DOCUMENTS + " documents");
-      }
-      return files;
-    }
+    return FolderListing.of(root);
   }
 
-  private static byte[] readFile(Path file) {
+  private static DocumentContent readFile(Path file) {
     try (InputStream stream = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] content = stream.readNBytes(KnowledgeService.MAX_DOCUMENT_BYTES + 1);
       if (content.length > KnowledgeService.MAX_DOCUMENT_BYTES) {
@@ -212,7 +199,7 @@ public record KnowledgeSynchronizer(
                     + " MiB.")
             .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
-      return content;
+      return new DocumentContent(ByteString.fromArrayUnsafe(content), "");
     } catch (IOException _) {
       throw RefusalException.invalid("The file cannot be opened.");
     }

@@ -19,6 +19,9 @@ record CandidateReranker(TextReranker model) {
   /** The weight of the model's logit against the search's own score. */
   private static final double MODEL_WEIGHT = 0.2;
 
+  /** Rerankers are trained on passages, and judge them better than the turns of a conversation. */
+  private static final double PASSAGE_MODEL_WEIGHT = 0.5;
+
   /** Neighbours have similar scores, so one episode would otherwise supply every candidate. */
   private static final int PER_EPISODE = 4;
 
@@ -49,7 +52,7 @@ record CandidateReranker(TextReranker model) {
                       .boxed()
                       .sorted(
                           Comparator.comparingDouble(
-                              i -> -(chosen.get(i).score() + MODEL_WEIGHT * logits[i])))
+                              i -> -(chosen.get(i).score() + weightOf(chosen.get(i)) * logits[i])))
                       .toList();
               List<SearchCandidate> result = new ArrayList<>(ranked);
               for (int i = 0; i < places.size(); i++) {
@@ -58,6 +61,10 @@ record CandidateReranker(TextReranker model) {
               }
               return result;
             });
+  }
+
+  private static double weightOf(SearchCandidate candidate) {
+    return candidate.shown().note().source().has("document") ? PASSAGE_MODEL_WEIGHT : MODEL_WEIGHT;
   }
 
   /** Chooses the best of each episode first, and fills the remaining places in order. */

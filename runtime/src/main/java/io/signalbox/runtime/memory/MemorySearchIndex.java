@@ -32,6 +32,9 @@ final class MemorySearchIndex {
   /** The similarity that a memory without a vector is assumed to gain with its term score. */
   private static final float SIMILARITY_PER_TERM_SCORE = 0.5f;
 
+  /** A passage must answer by itself, so its neighbours and its section count less. */
+  private static final float PASSAGE_CONTEXT_SHARE = 0.25f;
+
   private static final float BM25_K1 = 1.2f;
   private static final float BM25_B = 0.4f;
   private static final float MONTH_SECONDS = 30 * 86_400f;
@@ -58,6 +61,7 @@ final class MemorySearchIndex {
   private int[] episodeLengths = new int[0];
   private int episodeCount;
   private int liveCount;
+  private boolean holdsPassages;
   private long totalLength;
 
   /**
@@ -118,6 +122,7 @@ final class MemorySearchIndex {
       return;
     }
     int slot = slots.size();
+    holdsPassages = note.source().has("document");
     List<String> stems = MemoryTextAnalyzer.stems(note);
     List<Term> own = new ArrayList<>();
     for (String stem : stems) {
@@ -213,8 +218,21 @@ final class MemorySearchIndex {
     return Collections.binarySearch(Lists.transform(slots, Slot::id), id);
   }
 
+  /** Returns a rescorer that weighs the query's terms by their rarity in this index. */
+  PassageRescorer rescorer(String query) {
+    Map<String, Float> shares = new HashMap<>();
+    for (String stem : MemoryTextAnalyzer.queryStems(query, TextLanguage.of(query))) {
+      Term term = terms.get(stem);
+      shares.put(stem, inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount));
+    }
+    float sum = shares.values().stream().reduce(0f, Float::sum);
+    shares.replaceAll((_, it) -> it / sum);
+    return new PassageRescorer(MemoryTextAnalyzer.stems(query), shares);
+  }
+
   /** Returns the best hits in descending order of score. */
   List<Hit> search(MemoryService.Query query, byte[] vector, Instant now) {
+    float context = holdsPassages ? PASSAGE_CONTEXT_SHARE : 1;
     int count = slots.size();
     float[] own = new float[count];
     float[] episodeScores = new float[episodeCount];
@@ -229,9 +247,9 @@ final class MemorySearchIndex {
     for (int i = 0; i < count; i++) {
       scores[i] =
           own[i]
-              + PREVIOUS_WEIGHT * own[previousSlot[i]]
-              + NEXT_WEIGHT * scores[i]
-              + episodeScores[episodeOf[i]]
+              + context * PREVIOUS_WEIGHT * own[previousSlot[i]]
+              + context * NEXT_WEIGHT * scores[i]
+              + context * episodeScores[episodeOf[i]]
               + weights[i]
               + (float) query.recency()
                   * MONTH_SECONDS

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.LowerCaseFilter;
@@ -39,6 +41,13 @@ final class MemoryTextAnalyzer {
           | CJKBigramFilter.HIRAGANA
           | CJKBigramFilter.KATAKANA
           | CJKBigramFilter.HANGUL;
+  private static final Pattern JOINED =
+      Pattern.compile("[\\p{L}\\d][\\p{L}\\d_.,;:'’]*[\\p{L}\\d]");
+  private static final Pattern JOINT =
+      Pattern.compile(
+          "_|(?<=\\d)[,;](?=\\d)|(?<=\\p{L})[.:'’](?=\\p{L}{3})|(?<=\\p{Ll})(?=\\p{Lu})");
+  private static final Pattern GROUPED_NUMBER =
+      Pattern.compile("\\d{1,3}(?:,\\d{3}){1,6}(?:\\.\\d+)?");
   private static final Analyzer ANALYZER = createAnalyzer();
 
   private MemoryTextAnalyzer() {}
@@ -60,7 +69,31 @@ final class MemoryTextAnalyzer {
 
   /** Returns a note's terms, including its author and its date. */
   static List<String> stems(MemoryNote note) {
-    return stems(searchableText(note) + " " + day(note));
+    return note.source().has("document")
+        ? passageStems(searchableText(note))
+        : stems(searchableText(note) + " " + day(note));
+  }
+
+  /**
+   * Returns the terms of a document's text. The tokenizer keeps "12,340", "unit_price" and
+   * "faq.html" whole, although the cells of a table and the words of a name are joined like that.
+   * Such a term therefore also yields its parts, and a number its plain digits.
+   */
+  static List<String> passageStems(String text) {
+    List<String> all = new ArrayList<>(stems(text));
+    StringBuilder parts = new StringBuilder();
+    JOINED
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .forEach(
+            it -> {
+              String divided = JOINT.matcher(it).replaceAll(" ");
+              parts.append(divided.equals(it) ? "" : divided + " ");
+              parts.append(GROUPED_NUMBER.matcher(it).matches() ? it.replace(",", "") + " " : "");
+            });
+    all.addAll(stems(parts.toString()));
+    return all;
   }
 
   static String day(MemoryNote note) {
@@ -75,11 +108,19 @@ final class MemoryTextAnalyzer {
     return rest.isEmpty() ? all : rest;
   }
 
+  /** Returns the text that is embedded and indexed. A passage has its file's name and heading. */
   static String searchableText(MemoryNote note) {
-    return note.source().path("heading").asText(note.by())
-        + ": "
-        + note.about().map(it -> it + ": ").orElse("")
-        + note.text();
+    if (note.source().has("document")) {
+      return context(note) + ": " + note.text();
+    }
+    return note.by() + ": " + note.about().map(it -> it + ": ").orElse("") + note.text();
+  }
+
+  /** Returns the words of a passage's file name, and its heading. */
+  static String context(MemoryNote passage) {
+    String name = passage.by().replaceFirst("\\.\\w{1,8}$", "").replaceAll("_|%20", " ");
+    String heading = passage.source().path("heading").asText("");
+    return heading.isEmpty() ? name : name + " > " + heading;
   }
 
   static List<String> stems(String text) {

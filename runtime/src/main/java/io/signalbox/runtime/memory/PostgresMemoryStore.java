@@ -15,7 +15,6 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -175,10 +174,7 @@ public final class PostgresMemoryStore implements MemoryService {
               reembedding.request(scope);
             }
             return new ScopeResult(
-                SearchCandidate.read(
-                    rows.get(),
-                    cached.index.search(query, vector, Instant.now()),
-                    reranker.isPresent() && !scope.isKnowledge()),
+                SearchCandidate.find(rows.get(), cached.index, query, vector, reranker.isPresent()),
                 cached.index.lacksVectors());
           });
     }

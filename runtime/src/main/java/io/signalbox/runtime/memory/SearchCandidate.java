@@ -1,9 +1,11 @@
 package io.signalbox.runtime.memory;
 
 import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.memory.MemoryService.Memory;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,24 @@ record SearchCandidate(
 
   SearchCandidate withScore(double changed) {
     return new SearchCandidate(copies, count, changed, previous);
+  }
+
+  /** Searches one scope. Passages are rescored, and a reranker reads them without a neighbour. */
+  static List<SearchCandidate> find(
+      MemoryScopeRows rows,
+      MemorySearchIndex index,
+      MemoryService.Query query,
+      byte[] vector,
+      boolean reranks)
+      throws SQLException {
+    if (!rows.name().startsWith(MemoryScope.KNOWLEDGE)) {
+      return read(rows, index.search(query, vector, Instant.now()), reranks);
+    }
+    int limit = Math.max(query.limit(), PassageRescorer.POOL_SIZE);
+    var pool = new MemoryService.Query(query.text(), limit, query.recency());
+    return read(rows, index.search(pool, vector, Instant.now()), false).stream()
+        .map(index.rescorer(query.text())::rescore)
+        .toList();
   }
 
   /** Reads the hits of an index from the table. A memory that is no longer there is left out. */

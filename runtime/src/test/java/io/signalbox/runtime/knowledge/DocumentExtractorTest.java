@@ -8,7 +8,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.Platform;
-import io.signalbox.runtime.knowledge.PassageSplitter.Passage;
+import io.signalbox.runtime.knowledge.text.PassageSplitter.Passage;
 import io.signalbox.runtime.memory.MemorySettings;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
@@ -48,14 +48,27 @@ class DocumentExtractorTest {
         new MemorySettings(1, 1, Optional.empty(), Map.of(), 256 << 20, time), installation);
   }
 
+  private static List<Passage> passages(DocumentExtractor readers, String name, byte[] content) {
+    return readers.extract(name, "", content).passages();
+  }
+
+  @Test
+  void aTimeoutIsTheDocumentsFaultOnlyIfItsReaderHadTheProcessor() {
+    Duration minute = Duration.ofMinutes(1);
+    assertThat(DocumentExtractor.timedOut(Duration.ofSeconds(58), minute).refusal())
+        .isInstanceOf(Refusal.Invalid.class);
+    assertThat(DocumentExtractor.timedOut(Duration.ofSeconds(5), minute).refusal())
+        .isNotInstanceOf(Refusal.Invalid.class);
+  }
+
   @Test
   void withoutTheReadersTextIsReadAndOtherDocumentsAreNotCalledInvalid() {
     var basic = within(Duration.ofMinutes(1), new Installation(Platform.LINUX_X86_64, Set.of()));
     byte[] content = "Some text".getBytes(StandardCharsets.UTF_8);
 
-    assertThat(basic.extract("a.md", content)).hasSize(1);
+    assertThat(passages(basic, "a.md", content)).hasSize(1);
     assertThatExceptionOfType(RefusalException.class)
-        .isThrownBy(() -> basic.extract("a.html", content))
+        .isThrownBy(() -> passages(basic, "a.md", "<html><p>Text".getBytes(StandardCharsets.UTF_8)))
         .withMessageContaining("unpack signalbox-documents-")
         .matches(it -> it.refusal() instanceof Refusal.Conflict);
   }
@@ -69,7 +82,7 @@ class DocumentExtractorTest {
             ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8),
             ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE),
             text.replace('\n', '\r').getBytes(Charset.forName("windows-1252")))) {
-      assertThat(readers.extract("A.MD", saved))
+      assertThat(passages(readers, "A.MD", saved))
           .containsExactly(
               new Passage("Café > Hours", 1, "~~~\n# no heading\n~~~"),
               new Passage("Prices", 1, "3 €"));
@@ -86,7 +99,7 @@ class DocumentExtractorTest {
               .mapToObj(parts::get)
               .collect(Collectors.joining());
       List<String> cut =
-          readers.extract("a.txt", text.getBytes(StandardCharsets.UTF_8)).stream()
+          passages(readers, "a.txt", text.getBytes(StandardCharsets.UTF_8)).stream()
               .map(Passage::text)
               .toList();
       assertThat(String.join("", cut).replaceAll("\\s", ""))
@@ -111,12 +124,12 @@ class DocumentExtractorTest {
         }
       }
       pdf.save(file);
-      assertThat(readers.extract("a.pdf", file.toByteArray()))
+      assertThat(passages(readers, "a.pdf", file.toByteArray()))
           .containsExactly(new Passage("", 1, "one"), new Passage("", 2, "two"));
       file.reset();
       pdf.protect(new StandardProtectionPolicy("a", "b", new AccessPermission()));
       pdf.save(file);
-      assertThatThrownBy(() -> readers.extract("a.pdf", file.toByteArray()))
+      assertThatThrownBy(() -> passages(readers, "a.pdf", file.toByteArray()))
           .hasMessageContaining("password");
     }
   }
@@ -134,7 +147,7 @@ class DocumentExtractorTest {
       word.createParagraph().createRun().setText("30 days");
       word.write(file);
     }
-    assertThat(readers.extract("a.docx", file.toByteArray()))
+    assertThat(passages(readers, "a.docx", file.toByteArray()))
         .containsExactly(new Passage("Leave", 1, "30 days"));
   }
 
@@ -147,19 +160,20 @@ class DocumentExtractorTest {
         book.createSheet("Sheet " + text).createRow(0).createCell(0).setCellValue(text);
       }
       show.write(file);
-      assertThat(readers.extract("a.pptx", file.toByteArray())).contains(new Passage("", 2, "two"));
+      assertThat(passages(readers, "a.pptx", file.toByteArray()))
+          .contains(new Passage("", 2, "two"));
       file.reset();
       book.write(file);
-      assertThat(readers.extract("a.xlsx", file.toByteArray()))
-          .contains(new Passage("Sheet two", 2, "two"));
+      assertThat(passages(readers, "a.xlsx", file.toByteArray()))
+          .contains(new Passage("Sheet two", 2, "| two |"));
     }
   }
 
   @Test
   void whatIsDamagedOrTakesTooLongIsRefusedByCause() {
     byte[] broken = "%PDF-1.7 and no more".getBytes(StandardCharsets.UTF_8);
-    assertThatThrownBy(() -> readers.extract("a.pdf", broken)).hasMessageContaining("damaged");
-    assertThatThrownBy(() -> within(Duration.ofMillis(1)).extract("a.pdf", broken))
+    assertThatThrownBy(() -> passages(readers, "a.pdf", broken)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> passages(within(Duration.ofMillis(1)), "a.pdf", broken))
         .hasMessageContaining("reader-timeout");
   }
 }

@@ -62,7 +62,7 @@ public record MemoryCallGuard(
   }
 
   /** Downloads a knowledge document, which counts as one call. */
-  public byte[] fetch(String tenant, Supplier<byte[]> download) {
+  public <T> T fetch(String tenant, Supplier<T> download) {
     accounting.requireUnfrozen(tenant, Optional.empty());
     Map<String, String> path =
         Map.of(
@@ -73,7 +73,7 @@ public record MemoryCallGuard(
             Budget.TOOL,
             "call:http");
     try (var reservation = accounting.reserve(SystemCallAccounting.bill(tenant, path, 0, 0))) {
-      byte[] document = download.get();
+      T document = download.get();
       reservation.used(0, 0);
       return document;
     }

@@ -17,6 +17,13 @@ public final class DocumentFetcher {
   public static ByteString get(
       HttpCallScope http, URI address, RequestAuthorization authorization, String description)
       throws CallException {
+    return fetch(http, address, authorization, description).body();
+  }
+
+  /** Returns the successful response, following redirects. */
+  public static OutboundResponse fetch(
+      HttpCallScope http, URI address, RequestAuthorization authorization, String description)
+      throws CallException {
     var call =
         new PreparedHttpCall(
             "GET",
@@ -41,6 +48,6 @@ public final class DocumentFetcher {
                   response.excerpt()),
           RetryAfterHeader.of(response, http.now()));
     }
-    return response.body();
+    return response;
   }
 }

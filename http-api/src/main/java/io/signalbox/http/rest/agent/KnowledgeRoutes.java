@@ -57,7 +57,9 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
                                 call.tenant(),
                                 knowledgeName(call),
                                 documentName(call),
-                                call.body().toArrayUnsafe()))))
+                                new KnowledgeService.DocumentContent(
+                                    call.body(),
+                                    call.request().entity().getContentType().toString())))))
             .requiresPermission(WRITE_PERMISSION),
         HttpEndpoint.delete(
                 KNOWLEDGE_PATH + "/documents/{document}",
@@ -126,7 +128,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
     knowledge.validate(call.tenant(), sources);
     return masked(
         new KnowledgeService.KnowledgeCollection(
-            knowledgeName(call), sources, Optional.empty(), List.of()));
+            knowledgeName(call), sources, Optional.empty(), List.of(), List.of()));
   }
 
   private KnowledgeService.Sources parseSources(ApiCall call) {

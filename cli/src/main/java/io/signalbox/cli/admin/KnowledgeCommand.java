@@ -1,0 +1,73 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import java.util.Optional;
+import picocli.CommandLine;
+
+/** The {@code knowledge} command, which lists knowledge bases, or the documents of one. */
+@CommandLine.Command(
+    name = "knowledge",
+    description = "List knowledge bases, or the documents of one with everything that was skipped.")
+public final class KnowledgeCommand extends AdminCommand {
+  @CommandLine.Parameters(arity = "0..1", paramLabel = "NAME", description = "A knowledge base.")
+  private Optional<String> name = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    if (name.isEmpty()) {
+      return printItems(
+          client.getAll("/v1/knowledge"),
+          "There are no knowledge bases.",
+          "name",
+          "documentCount",
+          "passageCount",
+          "failedCount");
+    }
+    JsonNode base = client.get("/v1/knowledge/" + CliPathEncoder.encode(name.get()));
+    if (isJsonOutput()) {
+      printJson(base);
+      return 0;
+    }
+    printItems(
+        base.path("documents").valueStream().toList(),
+        "The knowledge base has no documents.",
+        "name",
+        "passages",
+        "format",
+        "encoding");
+    for (JsonNode document : base.path("documents")) {
+      String file = document.path("name").asText();
+      if (document.has("trouble")) {
+        note("failed", file, document.path("trouble").asText());
+      }
+      if (document.path("outdated").asBoolean()) {
+        note("outdated", file, "An earlier version read it. If it was uploaded, upload it again.");
+      }
+      if (document.path("encodingDetected").asBoolean()) {
+        note(
+            "detected",
+            file,
+            "The encoding " + document.path("encoding").asText() + " was inferred from the bytes.");
+      }
+      document
+          .path("skipped")
+          .forEach(
+              it ->
+                  note(
+                      "skipped",
+                      file + ", " + it.path("part").asText(),
+                      it.path("reason").asText()));
+    }
+    base.path("skipped")
+        .forEach(it -> note("skipped", it.path("part").asText(), it.path("reason").asText()));
+    return 0;
+  }
+
+  private void note(String kind, String subject, String reason) {
+    out.println(AnsiStyle.YELLOW.apply(kind), " ", subject, ": ", reason);
+  }
+}

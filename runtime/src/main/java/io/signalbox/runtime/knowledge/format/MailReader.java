@@ -1,0 +1,90 @@
+package io.signalbox.runtime.knowledge.format;
+
+import io.signalbox.runtime.knowledge.text.DocumentBlock;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
+import io.signalbox.runtime.knowledge.text.DocumentDecoder;
+import io.signalbox.runtime.knowledge.text.MarkdownReader;
+import io.signalbox.runtime.knowledge.text.SkippedParts;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.james.mime4j.codec.DecodeMonitor;
+import org.apache.james.mime4j.codec.DecoderUtil;
+import org.apache.james.mime4j.dom.Entity;
+import org.apache.james.mime4j.dom.Message;
+import org.apache.james.mime4j.dom.Multipart;
+import org.apache.james.mime4j.dom.SingleBody;
+import org.apache.james.mime4j.message.DefaultMessageBuilder;
+import org.apache.james.mime4j.stream.Field;
+import org.apache.james.mime4j.stream.MimeConfig;
+
+/** Reads a MIME message, which is a mail or a saved web page. Attachments are listed as skipped. */
+record MailReader(SkippedParts skipped) {
+  List<DocumentBlock> read(byte[] content) throws IOException {
+    DefaultMessageBuilder parser = new DefaultMessageBuilder();
+    parser.setMimeEntityConfig(MimeConfig.PERMISSIVE);
+    return readMessage(parser.parseMessage(new ByteArrayInputStream(content)));
+  }
+
+  private List<DocumentBlock> readMessage(Message message) throws IOException {
+    List<DocumentBlock> blocks = new ArrayList<>();
+    blocks.add(new Heading(-1, header(message, "Subject")));
+    blocks.add(
+        new Paragraph(
+            Stream.of("From", "To", "Cc", "Date")
+                .filter(it -> !header(message, it).isEmpty())
+                .map(it -> it + ": " + header(message, it))
+                .collect(Collectors.joining("\n"))));
+    blocks.addAll(readPart(message));
+    return blocks;
+  }
+
+  private static String header(Message message, String name) {
+    Field field = message.getHeader().getField(name);
+    return field == null
+        ? ""
+        : DecoderUtil.decodeEncodedWords(field.getBody(), DecodeMonitor.SILENT);
+  }
+
+  private List<DocumentBlock> readPart(Entity part) throws IOException {
+    String type = part.getMimeType().toLowerCase(Locale.ROOT);
+    List<DocumentBlock> blocks = new ArrayList<>();
+    if (part.getBody() instanceof Multipart parts) {
+      // Alternatives say the same, and the richest comes last.
+      boolean alternatives = type.equals("multipart/alternative");
+      for (Entity it : alternatives ? parts.getBodyParts().reversed() : parts.getBodyParts()) {
+        if (!alternatives || DocumentBlock.isBlank(blocks)) {
+          blocks.addAll(readPart(it));
+        }
+      }
+    } else if (part.getBody() instanceof Message forwarded) {
+      blocks.addAll(readMessage(forwarded));
+    } else if (part.getBody() instanceof SingleBody body
+        && type.matches("text/(plain|html|enriched)")
+        && !"attachment".equals(part.getDispositionType())) {
+      Field label = part.getHeader().getField("Content-Type");
+      try (InputStream bytes = body.getInputStream()) {
+        String text =
+            DocumentDecoder.decode(bytes.readAllBytes(), label == null ? "" : label.getBody())
+                .text();
+        blocks.addAll(
+            type.equals("text/html")
+                ? HtmlReader.read(text, skipped)
+                : MarkdownReader.read(text, MarkdownReader.TextDialect.PLAIN));
+      }
+    } else {
+      skipped.addEmbeddedFile(
+          Optional.ofNullable(part.getFilename())
+              .map(it -> DecoderUtil.decodeEncodedWords(it, DecodeMonitor.SILENT))
+              .orElse("of type " + type));
+    }
+    return blocks;
+  }
+}

@@ -1,0 +1,168 @@
+package io.signalbox.runtime.knowledge.format;
+
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
+import java.text.Bidi;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Text on one baseline without a wide gap. Coordinates follow the text's own direction, so that
+ * sideways text is laid out like any other: x runs along the line, and y from line to line.
+ */
+record PdfFragment(
+    String text, int angle, float left, float right, float y, float size, boolean bold) {
+  private static final Pattern MARKER =
+      Pattern.compile("[•●○◦▪■□·‣∙*\\p{Co}\\p{Sc}]|\\(?(?:\\d{1,2}|[a-z])\\)");
+  private static final Pattern LIGATURE =
+      Pattern.compile("[\\x{FB00}-\\x{FDFF}\\x{FE70}-\\x{FEFC}\\x{2E80}-\\x{2FDF}]");
+
+  /** Joins glyphs, which are fragments of one character, in the order in which they are drawn. */
+  static List<PdfFragment> join(List<PdfFragment> glyphs) {
+    List<PdfFragment> fragments = new ArrayList<>();
+    List<PdfFragment> run = new ArrayList<>();
+    PdfFragment extent = null;
+    for (PdfFragment glyph : glyphs) {
+      if (glyph.isSpace()) {
+        if (extent != null && extent.sharesLine(glyph)) {
+          run.add(glyph);
+        }
+      } else if (extent != null
+          && extent.isContinuedBy(glyph)
+          && !startsFigure(run.getLast(), glyph)) {
+        run.add(glyph);
+        // The largest glyph gives the baseline, from which scripts are raised or lowered.
+        PdfFragment base = glyph.size > extent.size * 1.1 ? glyph : extent;
+        extent =
+            new PdfFragment(
+                extent.text.length() < 5 ? extent.text + glyph.text : extent.text,
+                glyph.angle,
+                Math.min(extent.left, glyph.left),
+                Math.max(extent.right, glyph.right),
+                base.y,
+                base.size,
+                extent.bold && glyph.bold);
+      } else {
+        if (extent != null) {
+          fragments.add(extent.with(run));
+        }
+        run = new ArrayList<>(List.of(glyph));
+        extent = glyph;
+      }
+    }
+    if (extent != null) {
+      fragments.add(extent.with(run));
+    }
+    return fragments;
+  }
+
+  /** The figures of a table can be closer together than the words of a stretched line. */
+  private static boolean startsFigure(PdfFragment last, PdfFragment next) {
+    return Character.isDigit(last.text.charAt(0))
+        && Character.isDigit(next.text.charAt(0))
+        && next.left - last.right > 0.7 * next.size;
+  }
+
+  private boolean isSpace() {
+    return text.isBlank() || text.equals("\u00a0");
+  }
+
+  boolean sharesLine(PdfFragment other) {
+    return angle == other.angle && Math.abs(y - other.y) < 0.6 * Math.max(size, other.size);
+  }
+
+  private boolean isContinuedBy(PdfFragment glyph) {
+    float em = Math.max(size, glyph.size);
+    if (!sharesLine(glyph)) {
+      return false;
+    } else if (isRightToLeft(glyph.text) || isRightToLeft(text)) {
+      return glyph.left < right + em && glyph.right > left - em;
+    }
+    float gap = glyph.left - right;
+    return gap > -em
+        && (gap < em || (gap < 6 * em && text.length() < 5 && MARKER.matcher(text).matches()));
+  }
+
+  private static boolean isRightToLeft(String text) {
+    return Bidi.requiresBidi(text.toCharArray(), 0, text.length());
+  }
+
+  private PdfFragment with(List<PdfFragment> drawn) {
+    boolean mixed = drawn.stream().anyMatch(it -> isRightToLeft(it.text));
+    List<PdfFragment> glyphs =
+        mixed
+            ? drawn.stream().sorted(Comparator.comparingDouble(it -> it.left + it.right)).toList()
+            : drawn;
+    float minSpace = 0.13f * size + letterSpacing(glyphs);
+    List<String> units = new ArrayList<>();
+    InlineMarkup line = new InlineMarkup();
+    float end = Float.NaN;
+    boolean spaced = false;
+    for (PdfFragment glyph : glyphs) {
+      if (glyph.isSpace()) {
+        spaced = true;
+        continue;
+      }
+      String space =
+          glyph.left - end > (spaced ? 0.02f * size : minSpace)
+                  || (spaced && glyph.left - end < -0.3f * size)
+              ? " "
+              : "";
+      boolean script = glyph.size < 0.88 * size && Math.abs(glyph.y - y) > 0.1 * size;
+      line.append(space + glyph.text, RunStyle.of(false, !script ? 0 : glyph.y < y ? 1 : -1));
+      units.addAll(space.isEmpty() ? List.of(glyph.text) : List.of(space, glyph.text));
+      end = glyph.right;
+      spaced = false;
+    }
+    String written = mixed ? toLogicalOrder(units) : line.take();
+    return new PdfFragment(
+        LIGATURE
+            .matcher(written)
+            .replaceAll(
+                it ->
+                    Matcher.quoteReplacement(
+                        Normalizer.normalize(it.group(), Normalizer.Form.NFKC)))
+            .replaceFirst("^\\p{Co} ", "• "),
+        angle,
+        left,
+        right,
+        y,
+        size,
+        bold);
+  }
+
+  /** Returns the usual gap between letters, which is wide in spaced-out text. */
+  private float letterSpacing(List<PdfFragment> glyphs) {
+    double[] gaps =
+        IntStream.range(1, glyphs.size())
+            .mapToDouble(i -> glyphs.get(i).left - glyphs.get(i - 1).right)
+            .sorted()
+            .toArray();
+    return gaps.length < 4 ? 0 : (float) Math.clamp(gaps[gaps.length / 4], 0, 0.3 * size + 0.01);
+  }
+
+  /** Hebrew and Arabic are drawn from left to right, and must be stored in reading order. */
+  private static String toLogicalOrder(List<String> units) {
+    String letters = units.stream().map(it -> it.substring(0, 1)).collect(Collectors.joining());
+    long reversed = units.stream().filter(PdfFragment::isRightToLeft).count();
+    Bidi bidi =
+        new Bidi(
+            letters,
+            3 * reversed > units.size()
+                ? Bidi.DIRECTION_RIGHT_TO_LEFT
+                : Bidi.DIRECTION_LEFT_TO_RIGHT);
+    byte[] levels = new byte[units.size()];
+    String[] ordered = units.toArray(String[]::new);
+    for (int i = 0; i < levels.length; i++) {
+      levels[i] = (byte) bidi.getLevelAt(i);
+    }
+    Bidi.reorderVisually(levels, 0, ordered, 0, ordered.length);
+    return String.join("", ordered);
+  }
+}

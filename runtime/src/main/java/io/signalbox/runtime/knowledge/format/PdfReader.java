@@ -1,0 +1,223 @@
+package io.signalbox.runtime.knowledge.format;
+
+import com.google.common.base.Strings;
+import io.signalbox.runtime.knowledge.text.DocumentBlock;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.PageStart;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.SkippedParts;
+import io.signalbox.runtime.knowledge.text.TableRow;
+import io.signalbox.runtime.knowledge.text.TableSections;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pdfbox.Loader;
+import org.apache.pdfbox.cos.COSDictionary;
+import org.apache.pdfbox.cos.COSName;
+import org.apache.pdfbox.pdmodel.PDDocument;
+import org.apache.pdfbox.pdmodel.PDDocumentNameDictionary;
+import org.apache.pdfbox.pdmodel.PDPage;
+import org.apache.pdfbox.pdmodel.common.PDNameTreeNode;
+import org.apache.pdfbox.pdmodel.common.filespecification.PDComplexFileSpecification;
+import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotation;
+import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationFileAttachment;
+import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationMarkup;
+import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationWidget;
+
+/** Reads a PDF page by page, with its tables, headings, comments and form fields. */
+final class PdfReader {
+  private static final Pattern NUMBERED =
+      Pattern.compile("\\d{1,2}(?:\\.\\d{1,2}){0,3}\\.? \\p{Lu}.*");
+  private static final int MAX_HEADING_LENGTH = 150;
+  private final List<DocumentBlock> blocks = new ArrayList<>();
+  private final List<PdfFragment> lines = new ArrayList<>();
+  private final PdfLineJoiner joiner;
+  private final float bodySize;
+
+  /** The header of the last table of the previous page, which the first table may continue. */
+  private List<TableRow> openHeader = List.of();
+
+  private PdfReader(List<List<PdfFragment>> pages) {
+    joiner = new PdfLineJoiner(pages.stream().flatMap(List::stream));
+    bodySize = usualSize(pages.stream().flatMap(List::stream));
+  }
+
+  private static float usualSize(Stream<PdfFragment> fragments) {
+    return fragments
+        .collect(
+            Collectors.groupingBy(
+                it -> Math.round(it.size() * 2),
+                TreeMap::new,
+                Collectors.summingInt(it -> it.text().length())))
+        .entrySet()
+        .stream()
+        .max(Map.Entry.comparingByValue())
+        .map(it -> it.getKey() / 2f)
+        .orElse(10f);
+  }
+
+  static List<DocumentBlock> read(Path file, SkippedParts skipped) throws IOException {
+    try (PDDocument pdf = Loader.loadPDF(file.toFile())) {
+      List<List<PdfFragment>> pages = PdfGlyphCollector.collect(pdf, skipped);
+      PdfReader reader = new PdfReader(pages);
+      Iterator<List<PdfFragment>> texts = pages.iterator();
+      int number = 0;
+      for (PDPage page : pdf.getPages()) {
+        number++;
+        reader.readPage(texts.hasNext() ? texts.next() : List.of());
+        try {
+          page.getAnnotations().forEach(it -> reader.readAnnotation(it, skipped));
+        } catch (IOException _) {
+          skipped.add("comments on page " + number, "The annotations are damaged.");
+        }
+      }
+      PDDocumentNameDictionary names = pdf.getDocumentCatalog().getNames();
+      if (names != null && names.getEmbeddedFiles() != null) {
+        listFiles(names.getEmbeddedFiles(), skipped, 0);
+      }
+      if (pdf.getDocumentCatalog().getCOSObject().getObjectFromPath("AcroForm/XFA") != null) {
+        skipped.add("XFA form", "Dynamic forms are not read. Print the form to a PDF.");
+      }
+      return reader.blocks;
+    }
+  }
+
+  private static void listFiles(
+      PDNameTreeNode<PDComplexFileSpecification> node, SkippedParts skipped, int depth)
+      throws IOException {
+    if (node.getNames() != null) {
+      node.getNames()
+          .forEach(
+              (key, file) ->
+                  skipped.addEmbeddedFile(Optional.ofNullable(file.getFilename()).orElse(key)));
+    }
+    if (node.getKids() != null && depth < 10) {
+      for (PDNameTreeNode<PDComplexFileSpecification> kid : node.getKids()) {
+        listFiles(kid, skipped, depth + 1);
+      }
+    }
+  }
+
+  private void readAnnotation(PDAnnotation annotation, SkippedParts skipped) {
+    String text = Strings.nullToEmpty(annotation.getContents());
+    switch (annotation) {
+      case PDAnnotationFileAttachment it ->
+          skipped.addEmbeddedFile(Strings.nullToEmpty(it.getContents()));
+      case PDAnnotationMarkup it when !text.isBlank() ->
+          blocks.add(
+              new Paragraph(InlineMarkup.comment(Strings.nullToEmpty(it.getTitlePopup()), text)));
+      case PDAnnotationWidget it -> readField(it.getCOSObject());
+      default -> {}
+    }
+  }
+
+  private void readField(COSDictionary widget) {
+    COSDictionary parent = widget.getCOSDictionary(COSName.PARENT);
+    COSDictionary field = widget.containsKey(COSName.T) || parent == null ? widget : parent;
+    String value = field.getNameAsString(COSName.V, "");
+    if (!value.isBlank()
+        && !value.equals("Off")
+        && !"Off".equals(widget.getNameAsString(COSName.AS))) {
+      blocks.add(
+          new Paragraph(
+              field.getString(COSName.TU, field.getString(COSName.T, "Field")) + ": " + value));
+    }
+  }
+
+  private void readPage(List<PdfFragment> fragments) {
+    blocks.add(new PageStart());
+    float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
+    List<PdfBand> bands = PdfBand.group(PdfReadingOrder.repair(fragments));
+    List<TableRow> continued = openHeader;
+    openHeader = List.of();
+    int next = 0;
+    while (next < bands.size()) {
+      int end = PdfTableFinder.findEnd(bands, next);
+      if (end == next) {
+        bands.get(next++).asLines().forEach(it -> addLine(it, usual));
+      } else {
+        endParagraph(usual);
+        addTable(
+            PdfTableFinder.assemble(bands.subList(next, end), joiner),
+            next <= 3 ? continued : List.of(),
+            end >= bands.size() - 3);
+        next = end;
+      }
+    }
+    endParagraph(usual);
+  }
+
+  private void addTable(Table table, List<TableRow> continued, boolean endsPage) {
+    List<TableRow> rows = new ArrayList<>(table.rows());
+    int width = rows.stream().mapToInt(it -> it.cells().size()).max().orElse(0);
+    if (!continued.isEmpty()
+        && rows.getFirst().hasFigures()
+        && continued.stream().noneMatch(TableRow::hasFigures)
+        && continued.stream().anyMatch(it -> it.cells().size() == width)) {
+      rows.addAll(0, continued);
+    }
+    blocks.add(new Table(rows));
+    if (endsPage) {
+      openHeader = TableSections.of(rows).getLast().header();
+    }
+  }
+
+  private void addLine(PdfFragment line, float usual) {
+    if (!lines.isEmpty()) {
+      PdfFragment above = lines.getLast();
+      float step = line.y() - above.y();
+      boolean sameStyle =
+          above.angle() == line.angle()
+              && Math.abs(above.size() - line.size()) < 0.08 * line.size();
+      boolean unfinished =
+          above.text().length() > 30 && Character.isLowerCase(line.text().charAt(0));
+      boolean indented =
+          above.text().endsWith(".") && line.left() > above.left() + 0.8 * line.size();
+      boolean follows =
+          step > 0 && step < 1.65 * line.size() && above.bold() == line.bold() && !indented;
+      if (!(sameStyle && (follows || unfinished))
+          && !PdfLineJoiner.isDivided(above.text(), line.text())) {
+        endParagraph(usual);
+      }
+    }
+    lines.add(line);
+  }
+
+  /** A short paragraph is a heading if it is set larger than the text, or is bold and numbered. */
+  private void endParagraph(float usual) {
+    if (lines.isEmpty()) {
+      return;
+    }
+    String text = joiner.join(lines);
+    PdfFragment first = lines.getFirst();
+    boolean numbered = first.bold() && NUMBERED.matcher(text).matches();
+    boolean heading =
+        (first.size() > 1.18 * usual || numbered)
+            && lines.size() <= 3
+            && first.angle() % 90 == 0
+            && text.length() <= MAX_HEADING_LENGTH
+            && !text.matches("(?s).*[.,;]")
+            && text.codePoints().filter(Character::isLetter).count()
+                > Math.max(1, text.length() / 2);
+    long depth =
+        numbered
+            ? text.substring(0, text.indexOf(' ') - 1).chars().filter(it -> it == '.').count()
+            : 0;
+    // Larger type gives an outer level.
+    blocks.add(
+        heading
+            ? new Heading((int) depth - 4 * Math.round(first.size()), text)
+            : new Paragraph(text));
+    lines.clear();
+  }
+}

@@ -1,0 +1,231 @@
+package io.signalbox.runtime.knowledge.format;
+
+import com.google.common.primitives.Ints;
+import io.signalbox.runtime.knowledge.text.DocumentBlock;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
+import io.signalbox.runtime.knowledge.text.SkippedParts;
+import io.signalbox.runtime.knowledge.text.TableAssembler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.poi.util.StringUtil;
+
+/**
+ * Reads DOCX with its tracked changes accepted. Comments, footnotes and text boxes follow the
+ * paragraph that they belong to.
+ */
+final class WordReader {
+  private static final Pattern HEADING_STYLE = Pattern.compile("(?i)heading ?([1-9])");
+  private static final int MAX_STYLE_DEPTH = 10;
+  private final Map<String, XmlNode> styles = new HashMap<>();
+  private final Map<String, XmlNode> notes = new LinkedHashMap<>();
+  private final WordNumbering numbering;
+  private final SkippedParts skipped;
+  private final ZipPackage zip;
+  private DrawingReader drawings;
+  private int footnotes;
+
+  private WordReader(ZipPackage zip, String part, SkippedParts skipped) {
+    this.zip = zip;
+    this.skipped = skipped;
+    this.drawings = new DrawingReader(zip, part, skipped);
+    this.numbering = new WordNumbering(zip.linkedXml(part, "numbering"));
+    zip.linkedXml(part, "styles")
+        .all("style")
+        .forEach(it -> styles.put(it.attribute("styleId"), it));
+    for (String kind : List.of("footnote", "endnote", "comment")) {
+      zip.linkedXml(part, kind + "s")
+          .all(kind)
+          .forEach(it -> notes.put(kind + it.attribute("id"), it));
+    }
+  }
+
+  static List<DocumentBlock> read(
+      ZipPackage zip, String part, XmlNode document, SkippedParts skipped) {
+    WordReader reader = new WordReader(zip, part, skipped);
+    List<DocumentBlock> blocks = reader.blocks(document.child("body"));
+    for (XmlNode unanchored : List.copyOf(reader.notes.values())) {
+      if (unanchored.is("comment")) {
+        blocks.add(reader.comment(unanchored));
+      }
+    }
+    Set<String> margins = new LinkedHashSet<>();
+    for (ZipPackage.PartLink link : zip.links(part)) {
+      if (link.type().matches("header|footer")) {
+        reader.drawings = new DrawingReader(zip, link.target(), skipped);
+        margins.add(DocumentBlock.flatten(reader.blocks(zip.optionalXml(link.target()))));
+      }
+    }
+    blocks.addAll(
+        0, margins.stream().filter(it -> !it.matches("\\d*")).map(Paragraph::new).toList());
+    return blocks;
+  }
+
+  private List<DocumentBlock> blocks(XmlNode parent) {
+    List<DocumentBlock> blocks = new ArrayList<>();
+    for (XmlNode node : parent.elements()) {
+      switch (node.name()) {
+        case "p" -> blocks.addAll(paragraph(node));
+        case "tbl" -> blocks.addAll(table(node));
+        case "oMath" -> blocks.add(new Paragraph(EquationWriter.fromOffice(node)));
+        case "altChunk" ->
+            skipped.addEmbeddedFile(
+                ZipPackage.fileName(zip.target(drawings.part(), node.attribute("r:id"))));
+        case "del", "moveFrom", "Fallback" -> {}
+        default -> blocks.addAll(blocks(node));
+      }
+    }
+    return blocks;
+  }
+
+  private List<DocumentBlock> paragraph(XmlNode paragraph) {
+    InlineMarkup line = new InlineMarkup();
+    List<DocumentBlock> blocks = new ArrayList<>();
+    readRuns(paragraph, RunStyle.NORMAL, line, blocks);
+    String text = line.take().strip();
+    if (text.isEmpty()) {
+      return blocks;
+    }
+    List<XmlNode> settings = new ArrayList<>(List.of(paragraph.child("pPr")));
+    int level = -1;
+    boolean code = false;
+    XmlNode style = styles.get(paragraph.child("pPr", "pStyle").attribute("val"));
+    for (;
+        style != null && settings.size() < MAX_STYLE_DEPTH;
+        style = styles.get(style.child("basedOn").attribute("val"))) {
+      String name = style.child("name").attribute("val");
+      level = level < 0 ? headingLevel(name) : level;
+      code |= name.matches("(?i)(source )?code( block)?|html preformatted");
+      settings.add(style.child("pPr"));
+    }
+    int outline = inherited(settings, "outlineLvl").number("val", 9);
+    level = Math.max(level, headingLevel(paragraph.child("pPr", "pStyle").attribute("val")));
+    level = level < 0 && outline < 9 ? outline + 1 : level;
+    String marker =
+        numbering.next(
+            inherited(settings, "numPr", "numId").attribute("val"),
+            inherited(settings, "numPr", "ilvl").number("val", 0));
+    blocks.addFirst(
+        level >= 0
+            ? new Heading(level, marker + text)
+            : new Paragraph(code ? "```\n" + text + "\n```" : marker + text));
+    return blocks;
+  }
+
+  /** Returns the level that the name of a style gives, or -1. A title has the level 0. */
+  static int headingLevel(String style) {
+    Matcher heading = HEADING_STYLE.matcher(style);
+    return heading.matches()
+        ? Integer.parseInt(heading.group(1))
+        : style.equalsIgnoreCase("Title") ? 0 : -1;
+  }
+
+  private static XmlNode inherited(List<XmlNode> settings, String... path) {
+    return settings.stream()
+        .map(it -> it.child(path))
+        .filter(XmlNode::exists)
+        .findFirst()
+        .orElse(XmlNode.MISSING);
+  }
+
+  private void readRuns(
+      XmlNode parent, RunStyle style, InlineMarkup line, List<DocumentBlock> after) {
+    for (XmlNode node : parent.elements()) {
+      switch (node.name()) {
+        case "r" -> readRuns(node, runStyle(node.child("rPr")), line, after);
+        case "t" -> line.append(node.text(), style);
+        case "tab", "ptab" -> line.append("\t", style);
+        case "br", "cr" -> line.append("\n");
+        case "noBreakHyphen" -> line.append("-", style);
+        case "sym" -> line.append(symbol(node), style);
+        case "oMath" -> line.append(EquationWriter.fromOffice(node));
+        case "checkBox" ->
+            line.append(
+                isOn(node.child(node.child("checked").exists() ? "checked" : "default"))
+                    ? "[x] "
+                    : "[ ] ");
+        case "txbxContent" -> after.addAll(blocks(node));
+        case "chart", "relIds", "OLEObject", "pic", "txBody" -> after.addAll(drawings.read(node));
+        case "imagedata" -> skipped.addPicture();
+        case "footnoteReference", "endnoteReference", "commentReference" -> {
+          XmlNode note = notes.remove(node.name().replace("Reference", "") + node.attribute("id"));
+          if (note != null && note.is("comment")) {
+            after.add(comment(note));
+          } else if (note != null) {
+            String label = "[^" + ++footnotes + "]";
+            line.append(label);
+            after.add(new Paragraph(label + ": " + DocumentBlock.flatten(blocks(note))));
+          }
+        }
+        case "pPr", "rPr", "sdtPr", "del", "moveFrom", "Fallback", "rt" -> {}
+        default -> readRuns(node, style, line, after);
+      }
+    }
+  }
+
+  private static String symbol(XmlNode symbol) {
+    Integer code = Ints.tryParse(symbol.attribute("char"), 16);
+    return code == null ? "" : StringUtil.mapMsCodepointString(String.valueOf((char) (int) code));
+  }
+
+  private Paragraph comment(XmlNode comment) {
+    return new Paragraph(
+        InlineMarkup.comment(comment.attribute("author"), DocumentBlock.flatten(blocks(comment))));
+  }
+
+  private RunStyle runStyle(XmlNode format) {
+    RunStyle own = styleOf(format);
+    return own != RunStyle.NORMAL
+        ? own
+        : styleOf(
+            styles
+                .getOrDefault(format.child("rStyle").attribute("val"), XmlNode.MISSING)
+                .child("rPr"));
+  }
+
+  /** Returns the style of a run. Word and Excel use the same names. */
+  static RunStyle styleOf(XmlNode format) {
+    String position = format.child("vertAlign").attribute("val");
+    return RunStyle.of(
+        isOn(format.child("strike")) || isOn(format.child("dstrike")),
+        position.equals("superscript") ? 1 : position.equals("subscript") ? -1 : 0);
+  }
+
+  static boolean isOn(XmlNode flag) {
+    return flag.exists() && !flag.attribute("val").matches("0|false|off");
+  }
+
+  private List<DocumentBlock> table(XmlNode table) {
+    TableAssembler assembler = new TableAssembler();
+    for (XmlNode row : table.find("tr")) {
+      if (row.child("trPr", "del").exists()) {
+        continue;
+      }
+      assembler.startRow(isOn(row.child("trPr", "tblHeader")));
+      int before = row.child("trPr", "gridBefore").number("val", 0);
+      if (before > 0) {
+        assembler.addCell(List.of(), before, 1);
+      }
+      for (XmlNode cell : row.find("tc")) {
+        XmlNode merge = cell.child("tcPr", "vMerge");
+        int span = cell.child("tcPr", "gridSpan").number("val", 1);
+        List<DocumentBlock> content = blocks(cell);
+        if (merge.exists() && !merge.attribute("val").equals("restart") && content.isEmpty()) {
+          assembler.continueCell(span);
+        } else {
+          assembler.addCell(content, span, 1);
+        }
+      }
+    }
+    return assembler.build();
+  }
+}

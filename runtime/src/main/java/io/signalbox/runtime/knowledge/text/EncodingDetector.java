@@ -1,0 +1,140 @@
+package io.signalbox.runtime.knowledge.text;
+
+import io.signalbox.protocol.RefusalException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Infers a legacy encoding. It decodes the bytes in each common encoding and rates how much the
+ * result resembles a language that is written in that encoding. If no result is plausible, or two
+ * are equally so, it refuses the document.
+ */
+final class EncodingDetector {
+  private static final double MIN_SCORE = 0.68;
+  private static final double MIN_LEAD = 0.04;
+  private static final List<Candidate> CANDIDATES =
+      List.of(
+          latin("windows-1252", ScriptPlausibility.WESTERN),
+          latin("windows-1250", ScriptPlausibility.CENTRAL),
+          latin("ISO-8859-2", ScriptPlausibility.CENTRAL),
+          latin("windows-1254", List.of("çğıöşüâîûİ")),
+          latin("windows-1257", List.of("ąčęėįšųūž", "āčēģīķļņšūž", "äöõüšž")),
+          latin("x-MacRoman", ScriptPlausibility.WESTERN),
+          latin("IBM850", ScriptPlausibility.WESTERN),
+          alphabet("windows-1251", "оеаинтсрвлі"),
+          alphabet("KOI8-U", "оеаинтсрвлі"),
+          alphabet("IBM866", "оеаинтсрвлі"),
+          alphabet("ISO-8859-5", "оеаинтсрвлі"),
+          alphabet("x-MacCyrillic", "оеаинтсрвлі"),
+          alphabet("windows-1253", "αοιετσνηυρςάίέό"),
+          alphabet("ISO-8859-7", "αοιετσνηυρςάίέό"),
+          alphabet("windows-1255", "יוהלארתמבש"),
+          alphabet("windows-1256", "اليمونرتبةه"),
+          alphabet("ISO-8859-6", "اليمونرتبةه"),
+          alphabet("x-windows-874", "านรอกเงมยลวดท่้ัี"),
+          ideographs("GB18030", "GB2312", 0xB0A1, 0xD7FE, ScriptPlausibility.CHINESE),
+          ideographs("x-windows-950", "Big5", 0xA440, 0xC67E, ScriptPlausibility.CHINESE),
+          ideographs("windows-31j", "EUC-JP", 0xB0A1, 0xCFFE, ScriptPlausibility.JAPANESE),
+          ideographs("EUC-JP", "EUC-JP", 0xB0A1, 0xCFFE, ScriptPlausibility.JAPANESE),
+          ideographs("x-windows-949", "EUC-KR", 0xB0A1, 0xC8FE, ScriptPlausibility.KOREAN));
+
+  private record Candidate(Charset charset, boolean latin, ToDoubleFunction<String> rating) {}
+
+  private record RatedText(Candidate candidate, String text, double score) {}
+
+  private EncodingDetector() {}
+
+  private static Candidate latin(String name, List<String> alphabets) {
+    boolean usual = name.equals("windows-1252");
+    return new Candidate(
+        Charset.forName(name), true, text -> ScriptPlausibility.latin(text, alphabets, usual));
+  }
+
+  private static Candidate alphabet(String name, String frequent) {
+    return new Candidate(
+        Charset.forName(name), false, text -> ScriptPlausibility.alphabet(text, frequent));
+  }
+
+  /** The standard lists the characters in everyday use from {@code first} to {@code last}. */
+  private static Candidate ideographs(
+      String name, String standard, int first, int last, String frequent) {
+    Charset table = Charset.forName(standard);
+    IntPredicate everyday =
+        character -> {
+          byte[] code = Character.toString(character).getBytes(table);
+          int number = code.length == 2 ? ByteBuffer.wrap(code).getChar() : 0;
+          return number >= first && number <= last;
+        };
+    return new Candidate(
+        Charset.forName(name), false, it -> ScriptPlausibility.ideographs(it, frequent, everyday));
+  }
+
+  /** Returns whether a text is plausible in its encoding, or that encoding cannot be rated. */
+  static boolean fits(DocumentDecoder.DecodedText decoded) {
+    String sample = sample(decoded.text());
+    return sample.isEmpty()
+        || CANDIDATES.stream()
+            .filter(it -> it.charset().equals(decoded.charset()))
+            .allMatch(it -> it.rating().applyAsDouble(sample) >= MIN_SCORE);
+  }
+
+  static DocumentDecoder.DecodedText detect(byte[] content) {
+    List<RatedText> rated = new ArrayList<>();
+    for (Candidate it : CANDIDATES) {
+      DocumentDecoder.attempt(content, it.charset())
+          .map(decoded -> sample(decoded.text()))
+          .ifPresent(text -> rated.add(new RatedText(it, text, it.rating().applyAsDouble(text))));
+    }
+    // The sort is stable, so the more common encoding wins a tie.
+    rated.sort(Comparator.comparingDouble(RatedText::score).reversed());
+    if (rated.isEmpty() || rated.getFirst().score() < MIN_SCORE) {
+      throw RefusalException.invalid(
+          "The document is not in UTF-8, and its encoding could not be detected."
+              + DocumentDecoder.REMEDY);
+    }
+    RatedText best = rated.getFirst();
+    for (RatedText other : rated) {
+      if (other.score() > best.score() - MIN_LEAD && contradict(best, other)) {
+        throw RefusalException.invalid(
+            "The document is not in UTF-8, and its encoding could be %s or %s.%s"
+                .formatted(
+                    best.candidate().charset(),
+                    other.candidate().charset(),
+                    DocumentDecoder.REMEDY));
+      }
+    }
+    Charset charset = best.candidate().charset();
+    return new DocumentDecoder.DecodedText(new String(content, charset), charset, true);
+  }
+
+  /** Related encodings agree on most characters, and the better one of them is then taken. */
+  private static boolean contradict(RatedText best, RatedText other) {
+    if (best.candidate().latin() && (other.candidate().latin() || best.score() > 0.99)) {
+      return false;
+    }
+    String one = best.text();
+    String two = other.text();
+    return one.length() != two.length()
+        || IntStream.range(0, one.length()).filter(i -> one.charAt(i) != two.charAt(i)).count() * 4
+            > one.chars().filter(it -> it > 127).count();
+  }
+
+  /** Returns the first characters outside ASCII, each with its neighbours. */
+  private static String sample(String text) {
+    StringBuilder sample = new StringBuilder();
+    for (int i = 0; i < text.length() && sample.length() < 20_000; i++) {
+      if (text.charAt(i) > 127
+          || (i > 0 && text.charAt(i - 1) > 127)
+          || (i + 1 < text.length() && text.charAt(i + 1) > 127)) {
+        sample.append(text.charAt(i));
+      }
+    }
+    return sample.toString();
+  }
+}
