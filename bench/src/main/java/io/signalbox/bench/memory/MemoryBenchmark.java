@@ -6,10 +6,8 @@ import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkResults;
-import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
-import io.signalbox.bench.kit.RetryingClusterClient;
 import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -23,7 +21,6 @@ import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -73,7 +70,12 @@ public final class MemoryBenchmark implements Benchmark {
 
   @Override
   public Set<String> options() {
-    return Set.of("data", "memories", "queries");
+    return Set.of("data", "memories", "queries", "embeddings", "reranker");
+  }
+
+  @Override
+  public Set<String> flags() {
+    return Set.of("recall-only");
   }
 
   @Override
@@ -83,23 +85,10 @@ public final class MemoryBenchmark implements Benchmark {
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
         HikariDataSource pool = new HikariDataSource()) {
       BenchPostgres.DatabaseHandle benchDatabase = postgres.createDatabase("memory");
-      try (GatewayProcess server =
-              GatewayProcess.start(scratch.folder().resolve("data"), benchDatabase, List.of());
-          InputStream bundled = MemoryBenchmark.class.getResourceAsStream("conversations.json")) {
-        RetryingClusterClient client = new RetryingClusterClient(() -> List.of(server));
-        passed = RecallEvaluation.measure(client, "own", Json.MAPPER.readTree(bundled), results);
-        if (options.text("data").isPresent()) {
-          passed &=
-              RecallEvaluation.measure(
-                  client,
-                  "data",
-                  Json.MAPPER.readTree(Path.of(options.text("data").get()).toFile()),
-                  results);
-        } else {
-          ProgressLog.print(
-              "No public conversations are measured. Supply them with --data FILE (see"
-                  + " bench/README.md).");
-        }
+      passed = SearchQualityEvaluation.measure(options, scratch.folder().resolve("data"), benchDatabase, results);
+      if (options.flag("recall-only")) {
+        results.print(options);
+        return passed ? 0 : 1;
       }
       pool.setJdbcUrl(benchDatabase.url());
       pool.setUsername(benchDatabase.user());

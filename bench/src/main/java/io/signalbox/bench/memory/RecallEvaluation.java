@@ -15,6 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import io.signalbox.bench.kit.LatencyRecorder;
 
 /** Stores conversations in memory over HTTP, and searches each conversation for its questions. */
 final class RecallEvaluation {
@@ -25,50 +30,83 @@ final class RecallEvaluation {
           .toFormatter(Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
+  /** The outcome of one question. */
+  private record Answer(boolean sessionFirst, boolean sessionAmongFive, boolean turnFirst, boolean turnAmongTen, boolean provisional, long nanos) {}
+
   private RecallEvaluation() {}
 
   /**
    * Measures recall. A session or turn is a hit if it contains any of the question's evidence.
    * Sessions are ranked by their best turn.
+   *
+   * @param tuning the ids of the conversations that are also reported apart from the others
+   * @param target the percentage of questions for which the right session must come first
    */
   static boolean measure(
-      RetryingClusterClient client, String name, JsonNode conversations, BenchmarkResults results)
+      RetryingClusterClient client, String name, JsonNode conversations, Set<String> tuning, int target, BenchmarkResults results)
       throws IOException {
-    int questions = 0;
-    int sessionHitsAt1 = 0;
-    int sessionHitsAt5 = 0;
-    int turnHitsAt10 = 0;
+    List<Answer> tuned = new ArrayList<>();
+    List<Answer> others = new ArrayList<>();
     for (JsonNode conversation : conversations) {
-      ProgressLog.print(conversation.path("id").asText());
-      String scope = "/v1/memory/session:" + conversation.path("id").asText();
+      String id = conversation.path("id").asText();
+      String scope = "/v1/memory/session:" + id;
       Map<Long, String> turns = storeConversation(client, scope, conversation);
+      List<Answer> answers = new ArrayList<>();
       for (JsonNode question : conversation.path("questions")) {
-        List<String> evidence =
-            question.path("evidence").valueStream().map(JsonNode::asText).toList();
-        List<String> found =
-            client
-                .get(
-                    scope
-                        + "?limit=150&query="
-                        + URLEncoder.encode(
-                            question.path("question").asText(), StandardCharsets.UTF_8))
-                .path("items")
-                .valueStream()
-                .map(it -> turns.getOrDefault(it.path("id").asLong(), ""))
-                .toList();
-        questions++;
-        sessionHitsAt1 += hitWithin(sessions(found), 1, sessions(evidence));
-        sessionHitsAt5 += hitWithin(sessions(found), 5, sessions(evidence));
-        turnHitsAt10 += hitWithin(found, 10, evidence);
+        answers.add(ask(client, scope, turns, question));
       }
+      ProgressLog.print(
+          String.format(Locale.ROOT, "%s: the right session is first for %d of %d questions (%.1f %%), in %.0f ms at the median",
+              id, answers.stream().filter(Answer::sessionFirst).count(), answers.size(),
+              percent(answers, Answer::sessionFirst), millis(answers, 0.5)));
+      (tuning.contains(id) ? tuned : others).addAll(answers);
     }
-    results.count(name + "Questions", questions);
-    results.put(name + "SessionFirstPercent", 100.0 * sessionHitsAt1 / questions);
-    results.put(name + "SessionAmongFivePercent", 100.0 * sessionHitsAt5 / questions);
-    results.put(name + "TurnAmongTenPercent", 100.0 * turnHitsAt10 / questions);
-    return sessionHitsAt1 >= 0.72 * questions
-        && sessionHitsAt5 >= 0.89 * questions
-        && turnHitsAt10 >= 0.75 * questions;
+    List<Answer> all = Stream.concat(tuned.stream(), others.stream()).toList();
+    report(name, all, results);
+    if (!tuned.isEmpty() && !others.isEmpty()) {
+      report(name + "Tuning", tuned, results);
+      report(name + "Other", others, results);
+    }
+    return percent(all, Answer::sessionFirst) >= target
+        && percent(all, Answer::sessionAmongFive) >= 89
+        && percent(all, Answer::turnAmongTen) >= 75;
+  }
+
+  private static Answer ask(RetryingClusterClient client, String scope, Map<Long, String> turns, JsonNode question) throws IOException {
+    List<String> evidence = question.path("evidence").valueStream().map(JsonNode::asText).toList();
+    String query = URLEncoder.encode(question.path("question").asText(), StandardCharsets.UTF_8);
+    long startNanos = System.nanoTime();
+    JsonNode hits = client.get(scope + "?limit=150&query=" + query).path("items");
+    long nanos = System.nanoTime() - startNanos;
+    List<String> found = hits.valueStream().map(it -> turns.getOrDefault(it.path("id").asLong(), "")).toList();
+    return new Answer(
+        hitWithin(sessions(found), 1, sessions(evidence)),
+        hitWithin(sessions(found), 5, sessions(evidence)),
+        hitWithin(found, 1, evidence),
+        hitWithin(found, 10, evidence),
+        hits.path(0).path("provisional").asBoolean(),
+        nanos);
+  }
+
+  private static void report(String name, List<Answer> answers, BenchmarkResults results) {
+    results.count(name + "Questions", answers.size());
+    results.put(name + "SessionFirstPercent", percent(answers, Answer::sessionFirst));
+    results.put(name + "SessionAmongFivePercent", percent(answers, Answer::sessionAmongFive));
+    results.put(name + "TurnFirstPercent", percent(answers, Answer::turnFirst));
+    results.put(name + "TurnAmongTenPercent", percent(answers, Answer::turnAmongTen));
+    results.count(name + "Provisional", answers.stream().filter(Answer::provisional).count());
+    results.put(name + "SearchP50Ms", millis(answers, 0.5));
+    results.put(name + "SearchP99Ms", millis(answers, 0.99));
+  }
+
+  private static double percent(List<Answer> answers, Predicate<Answer> isHit) {
+    return 100.0 * answers.stream().filter(isHit).count() / answers.size();
+  }
+
+  private static double millis(List<Answer> answers, double quantile) {
+    LatencyRecorder latencies = new LatencyRecorder();
+    answers.forEach(it -> latencies.add(it.nanos()));
+    return latencies.quantileMillis(quantile);
   }
 
   private static Map<Long, String> storeConversation(
@@ -109,7 +147,7 @@ final class RecallEvaluation {
     return turns.stream().map(it -> it.split(":", 2)[0]).distinct().toList();
   }
 
-  private static int hitWithin(List<String> found, int rank, List<String> evidence) {
-    return found.stream().limit(rank).anyMatch(evidence::contains) ? 1 : 0;
+  private static boolean hitWithin(List<String> found, int rank, List<String> evidence) {
+    return found.stream().limit(rank).anyMatch(evidence::contains);
   }
 }

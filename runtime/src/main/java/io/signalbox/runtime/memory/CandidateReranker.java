@@ -1,6 +1,7 @@
 package io.signalbox.runtime.memory;
 
 import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.memory.TextReranker;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +18,13 @@ import java.util.stream.IntStream;
  */
 record CandidateReranker(TextReranker model) {
   /** The weight of the model's logit against the search's own score. */
-  private static final double MODEL_WEIGHT = 0.2;
+  private static final double MODEL_WEIGHT = 0.3;
+
+  /**
+   * The share of that weight that goes to the best logit of the episode. The model reads a message
+   * with its neighbours, so it recognises the episode better than the message.
+   */
+  private static final double EPISODE_SHARE = 2.0 / 3;
 
   /** Rerankers are trained on passages, and judge them better than the turns of a conversation. */
   private static final double PASSAGE_MODEL_WEIGHT = 0.5;
@@ -27,7 +34,7 @@ record CandidateReranker(TextReranker model) {
 
   private static final int MAX_QUERY_CHARACTERS = 500;
   private static final int MAX_TEXT_CHARACTERS = 2_000;
-  private static final int MAX_PREVIOUS_CHARACTERS = 400;
+  private static final int MAX_NEIGHBOUR_CHARACTERS = 400;
 
   /** Returns the number of a search's hits from which the candidates are chosen. */
   int poolSize() {
@@ -52,7 +59,7 @@ record CandidateReranker(TextReranker model) {
                       .boxed()
                       .sorted(
                           Comparator.comparingDouble(
-                              i -> -(chosen.get(i).score() + weightOf(chosen.get(i)) * logits[i])))
+                              i -> -(chosen.get(i).score() + modelScore(chosen, logits, i))))
                       .toList();
               List<SearchCandidate> result = new ArrayList<>(ranked);
               for (int i = 0; i < places.size(); i++) {
@@ -63,8 +70,26 @@ record CandidateReranker(TextReranker model) {
             });
   }
 
-  private static double weightOf(SearchCandidate candidate) {
-    return candidate.shown().note().source().has("document") ? PASSAGE_MODEL_WEIGHT : MODEL_WEIGHT;
+  private static double modelScore(List<SearchCandidate> chosen, float[] logits, int index) {
+    MemoryService.Memory own = chosen.get(index).shown();
+    if (isPassage(own.note())) {
+      return PASSAGE_MODEL_WEIGHT * logits[index];
+    }
+    if (own.note().episode().isEmpty()) {
+      return MODEL_WEIGHT * logits[index];
+    }
+    double best = logits[index];
+    for (int i = 0; i < logits.length; i++) {
+      MemoryService.Memory other = chosen.get(i).shown();
+      if (other.scope().equals(own.scope()) && other.note().episode().equals(own.note().episode())) {
+        best = Math.max(best, logits[i]);
+      }
+    }
+    return MODEL_WEIGHT * (EPISODE_SHARE * best + (1 - EPISODE_SHARE) * logits[index]);
+  }
+
+  private static boolean isPassage(MemoryNote note) {
+    return note.source().has("document");
   }
 
   /** Chooses the best of each episode first, and fills the remaining places in order. */
@@ -112,20 +137,22 @@ record CandidateReranker(TextReranker model) {
         || (kind == TextLanguage.Kind.UNKNOWN && mostlyEnglish);
   }
 
-  /** A reply often makes sense only after the message that it answers. A passage stands alone. */
+  /** A message often makes sense only between its neighbours. A passage stands alone. */
   private static String textOf(SearchCandidate candidate) {
     MemoryNote note = candidate.shown().note();
     String text = start(MemoryTextAnalyzer.searchableText(note), MAX_TEXT_CHARACTERS);
-    if (note.source().has("document")) {
+    if (isPassage(note)) {
       return text;
     }
     return MemoryTextAnalyzer.day(note)
         + ". "
-        + candidate
-            .previous()
-            .map(it -> start(MemoryTextAnalyzer.searchableText(it), MAX_PREVIOUS_CHARACTERS) + " ")
-            .orElse("")
-        + text;
+        + candidate.previous().map(it -> neighbourText(it) + " ").orElse("")
+        + text
+        + candidate.next().map(it -> " " + neighbourText(it)).orElse("");
+  }
+
+  private static String neighbourText(MemoryNote note) {
+    return start(MemoryTextAnalyzer.searchableText(note), MAX_NEIGHBOUR_CHARACTERS);
   }
 
   private static String start(String text, int length) {

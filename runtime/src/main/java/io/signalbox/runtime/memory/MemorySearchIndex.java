@@ -52,6 +52,7 @@ final class MemorySearchIndex {
   // otherwise follow a reference for each.
   private int[] episodeOf = new int[0];
   private int[] previousSlot = new int[0];
+  private int[] nextSlot = new int[0];
   private int[] lengths = new int[0];
   private float[] scales = new float[0];
   private float[] weights = new float[0];
@@ -69,8 +70,9 @@ final class MemorySearchIndex {
    *
    * @param ids the first few of them, trusted ones first and then by score
    * @param previous the memory before the first one in its episode, or the first one itself
+   * @param next the memory after the first one in its episode, or the first one itself
    */
-  record Hit(List<Long> ids, int count, long previous, float score) {}
+  record Hit(List<Long> ids, int count, long previous, long next, float score) {}
 
   /** An index slot. It has no episode if its memory was removed. */
   private record Slot(long id, @Nullable Episode episode, List<Term> terms) {}
@@ -150,6 +152,8 @@ final class MemorySearchIndex {
     }
     episodeOf[slot] = episode.number;
     previousSlot[slot] = episode.last; // The first memory of an episode refers to itself.
+    nextSlot[slot] = slot;
+    nextSlot[episode.last] = slot;
     lengths[slot] = stems.size();
     scales[slot] = QuantizedVectors.inverseNorm(vector);
     weights[slot] =
@@ -169,6 +173,7 @@ final class MemorySearchIndex {
   private void grow(int size) {
     episodeOf = Arrays.copyOf(episodeOf, size);
     previousSlot = Arrays.copyOf(previousSlot, size);
+    nextSlot = Arrays.copyOf(nextSlot, size);
     lengths = Arrays.copyOf(lengths, size);
     scales = Arrays.copyOf(scales, size);
     weights = Arrays.copyOf(weights, size);
@@ -270,6 +275,7 @@ final class MemorySearchIndex {
         named.stream().map(it -> slots.get(it).id).toList(),
         group.size(),
         slots.get(previousSlot[named.getFirst()]).id,
+        slots.get(nextSlot[named.getFirst()]).id,
         score);
   }
 

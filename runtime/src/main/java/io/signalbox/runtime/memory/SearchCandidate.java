@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  * @param copies some of the equal memories, of which the first is shown
  * @param count the number of all equal memories
  * @param previous the memory before the shown one in its episode, if a reranker will read it
+ * @param next the memory after the shown one, likewise
  */
 record SearchCandidate(
-    List<Memory> copies, int count, double score, Optional<MemoryNote> previous) {
+    List<Memory> copies, int count, double score, Optional<MemoryNote> previous, Optional<MemoryNote> next) {
   /** The most equal memories that one hit names, including itself. */
   static final int MAX_COPIES = 6;
 
@@ -31,7 +32,7 @@ record SearchCandidate(
   }
 
   SearchCandidate withScore(double changed) {
-    return new SearchCandidate(copies, count, changed, previous);
+    return new SearchCandidate(copies, count, changed, previous, next);
   }
 
   /** Searches one scope. Passages are rescored, and a reranker reads them without a neighbour. */
@@ -54,12 +55,12 @@ record SearchCandidate(
 
   /** Reads the hits of an index from the table. A memory that is no longer there is left out. */
   static List<SearchCandidate> read(
-      MemoryScopeRows rows, List<MemorySearchIndex.Hit> hits, boolean withPrevious)
+      MemoryScopeRows rows, List<MemorySearchIndex.Hit> hits, boolean withNeighbours)
       throws SQLException {
     Object[] ids =
         Stream.concat(
                 hits.stream().flatMap(it -> it.ids().stream()),
-                hits.stream().filter(_ -> withPrevious).map(MemorySearchIndex.Hit::previous))
+                hits.stream().filter(_ -> withNeighbours).flatMap(it -> Stream.of(it.previous(), it.next())))
             .distinct()
             .toArray();
     Map<Long, Memory> stored =
@@ -72,11 +73,14 @@ record SearchCandidate(
                     hit.ids().stream().flatMap(it -> Stream.ofNullable(stored.get(it))).toList(),
                     hit.count(),
                     hit.score(),
-                    Optional.ofNullable(stored.get(hit.previous()))
-                        .filter(it -> withPrevious && it.id() != hit.ids().getFirst())
-                        .map(Memory::note)))
+                    neighbour(stored, hit, hit.previous()).filter(_ -> withNeighbours),
+                    neighbour(stored, hit, hit.next()).filter(_ -> withNeighbours)))
         .filter(it -> !it.copies.isEmpty())
         .toList();
+  }
+
+  private static Optional<MemoryNote> neighbour(Map<Long, Memory> stored, MemorySearchIndex.Hit hit, long id) {
+    return Optional.ofNullable(stored.get(id)).filter(_ -> id != hit.ids().getFirst()).map(Memory::note);
   }
 
   /** Sorts the candidates of several scopes, best first, and merges the equal ones. */
@@ -99,7 +103,7 @@ record SearchCandidate(
         Stream.concat(first.copies.stream(), second.copies.stream()).limit(MAX_COPIES).toList(),
         count + worse.count,
         score,
-        first.previous);
+        first.previous, first.next);
   }
 
   Memory toHit(boolean provisional) {
