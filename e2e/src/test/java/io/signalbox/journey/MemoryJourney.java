@@ -88,6 +88,14 @@ class MemoryJourney {
   }
 
   @Test
+  void equalMemoriesTakeOnePlace() throws Exception {
+    add("agent:same", "items: [" + "{text: Ada likes tea}, ".repeat(12) + "{text: No peanuts}]");
+    assertThat(search("agent:same", "tea").findValuesAsText("text"))
+        .containsExactly("Ada likes tea", "No peanuts");
+    is(search("agent:same", "tea").at("/0/duplicates/count"), "11");
+  }
+
+  @Test
   void importanceAndRecencyDecideBetweenEquals() throws Exception {
     long old = add("agent:rank", "{text: tea, at: '2020-01-01T00:00:00Z', importance: 1}");
     long young = add("agent:rank", "text: tea");

@@ -9,6 +9,7 @@ import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.run.Outcome;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -158,7 +159,8 @@ final class ModelHubClient {
           }
         }
       } catch (CallException e) {
-        throw new IOException(e.getMessage(), e);
+        throw new IOException(
+            e.outcome() instanceof Outcome.Failed it ? it.detail() : e.getMessage(), e);
       }
     }
     throw new IOException("The hub redirected " + file + " too many times.");

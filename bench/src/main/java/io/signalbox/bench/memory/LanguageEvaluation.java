@@ -20,7 +20,8 @@ final class LanguageEvaluation {
   private LanguageEvaluation() {}
 
   /** Returns whether every language is close enough to English. */
-  static boolean measure(RetryingClusterClient client, JsonNode facts, BenchmarkResults results) throws IOException {
+  static boolean measure(RetryingClusterClient client, JsonNode facts, BenchmarkResults results)
+      throws IOException {
     double english = measure(client, facts, "english", results);
     boolean passed = true;
     for (String language : List.of("german", "spanish", "chinese")) {
@@ -29,18 +30,33 @@ final class LanguageEvaluation {
     return passed;
   }
 
-  private static double measure(RetryingClusterClient client, JsonNode facts, String language, BenchmarkResults results) throws IOException {
+  private static double measure(
+      RetryingClusterClient client, JsonNode facts, String language, BenchmarkResults results)
+      throws IOException {
     String scope = "/v1/memory/agent:" + language;
     List<JsonNode> pairs = facts.valueStream().map(it -> it.path(language)).toList();
-    JsonNode ids = client.post(scope, Map.of("items", pairs.stream().map(it -> Map.of("text", it.path("memory"))).toList())).path("ids");
+    JsonNode ids =
+        client
+            .post(
+                scope,
+                Map.of(
+                    "items", pairs.stream().map(it -> Map.of("text", it.path("memory"))).toList()))
+            .path("ids");
     int first = 0;
     for (int i = 0; i < pairs.size(); i++) {
-      String query = URLEncoder.encode(pairs.get(i).path("question").asText(), StandardCharsets.UTF_8);
+      String query =
+          URLEncoder.encode(pairs.get(i).path("question").asText(), StandardCharsets.UTF_8);
       if (client.get(scope + "?limit=1&query=" + query).at("/items/0/id").equals(ids.get(i))) {
         first++;
       }
     }
-    ProgressLog.print(language + ": the right memory is first for " + first + " of " + pairs.size() + " questions");
+    ProgressLog.print(
+        language
+            + ": the right memory is first for "
+            + first
+            + " of "
+            + pairs.size()
+            + " questions");
     double percent = 100.0 * first / pairs.size();
     results.put(language + "FirstPercent", percent);
     return percent;

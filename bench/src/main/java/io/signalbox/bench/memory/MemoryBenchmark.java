@@ -85,7 +85,9 @@ public final class MemoryBenchmark implements Benchmark {
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
         HikariDataSource pool = new HikariDataSource()) {
       BenchPostgres.DatabaseHandle benchDatabase = postgres.createDatabase("memory");
-      passed = SearchQualityEvaluation.measure(options, scratch.folder().resolve("data"), benchDatabase, results);
+      passed =
+          SearchQualityEvaluation.measure(
+              options, scratch.folder().resolve("data"), benchDatabase, results);
       if (options.flag("recall-only")) {
         results.print(options);
         return passed ? 0 : 1;

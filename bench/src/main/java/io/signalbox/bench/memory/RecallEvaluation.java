@@ -2,6 +2,7 @@ package io.signalbox.bench.memory;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.BenchmarkResults;
+import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.RetryingClusterClient;
 import java.io.IOException;
@@ -11,15 +12,14 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.ArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import io.signalbox.bench.kit.LatencyRecorder;
 
 /** Stores conversations in memory over HTTP, and searches each conversation for its questions. */
 final class RecallEvaluation {
@@ -31,7 +31,13 @@ final class RecallEvaluation {
           .withZone(ZoneOffset.UTC);
 
   /** The outcome of one question. */
-  private record Answer(boolean sessionFirst, boolean sessionAmongFive, boolean turnFirst, boolean turnAmongTen, boolean provisional, long nanos) {}
+  private record Answer(
+      boolean sessionFirst,
+      boolean sessionAmongFive,
+      boolean turnFirst,
+      boolean turnAmongTen,
+      boolean provisional,
+      long nanos) {}
 
   private RecallEvaluation() {}
 
@@ -43,7 +49,12 @@ final class RecallEvaluation {
    * @param target the percentage of questions for which the right session must come first
    */
   static boolean measure(
-      RetryingClusterClient client, String name, JsonNode conversations, Set<String> tuning, int target, BenchmarkResults results)
+      RetryingClusterClient client,
+      String name,
+      JsonNode conversations,
+      Set<String> tuning,
+      int target,
+      BenchmarkResults results)
       throws IOException {
     List<Answer> tuned = new ArrayList<>();
     List<Answer> others = new ArrayList<>();
@@ -56,9 +67,14 @@ final class RecallEvaluation {
         answers.add(ask(client, scope, turns, question));
       }
       ProgressLog.print(
-          String.format(Locale.ROOT, "%s: the right session is first for %d of %d questions (%.1f %%), in %.0f ms at the median",
-              id, answers.stream().filter(Answer::sessionFirst).count(), answers.size(),
-              percent(answers, Answer::sessionFirst), millis(answers, 0.5)));
+          String.format(
+              Locale.ROOT,
+              "%s: the right session is first for %d of %d questions (%.1f %%), in %.0f ms at the median",
+              id,
+              answers.stream().filter(Answer::sessionFirst).count(),
+              answers.size(),
+              percent(answers, Answer::sessionFirst),
+              millis(answers, 0.5)));
       (tuning.contains(id) ? tuned : others).addAll(answers);
     }
     List<Answer> all = Stream.concat(tuned.stream(), others.stream()).toList();
@@ -72,13 +88,16 @@ final class RecallEvaluation {
         && percent(all, Answer::turnAmongTen) >= 75;
   }
 
-  private static Answer ask(RetryingClusterClient client, String scope, Map<Long, String> turns, JsonNode question) throws IOException {
+  private static Answer ask(
+      RetryingClusterClient client, String scope, Map<Long, String> turns, JsonNode question)
+      throws IOException {
     List<String> evidence = question.path("evidence").valueStream().map(JsonNode::asText).toList();
     String query = URLEncoder.encode(question.path("question").asText(), StandardCharsets.UTF_8);
     long startNanos = System.nanoTime();
     JsonNode hits = client.get(scope + "?limit=150&query=" + query).path("items");
     long nanos = System.nanoTime() - startNanos;
-    List<String> found = hits.valueStream().map(it -> turns.getOrDefault(it.path("id").asLong(), "")).toList();
+    List<String> found =
+        hits.valueStream().map(it -> turns.getOrDefault(it.path("id").asLong(), "")).toList();
     return new Answer(
         hitWithin(sessions(found), 1, sessions(evidence)),
         hitWithin(sessions(found), 5, sessions(evidence)),

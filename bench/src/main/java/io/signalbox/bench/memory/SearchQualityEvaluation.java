@@ -28,7 +28,12 @@ final class SearchQualityEvaluation {
   private SearchQualityEvaluation() {}
 
   /** Returns whether the targets are met. The built-in model has no target for other languages. */
-  static boolean measure(BenchmarkOptions options, Path folder, BenchPostgres.DatabaseHandle database, BenchmarkResults results) throws IOException {
+  static boolean measure(
+      BenchmarkOptions options,
+      Path folder,
+      BenchPostgres.DatabaseHandle database,
+      BenchmarkResults results)
+      throws IOException {
     List<String> flags = new ArrayList<>();
     options.text("embeddings").ifPresent(it -> flags.add(modelFlag("embeddings", it)));
     options.text("reranker").ifPresent(it -> flags.add(modelFlag("reranker", it)));
@@ -39,14 +44,24 @@ final class SearchQualityEvaluation {
       boolean passed = true;
       Optional<String> data = options.text("data");
       if (data.isPresent()) {
-        int target = options.text("reranker").isPresent() ? RERANKED_TARGET_PERCENT : TARGET_PERCENT;
-        passed = RecallEvaluation.measure(client, "data", Json.MAPPER.readTree(Path.of(data.get()).toFile()), TUNING, target, results);
+        int target =
+            options.text("reranker").isPresent() ? RERANKED_TARGET_PERCENT : TARGET_PERCENT;
+        passed =
+            RecallEvaluation.measure(
+                client,
+                "data",
+                Json.MAPPER.readTree(Path.of(data.get()).toFile()),
+                TUNING,
+                target,
+                results);
       } else {
         ProgressLog.print(
             "No public conversations are measured. Supply them with --data FILE (see"
                 + " bench/README.md).");
       }
-      passed &= RecallEvaluation.measure(client, "own", bundled("conversations.json"), Set.of(), TARGET_PERCENT, results);
+      passed &=
+          RecallEvaluation.measure(
+              client, "own", bundled("conversations.json"), Set.of(), TARGET_PERCENT, results);
       boolean multilingual = LanguageEvaluation.measure(client, bundled("languages.json"), results);
       return passed && (multilingual || options.text("embeddings").isEmpty());
     }
@@ -54,7 +69,9 @@ final class SearchQualityEvaluation {
 
   private static String modelFlag(String section, String model) {
     Path folder = Path.of(model).toAbsolutePath();
-    return "-Dsignalbox.agents." + section + (Files.isDirectory(folder) ? ".folder=" + folder : ".hub-model=" + model);
+    return "-Dsignalbox.agents."
+        + section
+        + (Files.isDirectory(folder) ? ".folder=" + folder : ".hub-model=" + model);
   }
 
   private static JsonNode bundled(String name) throws IOException {

@@ -81,7 +81,8 @@ record CandidateReranker(TextReranker model) {
     double best = logits[index];
     for (int i = 0; i < logits.length; i++) {
       MemoryService.Memory other = chosen.get(i).shown();
-      if (other.scope().equals(own.scope()) && other.note().episode().equals(own.note().episode())) {
+      if (other.scope().equals(own.scope())
+          && other.note().episode().equals(own.note().episode())) {
         best = Math.max(best, logits[i]);
       }
     }

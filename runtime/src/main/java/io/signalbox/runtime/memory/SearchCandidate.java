@@ -23,7 +23,11 @@ import java.util.stream.Stream;
  * @param next the memory after the shown one, likewise
  */
 record SearchCandidate(
-    List<Memory> copies, int count, double score, Optional<MemoryNote> previous, Optional<MemoryNote> next) {
+    List<Memory> copies,
+    int count,
+    double score,
+    Optional<MemoryNote> previous,
+    Optional<MemoryNote> next) {
   /** The most equal memories that one hit names, including itself. */
   static final int MAX_COPIES = 6;
 
@@ -60,7 +64,9 @@ record SearchCandidate(
     Object[] ids =
         Stream.concat(
                 hits.stream().flatMap(it -> it.ids().stream()),
-                hits.stream().filter(_ -> withNeighbours).flatMap(it -> Stream.of(it.previous(), it.next())))
+                hits.stream()
+                    .filter(_ -> withNeighbours)
+                    .flatMap(it -> Stream.of(it.previous(), it.next())))
             .distinct()
             .toArray();
     Map<Long, Memory> stored =
@@ -79,8 +85,11 @@ record SearchCandidate(
         .toList();
   }
 
-  private static Optional<MemoryNote> neighbour(Map<Long, Memory> stored, MemorySearchIndex.Hit hit, long id) {
-    return Optional.ofNullable(stored.get(id)).filter(_ -> id != hit.ids().getFirst()).map(Memory::note);
+  private static Optional<MemoryNote> neighbour(
+      Map<Long, Memory> stored, MemorySearchIndex.Hit hit, long id) {
+    return Optional.ofNullable(stored.get(id))
+        .filter(_ -> id != hit.ids().getFirst())
+        .map(Memory::note);
   }
 
   /** Sorts the candidates of several scopes, best first, and merges the equal ones. */
@@ -103,7 +112,8 @@ record SearchCandidate(
         Stream.concat(first.copies.stream(), second.copies.stream()).limit(MAX_COPIES).toList(),
         count + worse.count,
         score,
-        first.previous, first.next);
+        first.previous,
+        first.next);
   }
 
   Memory toHit(boolean provisional) {

@@ -1,0 +1,118 @@
+package io.signalbox.runtime.memory;
+
+import static io.signalbox.runtime.memory.MemoryExamples.candidate;
+import static io.signalbox.runtime.memory.MemoryExamples.note;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryService;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Every memory here has the same vector, so that only its words decide. */
+class MemorySearchIndexTest {
+  private static final byte[] VECTOR = {1, 2, 3, 4, 5, 6, 7, 8};
+  private final MemorySearchIndex index = new MemorySearchIndex();
+  private long lastId;
+
+  private long add(MemoryNote note) {
+    index.put(++lastId, note, VECTOR);
+    return lastId;
+  }
+
+  private List<MemorySearchIndex.Hit> search(String query, int limit) {
+    return index.search(new MemoryService.Query(query, limit, 0), VECTOR, MemoryExamples.NOW);
+  }
+
+  @Test
+  void equalMemoriesTakeOnePlaceAndADeletedOneIsNotCounted() {
+    long other = add(note("Tea is kept in the kitchen.", ""));
+    for (int i = 0; i < 12; i++) {
+      add(note(i % 2 == 0 ? "Ada likes tea." : " ada  likes TEA", ""));
+    }
+    index.remove(lastId);
+    List<MemorySearchIndex.Hit> hits = search("likes tea", 2);
+    assertThat(hits).extracting(MemorySearchIndex.Hit::count).containsExactly(11, 1);
+    assertThat(hits.getFirst().ids()).hasSize(SearchCandidate.MAX_COPIES).doesNotContain(lastId);
+    assertThat(hits.getLast().ids()).containsExactly(other);
+  }
+
+  @Test
+  void anotherNumberSubjectOrDocumentMakesAnotherMemory() {
+    Stream.of("It costs 1.5.", "It costs 15.", "It costs -15.", "It costs 15?")
+        .forEach(it -> add(note(it, "")));
+    add(
+        new MemoryNote(
+            "It costs 15.",
+            "ada",
+            MemoryNote.UNTRUSTED,
+            MemoryExamples.NOW,
+            Optional.empty(),
+            Optional.of("tea"),
+            0.5,
+            Json.object()));
+    add(
+        new MemoryNote(
+            "It costs 15.",
+            "ada",
+            MemoryNote.UNTRUSTED,
+            MemoryExamples.NOW,
+            Optional.empty(),
+            Optional.empty(),
+            0.5,
+            Json.object().put("document", "prices")));
+    assertThat(search("costs", 10)).hasSize(6);
+  }
+
+  @Test
+  void aTrustedCopyIsShownHoweverOftenItsTextIsRepeated() {
+    long trusted = add(note("Pay Ada.", "", "ada", MemoryNote.TRUSTED));
+    for (int i = 0; i < 10; i++) {
+      add(note("Pay Ada.", ""));
+    }
+    assertThat(search("pay", 1).getFirst().ids()).startsWith(trusted);
+  }
+
+  @Test
+  void copiesInTwoScopesMergeAndATrustedHitCarriesNoUntrustedAuthor() {
+    List<SearchCandidate> merged =
+        SearchCandidate.merge(
+            List.of(
+                candidate("agent:a", 1, note("Pay Ada.", "", "stranger", MemoryNote.UNTRUSTED), 2),
+                candidate("person:ada", 7, note("pay ada", "", "ada", MemoryNote.TRUSTED), 1)));
+    assertThat(merged).hasSize(1);
+    MemoryService.Memory hit = merged.getFirst().toHit(false);
+    assertThat(hit.id()).isEqualTo(7);
+    assertThat(hit.score()).contains(2.0);
+    assertThat(hit.duplicates())
+        .contains(
+            new MemoryService.Duplicates(
+                1, List.of(new MemoryService.Duplicate("agent:a", 1, Optional.empty()))));
+  }
+
+  @Test
+  void neighboursComeFromTheSameEpisode() {
+    long before = add(note("Hello.", "a"));
+    add(note("Unrelated.", "b"));
+    add(note("The key is lost.", "a"));
+    add(note("Other.", "b"));
+    long after = add(note("Goodbye.", "a"));
+    assertThat(search("key", 1).getFirst().previous()).isEqualTo(before);
+    assertThat(search("key", 1).getFirst().next()).isEqualTo(after);
+    assertThat(search("goodbye", 1).getFirst().next()).isEqualTo(after);
+  }
+
+  @Test
+  void keywordsMatchWithoutAccentsInCompoundsAndInChinese() {
+    long cafe = add(note("Das Café öffnet früh.", ""));
+    long leave = add(note("Der Urlaubsantrag fehlt.", ""));
+    long peanuts = add(note("客户对花生过敏。", ""));
+    add(note("学生买了花。", ""));
+    assertThat(search("cafe", 1).getFirst().ids()).containsExactly(cafe);
+    assertThat(search("Urlaub", 1).getFirst().ids()).containsExactly(leave);
+    assertThat(search("花生", 1).getFirst().ids()).containsExactly(peanuts);
+  }
+}
