@@ -14,7 +14,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;

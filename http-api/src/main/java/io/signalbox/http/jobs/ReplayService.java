@@ -16,13 +16,14 @@ import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingComparator;
 import io.signalbox.protocol.recording.ReplayComparison;
-import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.recording.ReplayWarning;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
@@ -153,7 +154,11 @@ public record ReplayService(JobService jobs) {
     RunId id = new RunId(call.tenant(), runs.getFirst());
     ReplayMode mode =
         new ReplayMode(
-            id.id(), options.model(), options.liveReads(), tools(recording, options), drafts);
+            id.id(),
+            options.model(),
+            options.liveReads(),
+            tools(recording, options),
+            drafts.stream().map(Json::tree).toList());
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
@@ -199,7 +204,7 @@ public record ReplayService(JobService jobs) {
                 tools.putIfAbsent(
                     it.tool(), bare(it.tool(), it.effect() ? ToolRisk.WRITE : ToolRisk.READ)));
     options.standIns().forEach(it -> tools.putIfAbsent(it.tool(), bare(it.tool(), ToolRisk.WRITE)));
-    return tools.values().stream().map(ReplayMode::define).toList();
+    return tools.values().stream().map(ReplayService::define).toList();
   }
 
   private static Recording.Tool bare(String name, ToolRisk risk) {
@@ -303,5 +308,20 @@ public record ReplayService(JobService jobs) {
           Json.tree(ReplayWarning.ofLocalTools(replay.recording().localTools()).stream().toList()));
     }
     return view;
+  }
+
+  /** Returns the definition under which a recorded tool is called where it is not registered. */
+  private static ToolDefinition define(Recording.Tool tool) {
+    return new ToolDefinition(
+        tool.name(),
+        ReplayMode.TOOL_KIND,
+        tool.description(),
+        tool.parameters(),
+        Optional.empty(),
+        tool.risk(),
+        OnUnknownOutcome.IDEMPOTENT,
+        Duration.ofSeconds(30),
+        List.of(),
+        Json.object());
   }
 }

@@ -14,7 +14,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.ModelDirectory;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;

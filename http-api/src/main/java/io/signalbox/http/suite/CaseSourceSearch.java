@@ -6,7 +6,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.quota.EvaluationRuns;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.agent;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.List;
 import java.util.Optional;

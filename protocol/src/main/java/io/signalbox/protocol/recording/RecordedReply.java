@@ -5,15 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
-import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
-import io.signalbox.protocol.model.ChatFormat;
-import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.ReplayMatch;
 import java.util.List;
 import java.util.Map;
 
@@ -78,23 +75,5 @@ public record RecordedReply(
       renamed = renamed.replace("Action: " + name.getKey(), "Action: " + name.getValue());
     }
     return renamed;
-  }
-
-  /** Returns the reply as one of the gateway's agents gets it. It costs nothing. */
-  public ModelAnswer toAnswer() {
-    ModelReply reply = ClientResponses.decode(step.api(), step.response().orElseThrow());
-    ObjectNode metadata = Json.object().put("provider", "replay").put("model", "recorded");
-    metadata.set(FIELD, Json.tree(match));
-    List<ModelAnswer.Call> calls =
-        reply.toolCalls().stream()
-            .map(
-                it ->
-                    new ModelAnswer.Call(
-                        it.id(), it.name(), ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
-            .toList();
-    Usage usage = new Usage(1, 0, 0, 0);
-    return calls.isEmpty()
-        ? new ModelAnswer.Text(reply.text(), metadata, usage)
-        : new ModelAnswer.ToolCalls(reply.text(), calls, metadata, usage);
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.run.ReplayMatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -9,6 +9,8 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +100,7 @@ public sealed interface RecordedStep {
       boolean effect,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local,
       Optional<String> refusedBy,
-      Optional<Approval> approval,
+      Optional<RecordedApproval> approval,
       Optional<Outcome> outcome,
       Optional<Integer> askedBy,
       long latencyMs,
@@ -106,37 +108,7 @@ public sealed interface RecordedStep {
       implements RecordedStep {
     /** Returns whether a policy or the tool's definition required a person's approval. */
     public boolean needsApproval() {
-      return approval.filter(Approval::followsFromPolicy).isPresent();
-    }
-  }
-
-  /**
-   * The approval that a call needed.
-   *
-   * @param decision {@code approved}, {@code rejected}, {@code expired}, {@code granted} for a
-   *     standing grant, or {@code open} if it was never decided
-   * @param rules the rules that required it
-   * @param edited the arguments with which the approver replaced the agent's
-   */
-  record Approval(String decision, List<String> rules, Optional<JsonNode> edited) {
-    /** The rule of an approval that a guardrail required. */
-    public static final String GUARDRAIL = "guardrail";
-
-    /** The rule of an approval that only a restart of the agent required. */
-    public static final String RESTART = "job-changed-effect";
-
-    public Approval {
-      rules = List.copyOf(rules);
-    }
-
-    /** Returns whether a replay under the same policies needs this approval too. */
-    public boolean followsFromPolicy() {
-      return rules.stream().anyMatch(it -> !it.equals(GUARDRAIL) && !it.equals(RESTART));
-    }
-
-    /** Returns whether the call was let through. */
-    public boolean allowsCall() {
-      return decision.equals("approved") || decision.equals("granted");
+      return approval.filter(RecordedApproval::followsFromPolicy).isPresent();
     }
   }
 }

@@ -7,6 +7,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMatch;
+import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;
@@ -50,12 +53,11 @@ public final class RecordedToolMatcher {
     Optional<IndexedCall> found =
         find(unused, arguments, digest).or(() -> find(reads, arguments, digest));
     Optional<Integer> step = found.map(IndexedCall::index);
-    Optional<RecordedStep.Approval> undecided =
-        call.approvalRule()
-            .map(it -> new RecordedStep.Approval("open", List.of(it), Optional.empty()));
+    Optional<RecordedApproval> undecided =
+        call.approvalRule().map(it -> new RecordedApproval("open", List.of(it), Optional.empty()));
     if (found.isPresent() && appliesTo(call, found.get().step())) {
       RecordedStep.ToolStep recorded = found.get().step();
-      Optional<RecordedStep.Approval> approval =
+      Optional<RecordedApproval> approval =
           call.isGoverned() && recorded.needsApproval() != undecided.isPresent()
               ? undecided
               : recorded.approval();
@@ -68,7 +70,7 @@ public final class RecordedToolMatcher {
                   approval,
                   recorded.refusedBy())));
     }
-    Optional<RecordedStep.Approval> approval =
+    Optional<RecordedApproval> approval =
         call.isGoverned() ? undecided : found.flatMap(it -> it.step().approval());
     Optional<Outcome> standIn = findStandIn(call);
     if (standIn.isEmpty() && call.mayRunLive()) {

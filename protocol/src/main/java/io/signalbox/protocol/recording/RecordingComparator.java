@@ -2,6 +2,8 @@ package io.signalbox.protocol.recording;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -92,7 +94,7 @@ public final class RecordingComparator {
   }
 
   private static Optional<String> decision(RecordedStep.ToolStep step) {
-    return step.approval().filter(_ -> step.needsApproval()).map(RecordedStep.Approval::decision);
+    return step.approval().filter(_ -> step.needsApproval()).map(RecordedApproval::decision);
   }
 
   private static ReplayComparison.Change change(

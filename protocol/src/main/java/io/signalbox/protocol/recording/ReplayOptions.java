@@ -1,6 +1,7 @@
 package io.signalbox.protocol.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +15,10 @@ import java.util.regex.Pattern;
  */
 public record ReplayOptions(String model, List<StandIn> standIns, boolean liveReads) {
   /** Model calls go to the models that they name. */
-  public static final String LIVE = "live";
+  public static final String LIVE = ReplayMode.LIVE;
 
   /** Model calls are answered from the recording. */
-  public static final String RECORDED = "recorded";
+  public static final String RECORDED = ReplayMode.RECORDED;
 
   private static final int MAX_STAND_INS = 200;
   private static final Pattern MODEL =

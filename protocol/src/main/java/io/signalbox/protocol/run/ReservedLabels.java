@@ -1,6 +1,5 @@
 package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.recording.ReplayMode;
 import java.util.Set;
 
 /** The labels that only the gateway sets, because it relies on them to find a caller's tasks. */

@@ -14,7 +14,6 @@ import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobRequest;
-import io.signalbox.protocol.recording.ReplayNote;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

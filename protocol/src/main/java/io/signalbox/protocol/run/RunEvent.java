@@ -20,8 +20,6 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.local.LocalCallFacts;
-import io.signalbox.protocol.recording.ReplayMode;
-import io.signalbox.protocol.recording.ReplayNote;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.tool.OnUnknownOutcome;

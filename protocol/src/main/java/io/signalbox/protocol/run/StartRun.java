@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.HashMap;
 import java.util.List;

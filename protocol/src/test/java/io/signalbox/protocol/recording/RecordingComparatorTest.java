@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;

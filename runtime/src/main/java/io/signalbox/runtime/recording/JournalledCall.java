@@ -7,9 +7,10 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.recording.RecordedStep;
-import io.signalbox.protocol.recording.ReplayMatch;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ final class JournalledCall {
 
   boolean isOfJob;
   Optional<String> refusedBy = Optional.empty();
-  Optional<RecordedStep.Approval> approval = Optional.empty();
+  Optional<RecordedApproval> approval = Optional.empty();
   Optional<Outcome> outcome = Optional.empty();
   Optional<ReplayMatch> match = Optional.empty();
   Optional<RunId> child = Optional.empty();
@@ -73,17 +74,17 @@ final class JournalledCall {
   void requireApproval(String decision, List<String> rules) {
     approval =
         Optional.of(
-            new RecordedStep.Approval(
+            new RecordedApproval(
                 decision,
                 Stream.concat(approval.stream().flatMap(it -> it.rules().stream()), rules.stream())
                     .distinct()
                     .toList(),
-                approval.flatMap(RecordedStep.Approval::edited)));
+                approval.flatMap(RecordedApproval::edited)));
   }
 
   void decide(String decision, Optional<JsonNode> edited) {
     approval =
-        approval.map(it -> new RecordedStep.Approval(decision, it.rules(), edited.or(it::edited)));
+        approval.map(it -> new RecordedApproval(decision, it.rules(), edited.or(it::edited)));
   }
 
   /** Returns the session of a message to an agent. */

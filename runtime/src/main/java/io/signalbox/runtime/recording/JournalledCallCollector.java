@@ -9,11 +9,11 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.local.LocalCallFacts;
-import io.signalbox.protocol.recording.RecordedStep;
-import io.signalbox.protocol.recording.ReplayMode;
-import io.signalbox.protocol.recording.ReplayNote;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.Usage;
@@ -267,7 +267,7 @@ final class JournalledCallCollector {
     call.requireApproval(
         "open",
         event.details().has(CallEventApplier.HELD_FIELD) && event.terms().isEmpty()
-            ? List.of(RecordedStep.Approval.GUARDRAIL)
+            ? List.of(RecordedApproval.GUARDRAIL)
             : event.terms().map(ApprovalTerms::rules).orElse(List.of("tool-approvers")));
   }
 

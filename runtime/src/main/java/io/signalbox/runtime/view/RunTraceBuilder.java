@@ -20,6 +20,8 @@ import java.util.Map;
 /**
  * Builds the span tree of a run: the run, its tasks, their calls, and the tools that an agent's
  * call requested.
+ *
+ * <p>Longer than 300 lines because one switch covers every event of a run.
  */
 final class RunTraceBuilder {
   /**

@@ -1,26 +1,30 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
+import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedReply;
 import io.signalbox.protocol.recording.RecordedToolMatcher;
-import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.recording.RequestFeatures;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,7 +48,7 @@ record ReplayedModelCalls(ReplayStore replays) {
             message.key() + "/" + call,
             message.agent().name(),
             message.withResolvedMessage().message())
-        .map(RecordedReply::toAnswer)
+        .map(ReplayedModelCalls::toAnswer)
         .orElseGet(() -> new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED));
   }
 
@@ -109,5 +113,24 @@ record ReplayedModelCalls(ReplayStore replays) {
 
   private static ModelCallResult failed(Outcome.Failed outcome) {
     return new ModelCallResult.Failed(outcome, Map.of(), Optional.empty());
+  }
+
+  /** Returns the reply as one of the gateway's agents gets it. It costs nothing. */
+  private static ModelAnswer toAnswer(RecordedReply recorded) {
+    ModelReply reply =
+        ClientResponses.decode(recorded.step().api(), recorded.step().response().orElseThrow());
+    ObjectNode metadata = Json.object().put("provider", "replay").put("model", "recorded");
+    metadata.set(RecordedReply.FIELD, Json.tree(recorded.match()));
+    List<ModelAnswer.Call> calls =
+        reply.toolCalls().stream()
+            .map(
+                it ->
+                    new ModelAnswer.Call(
+                        it.id(), it.name(), ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
+            .toList();
+    Usage usage = new Usage(1, 0, 0, 0);
+    return calls.isEmpty()
+        ? new ModelAnswer.Text(reply.text(), metadata, usage)
+        : new ModelAnswer.ToolCalls(reply.text(), calls, metadata, usage);
   }
 }

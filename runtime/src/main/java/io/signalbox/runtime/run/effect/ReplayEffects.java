@@ -2,9 +2,9 @@ package io.signalbox.runtime.run.effect;
 
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.recording.ReplayMode;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.state.CallEventApplier;

@@ -15,7 +15,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;

@@ -1,7 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.recording.ReplayMode;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.util.HashMap;
@@ -28,7 +29,9 @@ public final class ReplayRules {
       }
     }
     Map<String, AgentDefinition> agents = new HashMap<>(rules.agents());
-    mode.agents().forEach(it -> agents.put(it.name(), it));
+    mode.agents().stream()
+        .map(it -> Json.fromTree(it, AgentDefinition.class))
+        .forEach(it -> agents.put(it.name(), it));
     // A remote agent is called as a tool, so it has no model to replace.
     mode.modelTarget()
         .otherModel()

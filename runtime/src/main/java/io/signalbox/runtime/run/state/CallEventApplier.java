@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
-import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
@@ -239,7 +239,7 @@ public final class CallEventApplier {
     return event
         .note()
         .approval()
-        .flatMap(RecordedStep.Approval::edited)
+        .flatMap(RecordedApproval::edited)
         .map(it -> state.put(state.get(event.id()).withEditedArguments(it)))
         .orElse(state);
   }

@@ -3,11 +3,11 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.recording.ReplayMatch;
-import io.signalbox.protocol.recording.ReplayMode;
-import io.signalbox.protocol.recording.ReplayNote;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMatch;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;

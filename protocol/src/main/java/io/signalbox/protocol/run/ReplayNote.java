@@ -1,4 +1,4 @@
-package io.signalbox.protocol.recording;
+package io.signalbox.protocol.run;
 
 import java.util.Optional;
 
@@ -9,4 +9,4 @@ import java.util.Optional;
  * @param refusedBy the rule that denied the recorded call, if the replay repeats that denial
  */
 public record ReplayNote(
-    ReplayMatch match, Optional<RecordedStep.Approval> approval, Optional<String> refusedBy) {}
+    ReplayMatch match, Optional<RecordedApproval> approval, Optional<String> refusedBy) {}

@@ -1,4 +1,4 @@
-package io.signalbox.protocol.recording;
+package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 

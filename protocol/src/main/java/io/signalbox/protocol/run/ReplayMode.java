@@ -1,10 +1,7 @@
-package io.signalbox.protocol.recording;
+package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,16 +10,18 @@ import java.util.Optional;
  * fork inherits it.
  *
  * @param id the id of the replay's first run, under which its recording is stored
- * @param model as in {@link ReplayOptions}
+ * @param model {@link #LIVE}, {@link #RECORDED}, or the model that replaces every requested one
  * @param tools the recording's tools, which count as registered unless the tenant has its own
  * @param agents the definitions that replace the tenant's agents of the same names
  */
 public record ReplayMode(
-    String id,
-    String model,
-    boolean liveReads,
-    List<ToolDefinition> tools,
-    List<AgentDefinition> agents) {
+    String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents) {
+  /** The model that each request names answers it. */
+  public static final String LIVE = "live";
+
+  /** The recording answers every model request. */
+  public static final String RECORDED = "recorded";
+
   /** The label of every run of a replay. Its value is the replay's id. */
   public static final String LABEL = "signalbox.replay";
 
@@ -43,31 +42,16 @@ public record ReplayMode(
   /** What the executor of a model call needs to know about the replay. */
   public record ModelTarget(String replay, String model) {
     public boolean usesRecording() {
-      return model.equals(ReplayOptions.RECORDED);
+      return model.equals(RECORDED);
     }
 
     /** Returns the model that replaces the requested one, if there is one. */
     public Optional<String> otherModel() {
-      return Optional.of(model).filter(it -> !usesRecording() && !it.equals(ReplayOptions.LIVE));
+      return Optional.of(model).filter(it -> !usesRecording() && !it.equals(LIVE));
     }
   }
 
   public ModelTarget modelTarget() {
     return new ModelTarget(id, model);
-  }
-
-  /** Returns the definition under which a recorded tool is called where it is not registered. */
-  public static ToolDefinition define(Recording.Tool tool) {
-    return new ToolDefinition(
-        tool.name(),
-        TOOL_KIND,
-        tool.description(),
-        tool.parameters(),
-        Optional.empty(),
-        tool.risk(),
-        OnUnknownOutcome.IDEMPOTENT,
-        Duration.ofSeconds(30),
-        List.of(),
-        Json.object());
   }
 }
