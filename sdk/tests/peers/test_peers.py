@@ -150,11 +150,15 @@ def test_chunks_data_parts_and_files_arrive_whole(admin, tool, say):
         assert result["attachments"] == [file]
 
 
-def test_a_file_passes_through_the_gateways_server_and_client_in_both_directions(gateway, tool, say):
+def test_a_file_passes_through_the_gateways_server_and_client_in_both_directions(gateway, remote, tool, say):
+    # A file is untrusted content, so a tool that writes would wait for an approval.
+    gateway.ask("PUT", f"/v1/tools/{tool}", {"kind": "a2a", "description": "A peer", "risk": "read", "config": {"url": remote.url}})
     image = {"raw": base64.b64encode(random.Random(1).randbytes(400_000)).decode(), "filename": "a.png", "mediaType": "image/png"}
     message = {"messageId": "m", "role": "ROLE_USER", "parts": [{"text": "mirror"}, image]}
     answer = gateway.ask("POST", f"/a2a/{tool}/", {"jsonrpc": "2.0", "id": 1, "method": "SendMessage", "params": {"message": message}})
-    assert answer["result"]["task"]["artifacts"][0]["parts"] == message["parts"]
+    text, reply, file = answer["result"]["task"]["artifacts"][0]["parts"]
+    assert [text, file] == message["parts"]
+    assert "attachments" not in reply["data"]
 
 
 def test_a_workflow_answers_a_question_and_cannot_answer_it_twice(admin, remote):

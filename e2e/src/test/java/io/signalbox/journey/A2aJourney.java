@@ -162,7 +162,7 @@ class A2aJourney {
                 "{result: " + task.formatted("t3", "COMPLETED", "Paid") + "}",
                 "{result: " + task.formatted("t3", "COMPLETED", "Paid") + "}"));
     try (RecordingService peer = RecordingService.open()) {
-      proxy("rates", peer, _ -> replies.remove());
+      proxy("rates", "write", peer, _ -> replies.remove());
 
       List<String> said = new ArrayList<>();
       for (String text : List.of("Convert 10 USD.", "CAD", "Pay it.", "EUR", "I signed in.")) {
@@ -187,6 +187,7 @@ class A2aJourney {
     try (RecordingService peer = RecordingService.open()) {
       proxy(
           "finder",
+          "read",
           peer,
           _ ->
               "result: {message: {parts: [{text: Found.}, {data: {city: Bern, mail: ann@firm.example}}]}}");
@@ -206,13 +207,19 @@ class A2aJourney {
   }
 
   @Test
-  void aFilePartReachesTheAgentAndAMalformedOneIsRefused() throws Exception {
+  void filePartsPassInBothDirectionsAndAMalformedOneIsRefused() throws Exception {
     String send = "message: {messageId: m, role: ROLE_USER, parts: [{raw: '%s', filename: a.png}]}";
     try (RecordingService peer = RecordingService.open()) {
-      proxy("viewer", peer, _ -> "result: {message: {parts: [{text: Seen.}]}}");
+      proxy(
+          "viewer",
+          "read",
+          peer,
+          _ -> "result: {message: {parts: [{raw: AAAA, mediaType: image/gif}]}}");
 
-      assertThat(said(rpc(client, "viewer", "SendMessage", send.formatted("iVBORw0K_w"))))
-          .isEqualTo("Seen.");
+      assertThat(
+              rpc(client, "viewer", "SendMessage", send.formatted("iVBORw0K_w"))
+                  .at("/result/task/artifacts/0/parts"))
+          .contains(Client.yaml("{raw: AAAA, mediaType: image/gif}"));
       assertThat(
               rpc(client, "viewer", "SendMessage", send.formatted("?")).at("/error/code").asInt())
           .isEqualTo(-32602);
@@ -224,7 +231,8 @@ class A2aJourney {
   }
 
   /** Defines an agent that passes its messages to a stand-in, which responds in YAML. */
-  private void proxy(String name, RecordingService peer, Function<String, String> respond)
+  private void proxy(
+      String name, String risk, RecordingService peer, Function<String, String> respond)
       throws Exception {
     String card =
         Client.yaml(
@@ -237,7 +245,8 @@ class A2aJourney {
                 RecordingService.Said.json(200, Client.yaml(respond.apply(it.body())).toString()));
     crews.put(
         "tools/" + name,
-        "{kind: a2a, description: Remote, risk: read, config: {url: '%s'}}".formatted(peer.url()));
+        "{kind: a2a, description: Remote, risk: %s, config: {url: '%s'}}"
+            .formatted(risk, peer.url()));
     crews.put("agents/" + name, "{model: a2a/%s, tools: [%s]}".formatted(name, name));
   }
 

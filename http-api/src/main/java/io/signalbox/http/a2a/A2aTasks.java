@@ -161,15 +161,17 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
     Stream.of(output, output.path("message"))
         .filter(JsonNode::isTextual)
         .forEach(it -> parts.addObject().set("text", it));
-    boolean isReply = output.has("message") && (output.has("usage") || output.has("ended"));
-    JsonNode data = isReply ? output.path("data") : output;
+    boolean hasOwnData = output.has("message") && (output.has("usage") || output.has("ended"));
+    boolean isReply = hasOwnData || (output.has("message") && output.has("toolCalls"));
+    List<Attachment> files = isReply ? Attachment.listOf(output.path(Attachment.FIELD)) : List.of();
+    JsonNode data =
+        hasOwnData
+            ? output.path("data")
+            : files.isEmpty() ? output : output.<ObjectNode>deepCopy().without(Attachment.FIELD);
     if (parts.isEmpty() || !data.isEmpty()) {
       parts.addObject().set("data", data.isNull() || data.isMissingNode() ? Json.object() : data);
     }
-    if (isReply) {
-      Attachment.listOf(output.path(Attachment.FIELD))
-          .forEach(it -> parts.add(A2aFiles.toPart(it)));
-    }
+    files.forEach(it -> parts.add(A2aFiles.toPart(it)));
     return parts;
   }
 

@@ -83,10 +83,21 @@ final class TaintSources {
         agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
     List<ObservedContent> read = new ArrayList<>();
     List<String> tasks = new ArrayList<>();
+    // A proxy passes its message on, so the remote agent's earlier answers cannot steer its call.
+    boolean isProxy =
+        agent != null
+            && agent.model().startsWith("a2a/")
+            && agent.abilities().fallbacks().isEmpty();
     for (ShownContent it : recalled) {
+      boolean isAnswer =
+          it.kind() == ShownContent.Kind.REPLY
+              || it.call()
+                  .filter(made -> agent != null && agent.model().equals("a2a/" + made.tool()))
+                  .isPresent();
       if (it.kind() == ShownContent.Kind.TASK) {
         tasks.add(it.value().asText());
-      } else if (!it.value().isTextual() || !it.value().asText().isBlank()) {
+      } else if ((!isProxy || !isAnswer || it.sensitive())
+          && (!it.value().isTextual() || !it.value().asText().isBlank())) {
         earlierContent(rules, it).forEach(read::add);
       }
     }
@@ -111,7 +122,7 @@ final class TaintSources {
       if (!isGatewayRefusal(earlier.outcome())) {
         boolean own = earlier.asked().session().agent().equals(call.target());
         results(rules, earlier.asked(), earlier.outcome(), number)
-            .filter(it -> own || it.sensitive())
+            .filter(it -> (own && !isProxy) || it.sensitive())
             .forEach(read::add);
       }
     }
@@ -123,7 +134,7 @@ final class TaintSources {
         boolean own = child.parent() == caller.id() && !AgentMessageTree.isOneWay(child);
         // Data that another agent of the task has read may appear in any message.
         results(rules, child.asked().get(), done.outcome(), number)
-            .filter(it -> own || it.sensitive())
+            .filter(it -> (own && !isProxy) || it.sensitive())
             .forEach(read::add);
       }
     }
