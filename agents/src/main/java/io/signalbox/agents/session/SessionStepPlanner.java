@@ -66,7 +66,9 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     return Optional.of(
         switch (answers.getLast().answer()) {
           case ModelAnswer.ToolCalls requested ->
-              concludeByTool(requested).orElseGet(this::nextModelCall);
+              concludeByTool(requested)
+                  .or(() -> concludeAtLimit(requested))
+                  .orElseGet(this::nextModelCall);
           case ModelAnswer.Failed it -> afterFailure(it);
           case ModelAnswer.Text text -> conclude(text);
         });
@@ -218,6 +220,25 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
                           + String.join("; ", invalid.schemaErrors()))
                   .withCode(ErrorCode.RESULT_INVALID));
     };
+  }
+
+  /**
+   * A model may request a tool in its last call although it was told not to. Its text is then the
+   * reply. The output guardrails have emptied a text that did not pass them.
+   */
+  private Optional<SessionEvent> concludeAtLimit(ModelAnswer.ToolCalls requested) {
+    String text = requested.content();
+    if (exchange.countedReplies().count() < agent().limits().modelCalls()
+        || requested.calls().stream().anyMatch(this::endsTurn)
+        || JsonReplyParser.withoutReasoning(text).isBlank()
+        || AgentOutputValidator.validate(agent().outputSchema(), text) instanceof Verdict.Invalid) {
+      return Optional.empty();
+    }
+    ObjectNode metadata =
+        requested.metadata() instanceof ObjectNode it ? it.deepCopy() : Json.object();
+    return Optional.of(
+        conclude(
+            new ModelAnswer.Text(text, metadata.put("limitReached", true), requested.usage())));
   }
 
   private boolean endsTurn(ModelAnswer.Call call) {

@@ -103,7 +103,7 @@ final class TurnRenderer {
     }
     messages.add(
         new PromptMessage.Agent(
-            round.text(),
+            round.calls().isEmpty() ? orPlaceholder(round.text()) : round.text(),
             round.calls().stream()
                 .map(it -> new ModelAnswer.Call(id(round, it), it.tool(), it.arguments()))
                 .toList(),
@@ -182,8 +182,12 @@ final class TurnRenderer {
     messages.add(new PromptMessage.User(text, media));
   }
 
-  /** Providers refuse an empty message. */
   private void addReply(String text) {
-    messages.add(new PromptMessage.Agent(text.isBlank() ? "[no text]" : text, List.of()));
+    messages.add(new PromptMessage.Agent(orPlaceholder(text), List.of()));
+  }
+
+  /** Providers refuse an empty message. */
+  private static String orPlaceholder(String text) {
+    return text.isBlank() ? "[no text]" : text;
   }
 }

@@ -16,6 +16,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -152,6 +153,23 @@ class SessionDeciderTest {
     var failed = (Outcome.Failed) play.told();
     assertThat(failed.kind()).isEqualTo("runtime");
     assertThat(failed.detail()).contains("1 model calls");
+  }
+
+  @Test
+  void theTextOfTheLastModelCallIsTheReplyAlthoughItRequestsATool() {
+    var answer =
+        new ModelAnswer.ToolCalls("So far.", List.of(call("a", "{}")), json("{}"), Usage.NONE);
+    play.converse(converse("k1", agent(1, Optional.empty(), Optional.empty())))
+        .model("k1", 1, answer);
+    assertThat(play.effects()).noneMatch(SessionEffect.RequestTool.class::isInstance);
+    var reply = ((Outcome.Succeeded) play.told()).result();
+    assertThat(reply.path("message").asText()).isEqualTo("So far.");
+    assertThat(reply.at("/metadata/limitReached").asBoolean()).isTrue();
+
+    play.converse(
+            converse("k2", agent(1, Optional.of(json("{'type':'object'}")), Optional.empty())))
+        .model("k2", 1, answer);
+    assertThat(((Outcome.Failed) play.told()).detail()).contains("1 model calls");
   }
 
   @Test

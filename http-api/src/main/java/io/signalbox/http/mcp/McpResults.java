@@ -3,8 +3,13 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunView;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Converts the output of a run to an MCP result. */
@@ -41,7 +46,48 @@ final class McpResults {
 
   /** Converts the output of a non-MCP tool to an MCP tool result. */
   static JsonNode structured(RunView view) {
-    return toToolResult(view.output().orElseGet(Json::object));
+    JsonNode output = view.output().orElseGet(Json::object);
+    return McpTasks.toolName(view).startsWith(McpCatalog.AGENT_PREFIX)
+        ? ofAgentReply(output)
+        : toToolResult(output);
+  }
+
+  /** Converts a reply. Its files become content, and its JSON keeps only their descriptions. */
+  static JsonNode ofAgentReply(JsonNode reply) {
+    List<Attachment> files = Attachment.listOf(reply.path(Attachment.FIELD));
+    JsonNode described = reply.deepCopy();
+    for (JsonNode entry : described.path(Attachment.FIELD)) {
+      if (Attachment.of(entry).isPresent()) {
+        ((ObjectNode) entry).remove("data");
+      }
+    }
+    JsonNode result = toToolResult(described);
+    for (int i = 0; i < files.size(); i++) {
+      if (files.get(i).data().isPresent()) {
+        result.withArrayProperty("content").add(toContent(files.get(i), i));
+      }
+    }
+    return result;
+  }
+
+  private static ObjectNode toContent(Attachment file, int index) {
+    String kind = file.mediaType().substring(0, file.mediaType().indexOf('/'));
+    Optional<String> text = file.text();
+    ObjectNode content = Json.object();
+    if (text.isEmpty() && (kind.equals("image") || kind.equals("audio"))) {
+      return content
+          .put("type", kind)
+          .put("mimeType", file.mediaType())
+          .put("data", file.data().orElseThrow());
+    }
+    String name = URLEncoder.encode(file.name().orElse("file"), StandardCharsets.UTF_8);
+    content
+        .put("type", "resource")
+        .putObject("resource")
+        .put("uri", "attachment:///" + index + "/" + name.replace("+", "%20"))
+        .put("mimeType", file.mediaType())
+        .put(text.isPresent() ? "text" : "blob", text.or(file::data).orElseThrow());
+    return content;
   }
 
   /** Returns a failed tool result that carries the id of an error code in its metadata. */

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 final class AgentCall implements ProviderRequester {
   /** What an API cannot carry of a session's history, which an agent's author cannot change. */
   private static final Set<String> EXPECTED_LOSSES =
-      Set.of("is_error", "reasoning", "reasoning.signature");
+      Set.of("is_error", "reasoning", "reasoning.signature", "tool_choice.none");
 
   private final ProviderEndpoint provider;
   private final ModelRequest request;
@@ -84,17 +84,21 @@ final class AgentCall implements ProviderRequester {
     }
   }
 
-  /** Some servers report an overflow as their own error, but repeating the request cannot help. */
+  /** An overflow may arrive with a status that invites a retry, but repeating it cannot help. */
   private static ModelAnswer.Failed overflow(int status, String detail, Optional<Usage> billed) {
     return new ModelAnswer.Failed(
-            status >= 500 ? 400 : status, detail, Optional.empty(), Optional.empty(), billed)
+            status >= 500 || status == 429 ? 400 : status,
+            detail,
+            Optional.empty(),
+            Optional.empty(),
+            billed)
         .withCode(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
   }
 
   @Override
   public RawJson body(ProviderOperation operation) {
     losses = new TranslationLosses();
-    if (!request.attachments().allMatch(features.files()::includes)) {
+    if (!request.attachments().allMatch(features.files().select(request)::contains)) {
       losses.report(Attachment.FIELD);
     }
     boolean schemaAllowsTools =

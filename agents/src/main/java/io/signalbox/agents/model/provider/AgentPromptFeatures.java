@@ -1,9 +1,11 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.protocol.agent.Attachment;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,21 +33,59 @@ record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
           "(?i)image|media|\\bfile|document|pdf|audio|video|vision|modal|mime|base64|download"
               + "|content.{0,30}(type|string)");
 
-  /** The attachments that are sent, from the most to the fewest. The others are only named. */
+  /**
+   * The attachments that are sent, in the order in which they are tried. The others are only named.
+   * The newest files are tried alone, because a damaged file of an earlier message, or the number
+   * of files, must not keep every later one from the model.
+   */
   enum FileKinds {
     ALL,
     IMAGES_AND_PDF,
     IMAGES,
+    NEWEST,
+    NEWEST_IMAGES,
     NONE;
 
-    boolean includes(Attachment file) {
-      boolean isImage = file.mediaType().matches("image/(png|jpe?g|gif|webp)");
-      return switch (this) {
-        case ALL -> true;
-        case IMAGES_AND_PDF -> isImage || file.mediaType().equals("application/pdf");
-        case IMAGES -> isImage;
-        case NONE -> false;
-      };
+    Set<Attachment> select(ModelRequest request) {
+      Stream<Attachment> files =
+          switch (this) {
+            case ALL -> request.attachments();
+            case IMAGES_AND_PDF ->
+                request
+                    .attachments()
+                    .filter(it -> isImage(it) || it.mediaType().equals("application/pdf"));
+            case IMAGES -> request.attachments().filter(FileKinds::isImage);
+            case NEWEST -> newest(request);
+            case NEWEST_IMAGES -> newest(request).filter(FileKinds::isImage);
+            case NONE -> Stream.empty();
+          };
+      return files.collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the next choice that sends other files than every choice so far. */
+    Optional<FileKinds> next(ModelRequest request) {
+      List<Set<Attachment>> tried =
+          Stream.of(values())
+              .filter(it -> it.compareTo(this) <= 0)
+              .map(it -> it.select(request))
+              .filter(it -> !it.isEmpty() || it.equals(select(request)))
+              .toList();
+      return Stream.of(values())
+          .filter(it -> it.compareTo(this) > 0 && !tried.contains(it.select(request)))
+          .filter(it -> it == NONE || !it.select(request).isEmpty())
+          .findFirst();
+    }
+
+    private static Stream<Attachment> newest(ModelRequest request) {
+      return request.messages().reversed().stream()
+          .map(PromptMessage::attachments)
+          .filter(it -> !it.isEmpty())
+          .limit(1)
+          .flatMap(List::stream);
+    }
+
+    private static boolean isImage(Attachment file) {
+      return file.mediaType().matches("image/(png|jpe?g|gif|webp)");
     }
   }
 
@@ -64,11 +104,9 @@ record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
             .anyMatch(it -> it instanceof PromptMessage.Agent own && own.attached().isPresent())) {
       return Optional.of(new AgentPromptFeatures(schema, false, files));
     }
-    long sent = request.attachments().filter(files::includes).count();
-    return Stream.of(FileKinds.values())
+    return files
+        .next(request)
         .filter(_ -> ABOUT_FILES.matcher(text).find())
-        .filter(it -> request.attachments().filter(it::includes).count() < sent)
-        .findFirst()
         .map(it -> new AgentPromptFeatures(schema, reasoning, it));
   }
 }

@@ -14,6 +14,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -36,10 +37,11 @@ record AgentPrompts(
     Optional<CacheMarker> cache =
         Optional.of(CacheMarker.STANDARD)
             .filter(_ -> cachesOnRequest && options.promptCaching().orElse(true));
+    Set<Attachment> files = features.files().select(request);
     return new Prompt(
         // The system prompt has its own marker, because all sessions of the agent share it.
         List.of(new ContentBlock.Text(request.system(), cache)),
-        request.messages().stream().map(this::turn).toList(),
+        request.messages().stream().map(it -> turn(it, files)).toList(),
         tools(
             request.toolUse() == ModelRequest.ToolUse.FORBIDDEN
                 || (format.isPresent() && !schemaAllowsTools)),
@@ -96,10 +98,10 @@ record AgentPrompts(
         Optional.empty());
   }
 
-  private Prompt.Turn turn(PromptMessage message) {
+  private Prompt.Turn turn(PromptMessage message, Set<Attachment> files) {
     return switch (message) {
       case PromptMessage.User it ->
-          new Prompt.Turn(Prompt.Role.USER, content(it.text(), it.attachments()));
+          new Prompt.Turn(Prompt.Role.USER, content(it.text(), it.attachments(), files));
       case PromptMessage.Agent it ->
           new Prompt.Turn(
               Prompt.Role.ASSISTANT,
@@ -112,16 +114,17 @@ record AgentPrompts(
               List.of(
                   new ContentBlock.ToolResult(
                       it.callId(),
-                      content(it.text(), it.attachments()),
+                      content(it.text(), it.attachments(), files),
                       it.failed(),
                       Optional.empty())));
     };
   }
 
-  private List<ContentBlock> content(String text, List<Attachment> attachments) {
+  private static List<ContentBlock> content(
+      String text, List<Attachment> attachments, Set<Attachment> files) {
     List<ContentBlock> media =
         attachments.stream()
-            .filter(features.files()::includes)
+            .filter(files::contains)
             .<ContentBlock>map(AttachmentMedia::toMedia)
             .toList();
     int refused = attachments.size() - media.size();

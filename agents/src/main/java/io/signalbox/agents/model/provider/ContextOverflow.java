@@ -12,8 +12,9 @@ public final class ContextOverflow {
   private static final Pattern WORDING =
       Pattern.compile(
           "(?i)context.(length|window|size|limit)|(prompt|input|request|conversation|history)"
-              + ".{0,12}too.(long|large)|maximum (prompt|model|input) length|max_model_len"
-              + "|input token count.{0,30} exceeds|input tokens exceed|too many (input )?tokens"
+              + ".{0,24}too.(long|large)|maximum (prompt|model|(allowed )?input) length"
+              + "|(input|prompt) token count.{0,30} (exceeds|only supports)|max_model_len"
+              + "|n_keep.{0,20}>= n_ctx|input tokens exceed|too many (input )?tokens"
               + "|too large for model|reduce the length of the messages|max_prompt_tokens"
               + "|exceeded model token limit|range of input length|too many total text bytes"
               + "|`inputs`.{0,40}(must be <=|must have less)|token.?limit.?(exceeded|reached)"
@@ -21,9 +22,17 @@ public final class ContextOverflow {
 
   private static final Pattern STATED_LIMIT =
       Pattern.compile(
-          "(?i)(?:maximum (?:context|prompt|model|input) length|context (?:size|length|window)"
+          "(?i)(?:max(?:imum)? (?:context|prompt|model|(?:allowed )?input) length"
+              + "|context (?:size|length|window)|n_ctx|supports up to|\\(TPM\\): Limit"
               + "|tokens allowed|token limit|limit of|must be <=)(?: is| of| only|[ :(])*"
               + "(\\d[\\d,]{2,9})|(?:>|with) (\\d{3,8})(?: maximum|\\b,)");
+
+  /** The request alone exceeds an account's tokens per minute, so waiting cannot help. */
+  private static final Pattern ABOVE_RATE =
+      Pattern.compile("(?i)request too large for.{0,200}tokens per min");
+
+  /** Proxies and streams report throttling with other statuses than 429 too. */
+  private static final Pattern THROTTLING = Pattern.compile("(?i)throttl|rate.limit|please wait");
 
   private ContextOverflow() {}
 
@@ -32,8 +41,10 @@ public final class ContextOverflow {
     int status = error.failure().status();
     // The limits of an account are worded much like those of a model.
     return status == 413
+        || ABOVE_RATE.matcher(error.errorText()).find()
         || error.providerCode().filter("context_length_exceeded"::equals).isPresent()
         || (!Set.of(401, 402, 403, 429).contains(status)
+            && !THROTTLING.matcher(error.errorText()).find()
             && WORDING.matcher(error.errorText()).find());
   }
 

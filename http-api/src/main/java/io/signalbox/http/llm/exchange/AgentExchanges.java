@@ -41,7 +41,7 @@ final class AgentExchanges {
     messages
         .subList(0, messages.size() - 1)
         .forEach(it -> data.withArrayProperty("conversation").add(withoutFiles(it)));
-    List<Attachment> files = messages.stream().flatMap(AgentExchanges::files).distinct().toList();
+    List<Attachment> files = newestFiles(messages);
     ObjectNode input =
         Json.object()
             .put("model", request.model())
@@ -62,6 +62,18 @@ final class AgentExchanges {
     }
     // This content enters a run, so it gets the checks of any other run input.
     return (ObjectNode) RequestBodyReader.parse(RawJson.serialize(input.set("data", data)));
+  }
+
+  /**
+   * A client repeats its whole conversation, so older files make room and are only named. The last
+   * message keeps all of its own, and is refused if they are too many.
+   */
+  static List<Attachment> newestFiles(List<JsonNode> messages) {
+    return messages.stream().flatMap(AgentExchanges::files).toList().reversed().stream()
+        .distinct()
+        .limit(Math.max(Attachment.MAX_COUNT, files(messages.getLast()).distinct().count()))
+        .toList()
+        .reversed();
   }
 
   private static Stream<Attachment> files(JsonNode message) {
