@@ -83,10 +83,18 @@ final class ReplayWorkflowGenerator {
     return Set.copyOf(used);
   }
 
-  /** Returns a list of tasks that takes this route and a few random ones. */
-  String tasks(Route required, int depth) throws Exception {
+  /** Returns a list of tasks that takes these routes and a few random ones. */
+  String tasks(List<Route> required) throws Exception {
+    List<String> tasks = new ArrayList<>();
+    for (Route route : required) {
+      tasks.add(named(nested(route, 1 + random.nextInt(2))));
+    }
+    return tasks.toString();
+  }
+
+  private String tasks(Route required, int depth) throws Exception {
     List<String> tasks = new ArrayList<>(List.of(named(nested(required, depth))));
-    for (int i = random.nextInt(2); i > 0; i--) {
+    if (random.nextInt(3) == 0) {
       tasks.add(named(nested(anyRoute(), depth)));
     }
     return tasks.toString();
