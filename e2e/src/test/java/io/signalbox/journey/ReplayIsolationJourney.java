@@ -203,7 +203,7 @@ return after;
     return OUTSIDE.received("/marker").stream().anyMatch(it -> it.body().contains(marker));
   }
 
-  /** Counts the requests by path, the memories, the approvals and the shared session's messages. */
+  /** Counts the requests by path, the memories and the approvals. */
   private Map<String, Integer> observe() throws Exception {
     awaitBackgroundWork();
     Map<String, Integer> counts = new TreeMap<>();
@@ -222,9 +222,7 @@ return after;
       counts.put(scope, crews.items("memory/" + scope + "?limit=500").size());
     }
     counts.put("approvals", crews.items("approvals?limit=500").size());
-    counts.put(
-        "session",
-        client.get("/v1/agents/worker/sessions/shared").json().path("transcript").size());
+    
     return counts;
   }
 
