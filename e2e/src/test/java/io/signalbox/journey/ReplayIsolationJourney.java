@@ -1,8 +1,5 @@
 package io.signalbox.journey;
 
-import java.util.stream.IntStream;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,9 +12,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -49,8 +49,8 @@ class ReplayIsolationJourney {
   }
 
   @Test
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-void noReplayReachesAnEffectOrANotification() throws Exception {
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void noReplayReachesAnEffectOrANotification() throws Exception {
     OUTSIDE.on("/", ReplayIsolationJourney::answer);
     ReplayWorkflowGenerator generator = new ReplayWorkflowGenerator(client, OUTSIDE.url(), 7);
     generator.deployResources();
@@ -59,7 +59,11 @@ void noReplayReachesAnEffectOrANotification() throws Exception {
     for (int i = 0; i < CASES; i++) {
       // Any three cases in a row take every route.
       int part = i % 3;
-      List<Route> required = IntStream.range(0, routes.length).filter(it -> it % 3 == part).mapToObj(it -> routes[it]).toList();
+      List<Route> required =
+          IntStream.range(0, routes.length)
+              .filter(it -> it % 3 == part)
+              .mapToObj(it -> routes[it])
+              .toList();
       seen = check("case" + i, generator.tasks(required), required, seen);
     }
     assertThat(generator.used()).containsExactlyInAnyOrder(routes);
@@ -68,7 +72,8 @@ void noReplayReachesAnEffectOrANotification() throws Exception {
     }
   }
 
-  private Map<String, Integer> check(String name, String tasks, List<Route> routes, Map<String, Integer> before) throws Exception {
+  private Map<String, Integer> check(
+      String name, String tasks, List<Route> routes, Map<String, Integer> before) throws Exception {
     client.deploy(name, "do: [{nothing: {set: {n: 1}}}]");
     String empty = client.completed(client.start(name, "")).path("id").asText();
     deploy(
@@ -76,7 +81,6 @@ void noReplayReachesAnEffectOrANotification() throws Exception {
         "2.0.0",
         tasks.replaceFirst(
             "]$", ", {last: {raise: {error: {type: 'https://example.com/end', status: 500}}}}]"));
-    
 
     String lacking = replay(empty, "{liveReads: true, model: live}");
     JsonNode fork = client.post("/v1/runs/" + lacking + "/fork", "atSeq: 1").expect(201).json();
@@ -90,10 +94,10 @@ void noReplayReachesAnEffectOrANotification() throws Exception {
     String real = runAndApprove(name);
     Map<String, Integer> after = observe();
     for (Route route : routes) {
-assertThat(after.getOrDefault(evidenceOf(route), 0))
-        .as(tasks)
-        .isGreaterThan(before.getOrDefault(evidenceOf(route), 0));
-}
+      assertThat(after.getOrDefault(evidenceOf(route), 0))
+          .as(tasks)
+          .isGreaterThan(before.getOrDefault(evidenceOf(route), 0));
+    }
 
     for (String model : List.of("live", "recorded")) {
       String again = replay(real, "model: " + model);
@@ -105,7 +109,7 @@ assertThat(after.getOrDefault(evidenceOf(route), 0))
           .doesNotContain("not-recorded");
     }
     assertThat(observe()).as(tasks).isEqualTo(after);
-return after;
+    return after;
   }
 
   private static String evidenceOf(Route route) {
@@ -222,7 +226,7 @@ return after;
       counts.put(scope, crews.items("memory/" + scope + "?limit=500").size());
     }
     counts.put("approvals", crews.items("approvals?limit=500").size());
-    
+
     return counts;
   }
 

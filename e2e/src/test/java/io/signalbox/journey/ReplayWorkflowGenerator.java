@@ -143,8 +143,11 @@ final class ReplayWorkflowGenerator {
       case APPROVAL_TASK ->
           "{call: approval, with: {title: 'Go %d?', approvers: ['role:admin'], notify: [ops]}}"
               .formatted(n);
-      // The agent notes the number of its turn, so a replay that used the real session would differ.
-      case AGENT -> "{call: agent, with: {agent: worker, session: named%1$d, message: 'Go %1$d'}}".formatted(n);
+      // The agent notes the number of its turn, so a replay that used the real session would
+      // differ.
+      case AGENT ->
+          "{call: agent, with: {agent: worker, session: named%1$d, message: 'Go %1$d'}}"
+              .formatted(n);
       case AGENT_TO_AGENT -> "{call: agent, with: {agent: asker, message: 'Go %d'}}".formatted(n);
       case REMOTE_AGENT_TOOL ->
           "{call: agent, with: {agent: proxy, message: 'Go %d'}}".formatted(n);
