@@ -1,12 +1,14 @@
 // The official clients for Node, and the SDK. Started by test_sdks.py, which has the gateway and the scripted model.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { Message, TaskState } from '@a2a-js/sdk'
 import { ClientFactory, DefaultAgentCardResolver, JsonRpcTransportFactory } from '@a2a-js/sdk/client'
 import { createOpenAI } from '@ai-sdk/openai'
 import { embed, generateText, stepCountIs, streamText } from 'ai'
 import OpenAI from 'openai'
-import { Client, data, job } from 'signalbox'
+import { Client, data, job, replay } from 'signalbox'
 import { tools } from 'signalbox/ai'
 
 const { SIGNALBOX_URL: url, SIGNALBOX_KEY: apiKey, ADMIN_KEY: key } = process.env
@@ -63,6 +65,14 @@ test('the note about edited arguments is apart from the text', async () => {
   assert.deepEqual(result.editedArguments, { order: 'node-edited' })
   assert.deepEqual(result.notes, ['An approver changed the arguments of this call to: {"order":"node-edited"}'])
   assert.equal(result.forModel, `${result.text}\n${result.notes[0]}`)
+})
+
+test('a gateway that ignores the replay is refused', async (context) => {
+  const older = createServer((_, response) => response.setHeader('Content-Type', 'application/json').end('{"id": "new.job"}'))
+  await once(older.listen(0, '127.0.0.1'), 'listening')
+  context.after(() => older.close().closeAllConnections())
+  const client = new Client({ url: `http://127.0.0.1:${older.address().port}` })
+  await assert.rejects(replay('old', () => assert.fail('The work ran.'), { client }), /did not confirm/)
 })
 
 test('@a2a-js/sdk asks, answers, streams and cancels', async () => {

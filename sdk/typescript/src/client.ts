@@ -26,10 +26,24 @@ export function data<T>(reply: { data?: T; error?: unknown; response: Response }
   return reply.data as T
 }
 
+/** Returns the address of the replay job that `signalbox replay` or `signalbox eval` has opened for this process. */
+export const activeReplay = (): string | undefined => process.env.SIGNALBOX_REPLAY || undefined
+
+/** Returns the response, unless it is a success that does not confirm replay mode. An older gateway opens a real job instead. */
+async function confirmed(response: Response): Promise<Response> {
+  if (!response.ok) return response
+  const body = await response.clone().json().catch(() => undefined) as { replay?: { of?: unknown } } | undefined
+  if (typeof body?.replay?.of === 'string') return response
+  throw new SignalboxError(409, { detail: 'The gateway did not confirm replay mode, so it would execute tools for real. Upgrade every node of the gateway.' })
+}
+
 const REQUEST_TIMEOUT_MS = 120_000
 const pause = (): Promise<void> => new Promise((go) => setTimeout(go, 1000))
 
-/** The API client. It retries requests while the gateway is unavailable. A retried POST takes effect only once. */
+/**
+ * The API client. It retries requests while the gateway is unavailable. A retried POST takes effect only once.
+ * While SIGNALBOX_REPLAY is set, every request that could change something goes to that replay job, whatever `url` and `key` are.
+ */
 export class Client {
   readonly url: string
   readonly key: string
@@ -39,10 +53,10 @@ export class Client {
 
   constructor({ url = process.env.SIGNALBOX_URL ?? 'http://127.0.0.1:7420', key = process.env.SIGNALBOX_KEY, patience = 60_000 }: Options = {}) {
     if (!key) throw new Error('No API key was provided. Pass the `key` option or set SIGNALBOX_KEY.')
-    this.url = url.replace(/\/$/, '')
+    this.url = url.replace(url === activeReplay() ? /\/jobs\/[^/]+$/ : /\/$/, '')
     this.key = key
     this.#patience = patience
-    this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#send(request) })
+    this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#route(request) })
   }
 
   /** Yields each event of the run's history once, until the run ends. Reconnects if the gateway restarts. */
@@ -66,10 +80,30 @@ export class Client {
     }
   }
 
-  async #send(request: Request): Promise<Response> {
-    if (request.method === 'POST' && !request.url.startsWith(`${this.url}/jobs/`) && !request.headers.has('Idempotency-Key')) {
-      request.headers.set('Idempotency-Key', crypto.randomUUID())
+  async #route(request: Request): Promise<Response> {
+    const { method, signal } = request
+    const { pathname, search } = new URL(request.url)
+    const path = pathname.slice(new URL(this.url).pathname.replace(/\/$/, '').length)
+    const inJob = /^\/jobs\/[^/]+(\/.*)?$/.exec(path)
+    const isJobItself = inJob !== null && !inJob[1]
+    const replay = activeReplay()
+    if (!replay || (method === 'GET' && !inJob)) {
+      if (method === 'POST' && !inJob && !request.headers.has('Idempotency-Key')) request.headers.set('Idempotency-Key', crypto.randomUUID())
+      const body = isJobItself && method === 'PUT' ? await request.clone().json().catch(() => undefined) as { replay?: unknown } | undefined : undefined
+      const response = await this.#send(request)
+      return body?.replay === undefined ? response : confirmed(response)
     }
+    const headers = new Headers(request.headers)
+    headers.set('Authorization', `Bearer ${process.env.SIGNALBOX_KEY}`)
+    if (isJobItself) {
+      // The replay is already open, and its opener ends it.
+      return method === 'DELETE' ? new Response(null, { status: 204 }) : confirmed(await this.#send(new Request(replay, { headers, signal })))
+    }
+    const content = request.body ? { body: await request.arrayBuffer() } : {}
+    return this.#send(new Request(replay + (inJob?.[1] ?? path) + search, { method, headers, signal, ...content }))
+  }
+
+  async #send(request: Request): Promise<Response> {
     for (const end = Date.now() + this.#patience; ; await pause()) {
       try {
         const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]) })

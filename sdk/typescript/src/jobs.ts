@@ -1,4 +1,4 @@
-import { Client, SignalboxError, data, type HistoryEvent } from './client.js'
+import { Client, SignalboxError, activeReplay, data, type HistoryEvent } from './client.js'
 
 export interface Tool {
   name: string
@@ -61,11 +61,15 @@ export class Job {
   readonly interrupted = new Map<string, string>()
   /** Opening a job again starts the work again, so each opening counts as a new process. */
   readonly #process = { 'Signalbox-Process': crypto.randomUUID() }
+  readonly name: string
 
-  constructor(readonly client: Client, readonly name: string, readonly run: string) {
-    const base = `${client.url}/jobs/${encodeURIComponent(name)}`
-    this.model = { baseURL: `${base}/v1`, apiKey: client.key, defaultHeaders: this.#process, headers: this.#process }
-    this.mcp = { url: `${base}/mcp`, headers: { ...this.#process, Authorization: `Bearer ${client.key}` } }
+  constructor(readonly client: Client, name: string, readonly run: string) {
+    const replay = activeReplay()
+    const base = replay ?? `${client.url}/jobs/${encodeURIComponent(name)}`
+    const key = replay ? process.env.SIGNALBOX_KEY ?? '' : client.key
+    this.name = replay ? decodeURIComponent(replay.slice(replay.lastIndexOf('/') + 1)) : name
+    this.model = { baseURL: `${base}/v1`, apiKey: key, defaultHeaders: this.#process, headers: this.#process }
+    this.mcp = { url: `${base}/mcp`, headers: { ...this.#process, Authorization: `Bearer ${key}` } }
   }
 
   /** Lists the tools that the API key may call. */
@@ -112,6 +116,7 @@ export class Job {
  * The job ends when `work` returns. If `work` throws or leaves a call pending, the job stays open
  * until it has received no requests for `idle` seconds.
  * `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
+ * Under `signalbox replay` and `signalbox eval`, this joins their replay job instead, whatever the name is.
  */
 export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, task }: { client?: Client; idle?: number; task?: string } = {}): Promise<T> {
   const path = { job: name }
