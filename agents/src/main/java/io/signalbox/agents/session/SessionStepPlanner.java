@@ -17,7 +17,6 @@ import io.signalbox.protocol.tool.InternalTools;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -53,10 +52,11 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       return pending.stream()
           .flatMap(
               call ->
-                  answerLocally(call)
-                      .<SessionEvent>map(
-                          it -> new SessionEvent.ToolSettled(exchange.key(), call.id(), it))
-                      .stream())
+                  new SessionToolResponder(state, exchange)
+                          .answer(call)
+                          .<SessionEvent>map(
+                              it -> new SessionEvent.ToolSettled(exchange.key(), call.id(), it))
+                          .stream())
           .findFirst();
     }
     List<SessionEvent.ModelReplied> answers = exchange.repliesSinceResume();
@@ -313,41 +313,5 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       case 422 -> "validation";
       default -> "communication";
     };
-  }
-
-  /** Answers the tool calls that do not need the run. */
-  private Optional<Outcome> answerLocally(ModelAnswer.Call call) {
-    if (!call.arguments().isObject()) {
-      return refuse("The arguments are not a JSON object.");
-    }
-    if (ToolCallIds.index(call.id()) > SessionDecider.MAX_PARALLEL_CALLS) {
-      return refuse(
-          "A response may contain at most "
-              + SessionDecider.MAX_PARALLEL_CALLS
-              + " calls at once.");
-    }
-    if (endsTurn(call)
-        && exchange.repliesSinceResume().getLast().answer() instanceof ModelAnswer.ToolCalls all
-        && all.calls().stream().takeWhile(it -> !it.equals(call)).anyMatch(this::endsTurn)) {
-      return refuse("A turn ends with one handoff or finish, and this turn already has one.");
-    }
-    if (call.tool().equals(InternalTools.PIN)
-        && state.history().pinned().size() >= CompactedHistory.MAX_PINNED) {
-      return refuse(CompactedHistory.MAX_PINNED + " facts are pinned already, which is the limit.");
-    }
-    return exchange
-        .offeredTool(call.tool())
-        .filter(it -> Set.of(InternalTools.FINISH, InternalTools.PIN).contains(it.name()))
-        .flatMap(
-            tool ->
-                AgentOutputValidator.validate(
-                            Optional.of(tool.parameters()), call.arguments().toString())
-                        instanceof Verdict.Invalid invalid
-                    ? refuse(String.join("; ", invalid.schemaErrors()))
-                    : Optional.of(new Outcome.Succeeded(Json.object(), Usage.NONE)));
-  }
-
-  private static Optional<Outcome> refuse(String failure) {
-    return Optional.of(failed("validation", 422, failure));
   }
 }

@@ -35,8 +35,6 @@ final class MemorySearchIndex {
   /** A passage must answer by itself, so its neighbours and its section count less. */
   private static final float PASSAGE_CONTEXT_SHARE = 0.25f;
 
-  private static final float BM25_K1 = 1.2f;
-  private static final float BM25_B = 0.4f;
   private static final float MONTH_SECONDS = 30 * 86_400f;
   private final List<Slot> slots = new ArrayList<>();
   private final VectorBlocks vectors = new VectorBlocks();
@@ -228,7 +226,7 @@ final class MemorySearchIndex {
     Map<String, Float> shares = new HashMap<>();
     for (String stem : MemoryTextAnalyzer.queryStems(query, TextLanguage.of(query))) {
       Term term = terms.get(stem);
-      shares.put(stem, inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount));
+      shares.put(stem, Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount));
     }
     float sum = shares.values().stream().reduce(0f, Float::sum);
     shares.replaceAll((_, it) -> it / sum);
@@ -306,7 +304,7 @@ final class MemorySearchIndex {
     float maxTermScore = 0;
     for (String stem : query) {
       Term term = terms.get(stem);
-      maxTermScore += inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount);
+      maxTermScore += Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount);
     }
     float maxEpisodeScore = 0;
     TermFrequencies inSlots = new TermFrequencies(own.length);
@@ -319,21 +317,23 @@ final class MemorySearchIndex {
       }
       Term exact = terms.get(stem);
       int matching = exact == null ? inSlots.size() : exact.memories;
-      float weight = TERM_WEIGHT * inverseDocumentFrequency(matching, liveCount) / maxTermScore;
+      float weight =
+          TERM_WEIGHT * Bm25.inverseDocumentFrequency(matching, liveCount) / maxTermScore;
       inSlots.drain(
           (slot, times) -> {
             own[slot] +=
                 weight
-                    * termFrequencyWeight(times, (float) lengths[slot] * liveCount / totalLength);
+                    * Bm25.termFrequencyWeight(
+                        times, (float) lengths[slot] * liveCount / totalLength);
             inEpisodes.add(episodeOf[slot], times);
           });
-      float idf = inverseDocumentFrequency(Math.max(1, inEpisodes.size()), episodeCount);
+      float idf = Bm25.inverseDocumentFrequency(Math.max(1, inEpisodes.size()), episodeCount);
       maxEpisodeScore += idf;
       inEpisodes.drain(
           (it, times) ->
               episodeScores[it] +=
                   idf
-                      * termFrequencyWeight(
+                      * Bm25.termFrequencyWeight(
                           times, (float) episodeLengths[it] * episodeCount / totalLength));
     }
     for (int i = 0; i < episodeScores.length && maxEpisodeScore > 0; i++) {
@@ -346,13 +346,5 @@ final class MemorySearchIndex {
     for (int i = 0; term != null && i < term.size; i++) {
       inSlots.add(term.slots[i], each);
     }
-  }
-
-  private static float inverseDocumentFrequency(int matching, int total) {
-    return (float) Math.log1p((Math.max(0, total - matching) + 0.5) / (matching + 0.5));
-  }
-
-  private static float termFrequencyWeight(float times, float relativeLength) {
-    return times / (times + BM25_K1 * (1 - BM25_B + BM25_B * relativeLength));
   }
 }

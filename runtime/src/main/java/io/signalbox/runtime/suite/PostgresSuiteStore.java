@@ -23,15 +23,6 @@ import java.util.stream.Collectors;
 
 /** Keeps suites in the tables {@code suite} and {@code suite_case}. */
 public record PostgresSuiteStore(Database database, ContentKeyStore keys) implements SuiteStore {
-  private static final String SELECT =
-      """
-      select name, description, checks, revision, updated_at,
-        (select count(*) from suite_case c where c.tenant = s.tenant and c.suite = s.name),
-        (select count(*) from suite_case c where c.tenant = s.tenant and c.suite = s.name and status <> 'ready'),
-        array(select kind || '/' || r.name from required_suite r where r.tenant = s.tenant and r.suite = s.name order by 1)
-      from suite s where tenant = ? and
-      """;
-
   private static final String INSERT =
       "insert into suite values (?, ?, ?, cast(? as json), gen_random_uuid(), ?) on conflict (tenant, name) do ";
 
@@ -47,31 +38,14 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
 
   @Override
   public Optional<Suite> find(String tenant, String suite) {
-    return database.callOrRefuse(it -> query(it, "name = ?", tenant, suite)).stream().findFirst();
+    return database.callOrRefuse(it -> SuiteQueries.query(it, "name = ?", tenant, suite)).stream()
+        .findFirst();
   }
 
   @Override
   public List<Suite> list(String tenant, String after, int limit) {
     return database.callOrRefuse(
-        it -> query(it, "name > ? order by name limit ?", tenant, after, limit));
-  }
-
-  private static List<Suite> query(Connection connection, String condition, Object... values)
-      throws SQLException {
-    return Sql.query(
-        connection,
-        SELECT + condition,
-        row ->
-            new Suite(
-                row.getString(1),
-                row.getString(2),
-                Sql.parseJson(row.getString(3), JsonNode.class),
-                row.getInt(6),
-                row.getInt(7),
-                row.getString(4),
-                List.of((String[]) row.getArray(8).getArray()),
-                Sql.optionalInstant(row, "updated_at").orElseThrow()),
-        values);
+        it -> SuiteQueries.query(it, "name > ? order by name limit ?", tenant, after, limit));
   }
 
   @Override
@@ -102,7 +76,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
     change(
         tenant,
         connection -> {
-          List<String> requiredBy = require(connection, tenant, suite).requiredBy();
+          List<String> requiredBy = SuiteQueries.require(connection, tenant, suite).requiredBy();
           if (!requiredBy.isEmpty()) {
             throw RefusalException.conflict(
                     "The suite '%s' is required by %s. Remove that requirement first."
@@ -134,7 +108,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
                     suite))
         .stream()
         .findFirst()
-        .orElseThrow(() -> notFound(suite));
+        .orElseThrow(() -> SuiteQueries.notFound(suite));
   }
 
   @Override
@@ -299,7 +273,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
 
   private static int revise(Connection connection, String tenant, String suite)
       throws SQLException {
-    if (require(connection, tenant, suite).cases() > Suite.MAX_CASES) {
+    if (SuiteQueries.require(connection, tenant, suite).cases() > Suite.MAX_CASES) {
       throw RefusalException.invalid(
               "A suite can have at most %d cases. Use several suites.".formatted(Suite.MAX_CASES))
           .withCode(ErrorCode.LIMIT_EXCEEDED);
@@ -309,17 +283,6 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
         "update suite set revision = gen_random_uuid(), updated_at = now() where tenant = ? and name = ?",
         tenant,
         suite);
-  }
-
-  private static Suite require(Connection connection, String tenant, String suite)
-      throws SQLException {
-    return query(connection, "name = ?", tenant, suite).stream()
-        .findFirst()
-        .orElseThrow(() -> notFound(suite));
-  }
-
-  private static RefusalException notFound(String suite) {
-    return RefusalException.notFound("There is no suite '" + suite + "'.");
   }
 
   private SuiteCaseTable cases(Connection connection, String tenant) {
