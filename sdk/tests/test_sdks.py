@@ -75,3 +75,4 @@ def test_typescript_and_the_official_clients_for_node(succeeds, shop, tmp_path):
     succeeds("npm", "install", "--no-save", *quiet, *tmp_path.glob("*.tgz"), folder=here)
     succeeds("node", "--test", "--test-reporter=spec", "clients.test.mjs", folder=here)
     assert shop.done("vercel") == {"note": 1, "collect": 1, "refund": 1}
+    assert shop.done("node-taped") + shop.done("node-other") == {"note": 1}

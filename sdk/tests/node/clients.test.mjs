@@ -67,6 +67,26 @@ test('the note about edited arguments is apart from the text', async () => {
   assert.equal(result.forModel, `${result.text}\n${result.notes[0]}`)
 })
 
+test('a job with its own name joins the replay that the environment names', async () => {
+  const agent = (order) => job('node-own', (it) => it.call('shop.note', { order }))
+  await job('node-taped', (it) => it.call('shop.note', { order: 'node-taped' }), { task: 'Note it.' })
+  for (const [order, same] of [['node-taped', true], ['node-other', false]]) {
+    const comparison = await replay('node-taped', async (it) => {
+      assert.equal(it.input, 'Note it.')
+      process.env.SIGNALBOX_REPLAY = `${url}/jobs/${it.name}`
+      try {
+        await agent(order)
+        const outside = await new Client({ key }).api.POST('/v1/tools/{name}/call', { params: { path: { name: 'shop.note' } }, body: { arguments: { order } } })
+        assert.equal(outside.response.status, 404)
+      } finally {
+        delete process.env.SIGNALBOX_REPLAY
+      }
+    }, { client: new Client() })
+    assert.equal(comparison.same, same)
+  }
+  assert.equal((await new Client().api.GET('/jobs/{job}', { params: { path: { job: 'node-own' } } })).response.status, 404)
+})
+
 test('a gateway that ignores the replay is refused', async (context) => {
   const older = createServer((_, response) => response.setHeader('Content-Type', 'application/json').end('{"id": "new.job"}'))
   await once(older.listen(0, '127.0.0.1'), 'listening')
