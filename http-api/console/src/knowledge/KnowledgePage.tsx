@@ -36,6 +36,7 @@ export default function KnowledgePage() {
         {mayWrite && <Uploads key={name} knowledge={name} />}
         <Documents knowledge={knowledge} mayWrite={mayWrite} />
       </Card>
+      <Skipped knowledge={knowledge} />
       <TestSearch key={name} knowledge={name} />
     </Page>
   )
@@ -54,10 +55,39 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
     <Table label="Documents" rows={documents.slice(0, shown)} of={(document) => document.name} empty="There are no documents yet."
       more={documents.length > shown ? () => setShown(shown * 4) : undefined} columns={[
         { name: 'Document', show: (document) => document.name },
-        { name: 'Content', show: ({ passages, trouble }) => (trouble ? <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div> : countOf(passages, 'passage')) },
+        { name: 'Content', show: (document) => <Content document={document} /> },
         { name: 'Last read', show: ({ readAt }) => moment(readAt) },
         ...(mayWrite ? [actions] : []),
       ]} />
+  )
+}
+
+function Content({ document: { passages, trouble, skipped = [], encoding, encodingDetected } }: { document: Schemas['KnowledgeDocument'] }) {
+  if (trouble) return <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div>
+  return (
+    <div>
+      {countOf(passages, 'passage')}{skipped.length > 0 && `, ${countOf(skipped.length, 'part')} skipped`}
+      {encodingDetected && <p className="quiet">The encoding was detected as {encoding}.</p>}
+    </div>
+  )
+}
+
+/** Lists the files of folders and the parts of documents that are not indexed. */
+function Skipped({ knowledge: { documents, skipped = [] } }: { knowledge: Schemas['Knowledge'] }) {
+  const [shown, setShown] = useState(PAGE_SIZE)
+  const rows = [
+    ...documents.flatMap(({ name, skipped: parts = [] }) => parts.map(({ part, reason }) => ({ file: name, part, reason }))),
+    ...skipped.map(({ part, reason }) => ({ file: part, part: 'The whole file', reason })),
+  ].map(({ file, part, reason }, index) => ({ id: String(index), file, part, reason }))
+  return rows.length > 0 && (
+    <Card title="Skipped" lead="Agents do not find these files and parts of documents.">
+      <Table label="Skipped files and parts" rows={rows.slice(0, shown)} of={({ id }) => id} empty="Nothing was skipped."
+        more={rows.length > shown ? () => setShown(shown * 4) : undefined} columns={[
+          { name: 'File', show: ({ file }) => file },
+          { name: 'Part', show: ({ part }) => part },
+          { name: 'Reason', show: ({ reason }) => reason },
+        ]} />
+    </Card>
   )
 }
 

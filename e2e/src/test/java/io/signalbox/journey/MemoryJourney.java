@@ -105,6 +105,12 @@ class MemoryJourney {
 
   @Test
   void aCorrectionSupersedesAndWhatIsNotTrustedOnlyContradicts() throws Exception {
+    long copy = add("agent:copies", "text: Bob lives in Rome.");
+    add("agent:copies", "text: bob lives in Rome");
+    add("agent:copies", "{text: Bob lives in Oslo., supersedes: " + copy + "}");
+    assertThat(search("agent:copies", "Rome").findValuesAsText("text"))
+        .containsExactly("Bob lives in Oslo.");
+    client.send("DELETE", "/v1/memory/agent:copies", "").expect(200);
     long first = add("agent:facts", "{text: lives in Bonn, about: home, trust: trusted}");
     search("agent:facts", "home");
     long second =

@@ -39,7 +39,7 @@ record MemoryScopeRows(
       "select s.id, s.changes, s.bytes, k.master, k.wrapped from memory_scope s left join"
           + " content_key k on k.persistence_id = 'memory|' || s.id where s.tenant = ? and s.name ="
           + " ?";
-  private static final String LIVE_IN_SCOPE =
+  static final String LIVE_IN_SCOPE =
       "scope = ? and note is not null and (expires is null or expires > now())";
   private static final String FORGET =
       """
@@ -164,20 +164,8 @@ record MemoryScopeRows(
       throw RefusalException.conflict(
           "Memory %d is superseded by %d already.".formatted(oldId, previous.supersededBy().get()));
     }
-    boolean maySupersede =
-        note.trust().equals(MemoryNote.TRUSTED)
-            || !previous.note().trust().equals(MemoryNote.TRUSTED);
-    return Sql.query(
-            connection,
-            "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic,"
-                + " ?) where scope = ? and id = ? returning topic",
-            row -> row.getString(1),
-            maySupersede ? supersededBy : 0,
-            supersededBy,
-            note.about().map(this::topicHash).orElse("#" + oldId),
-            id,
-            oldId)
-        .getFirst();
+    return new MemoryCorrection(this, supersededBy, note)
+        .apply(previous, note.about().map(this::topicHash).orElse("#" + oldId));
   }
 
   private String topicHash(String about) {
@@ -306,7 +294,7 @@ record MemoryScopeRows(
         memory);
   }
 
-  private MemoryNote decodeNote(byte[] encrypted) {
+  MemoryNote decodeNote(byte[] encrypted) {
     return Sql.parseJson(new String(decrypt(encrypted), StandardCharsets.UTF_8), MemoryNote.class);
   }
 

@@ -71,7 +71,11 @@ public final class DocumentReaderProcess {
       throw e;
     } catch (IOException | RuntimeException | StackOverflowError _) {
       throw RefusalException.invalid(
-          "The document is damaged and cannot be read as " + reader.format + ".");
+          "The document is damaged and cannot be read as "
+              + reader.format
+              + (reader.format.equals("ZIP")
+                  ? ", the container of Office, OpenDocument and EPUB files. It may be incomplete."
+                  : "."));
     }
     if (document.passages().isEmpty()) {
       throw RefusalException.invalid(

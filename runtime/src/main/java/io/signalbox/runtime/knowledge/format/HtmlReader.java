@@ -52,6 +52,7 @@ final class HtmlReader {
   }
 
   static List<DocumentBlock> readBody(Document page, SkippedParts skipped) {
+    HtmlFootnotes.mark(page);
     return new HtmlReader(skipped).blocksOf(page.body(), RunStyle.NORMAL, 0);
   }
 
@@ -102,6 +103,14 @@ final class HtmlReader {
     String name = element.normalName();
     switch (name) {
       case "script", "style", "template", "title", "rp" -> {}
+      case HtmlFootnotes.MARK -> {
+        String label = "[^" + element.attr("label") + "]";
+        line.append(label);
+        String note = DocumentBlock.flatten(blocksOf(element, RunStyle.NORMAL, depth));
+        if (!note.isBlank()) {
+          floating.add(new Paragraph(label + ": " + note));
+        }
+      }
       case "br" -> line.append("\n");
       case "h1", "h2", "h3", "h4", "h5", "h6" ->
           add(
@@ -250,7 +259,8 @@ final class HtmlReader {
       blocks.add(new Paragraph(marker + text));
       marker = "";
     }
-    // The description of a picture follows its paragraph, so that it interrupts no sentence.
+    // A footnote or the description of a picture follows its paragraph, so that it interrupts no
+    // sentence.
     blocks.addAll(floating);
     floating.clear();
   }

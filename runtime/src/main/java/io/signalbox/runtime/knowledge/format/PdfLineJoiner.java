@@ -19,6 +19,19 @@ final class PdfLineJoiner {
   private static final Pattern UNSPACED =
       Pattern.compile("[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}，。、ー]{2}");
   private static final Set<String> CONJUNCTIONS = Set.of("and", "or", "und", "oder", "bzw", "och");
+
+  /** A hyphen or dash that has a digit in the word before it or in the word after it. */
+  private static final Pattern IN_CODE =
+      Pattern.compile(
+          "\\d\\p{Lu}*[-‐–]\\n(?!(?:and|or|to|und|oder|bis|bzw|och)\\b)[\\p{L}\\d]"
+              + "|\\p{L}[-‐]\\n\\p{Lu}*\\d");
+
+  private static final Pattern COMPOUND =
+      Pattern.compile(
+          "(?:self|well|half|cross|quasi)-(?!ish|less|ness|ing|way|road|word|over|walk|bein).{3,}"
+              + "|(?:twen|thir|for|fif|six|seven|eigh|nine)ty-(?:one|two|three|four|five|six|seven|eight|nine)"
+              + "|(?:full|part|real|one)-time|(?:long|short|fixed)-term|third-party|follow-up"
+              + "|(?:built|check|opt|sign)-in|(?:high|low)-(?:level|risk)|well-being|\\p{L}-.+");
   private static final int SHORT_LINE = 30;
   private final Set<String> words = new HashSet<>();
 
@@ -50,6 +63,16 @@ final class PdfLineJoiner {
       String line = fragment.text();
       Matcher head = divided(previous);
       Matcher tail = WORD.matcher(line);
+      if (IN_CODE
+          .matcher(
+              previous.substring(Math.max(0, previous.length() - 20))
+                  + "\n"
+                  + line.substring(0, Math.min(20, line.length())))
+          .find()) {
+        text.append(line);
+        previous = line;
+        continue;
+      }
       if (head.find()
           && tail.lookingAt()
           && (!previous.endsWith(" -")
@@ -58,7 +81,8 @@ final class PdfLineJoiner {
             && !words.contains(head.group(1).toLowerCase(Locale.ROOT) + tail.group())
             && head.group(1).length() > 3) {
           text.append(' ');
-        } else if (previous.endsWith("\u00ad") || !keepsHyphen(head.group(1), tail.group())) {
+        } else if (previous.endsWith("\u00ad")
+            || !keepsHyphen(head.group(1), tail.group(), previous)) {
           text.setLength(text.length() - (head.group().length() - head.group(1).length()));
         }
       } else if (!previous.isEmpty()
@@ -74,14 +98,17 @@ final class PdfLineJoiner {
     return text.toString().replace('\u00ad', '-');
   }
 
-  private boolean keepsHyphen(String head, String tail) {
+  private boolean keepsHyphen(String head, String tail, String line) {
     String first = head.toLowerCase(Locale.ROOT);
     String second = tail.toLowerCase(Locale.ROOT);
     if (words.contains(first + second)) {
       return false;
     }
     boolean capitals = head.equals(head.toUpperCase(Locale.ROOT));
+    // Capitals within ordinary text are abbreviations, which are not divided.
     return words.contains(first + "-" + second)
+        || COMPOUND.matcher(first + "-" + second).matches()
+        || (capitals && head.length() <= 4 && !line.equals(line.toUpperCase(Locale.ROOT)))
         || capitals != Character.isUpperCase(tail.charAt(0))
         || head.contains("-")
         || (first.length() > 3

@@ -21,6 +21,7 @@ final class EncodingDetector {
   private static final List<Candidate> CANDIDATES =
       List.of(
           latin("windows-1252", ScriptPlausibility.WESTERN),
+          new Candidate(Charset.forName("ISO-8859-15"), true, ScriptPlausibility::latin9),
           latin("windows-1250", ScriptPlausibility.CENTRAL),
           latin("ISO-8859-2", ScriptPlausibility.CENTRAL),
           latin("windows-1254", List.of("çğıöşüâîûİ")),
@@ -116,7 +117,12 @@ final class EncodingDetector {
   /** Related encodings agree on most characters, and the better one of them is then taken. */
   private static boolean contradict(RatedText best, RatedText other) {
     if (best.candidate().latin() && (other.candidate().latin() || best.score() > 0.99)) {
-      return false;
+      // Turkish is unrelated to the languages of Central Europe, so a tie between them is open.
+      return best.candidate().charset().name().equals("windows-1250")
+          && other.candidate().charset().name().equals("windows-1254")
+          && best.score() - other.score() < 1e-9
+          && !best.text().equals(other.text())
+          && best.text().chars().anyMatch(it -> "ýÝţŢ".indexOf(it) >= 0);
     }
     String one = best.text();
     String two = other.text();

@@ -3,6 +3,7 @@ package io.signalbox.runtime.knowledge.text;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -68,6 +69,11 @@ final class ScriptPlausibility {
 
   private static final String SYMBOLS = "€£¥¢§©®™°±²³µ·×÷¼½¾«»“”„‘…•¿¡№ºª،؛؟";
   private static final String JOINERS = "’–—´\u00a0\u00ad";
+  private static final Pattern ACUTE_VOWEL = Pattern.compile("(?iu)[áéíóúæ]");
+  private static final Pattern TURKISH_AS_WESTERN = Pattern.compile("[ýÝ]|\\p{L}þ");
+  private static final Pattern HUNGARIAN_AS_WESTERN = Pattern.compile("õ(?!e)");
+  private static final Pattern LATIN_9 =
+      Pattern.compile("(?<![^\\p{ASCII}\\u00a0])€(?![^\\p{ASCII}\\u00a0])|(?<!\\d)œ[ui]");
   private static final double SYMBOL = 0.9;
 
   private ScriptPlausibility() {}
@@ -78,6 +84,7 @@ final class ScriptPlausibility {
    */
   static double latin(String text, List<String> alphabets, boolean usual) {
     double best = 0;
+    String misread = usual ? misreadLetters(text) : "";
     for (String alphabet : alphabets) {
       double score =
           average(
@@ -93,7 +100,8 @@ final class ScriptPlausibility {
                   return 0;
                 }
                 boolean known =
-                    alphabet.indexOf(it) >= 0 || alphabet.indexOf(Character.toLowerCase(it)) >= 0;
+                    (alphabet.indexOf(it) >= 0 || alphabet.indexOf(Character.toLowerCase(it)) >= 0)
+                        && misread.indexOf(it) < 0;
                 boolean inWord = isAsciiLetter(at(text, i - 1)) || isAsciiLetter(at(text, i + 1));
                 return (known ? 1 : usual ? 0.7 : 0.2) * (inWord ? 1 : 0.75);
               });
@@ -101,6 +109,27 @@ final class ScriptPlausibility {
     }
     // A few letters can fit another language by chance.
     return usual ? best : best * 0.99 - 0.4 / (1 + text.chars().filter(it -> it > 127).count());
+  }
+
+  /**
+   * Returns the Western letters that probably stand for Turkish or Hungarian ones. Icelandic has
+   * acute vowels besides its ý and þ, and Portuguese writes õ only before e.
+   */
+  private static String misreadLetters(String text) {
+    if (text.chars().filter(it -> it > 127).count() < 3) {
+      return "";
+    }
+    if (ACUTE_VOWEL.matcher(text).find()) {
+      return HUNGARIAN_AS_WESTERN.matcher(text).find() ? "õÕûÛ" : "";
+    }
+    return TURKISH_AS_WESTERN.matcher(text).find() ? "ýÝþÞðÐ" : "";
+  }
+
+  /** ISO-8859-15 is only told from Windows-1252 by its euro sign and its œ. */
+  static double latin9(String text) {
+    return LATIN_9.matcher(text).find() && text.chars().noneMatch(it -> it > 127 && it < 160)
+        ? latin(text, WESTERN, true)
+        : 0;
   }
 
   /** Letters must form words of their own, in which the frequent letters have their usual share. */
@@ -160,7 +189,10 @@ final class ScriptPlausibility {
         "£¥³¼¾".indexOf(it) >= 0
             && (Character.isLetter(at(text, i + 1))
                 || (Character.isLetter(at(text, i - 1)) && at(text, i - 1) != 'm'));
-    return JOINERS.indexOf(it) >= 0 || (SYMBOLS.indexOf(it) >= 0 && !withinWord && !atWord);
+    boolean ligature =
+        it == '½' && "ui".indexOf(at(text, i + 1)) >= 0 && !Character.isDigit(at(text, i - 1));
+    return JOINERS.indexOf(it) >= 0
+        || (SYMBOLS.indexOf(it) >= 0 && !withinWord && !atWord && !ligature);
   }
 
   private static boolean breaksCase(String text, int i) {

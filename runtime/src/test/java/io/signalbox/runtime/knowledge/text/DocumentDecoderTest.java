@@ -35,6 +35,14 @@ class DocumentDecoderTest {
       ISO-8859-2 | Urlop wynosi dwadzieścia sześć dni, a prośbę należy złożyć wcześniej
       windows-1250 | Dovolená činí pětadvacet dní a žádost se podává předem
       windows-1254 | Yıllık izin yirmi gündür ve başvuru önceden yapılır
+      windows-1254 | Ayşe Yılmaz;İstanbul;Çağrı Doğan;Muğla
+      windows-1254 | Ayşe Yılmaz;İstanbul
+      windows-1250 | A szabadságot a vezető hagyja jóvá. A műszak hétfőn kezdődik, és délután ér véget.
+      ISO-8859-15 | Le déjeuner est de 12 € et le dîner coûte 30 €. Un œuf à côté.
+      ISO-8859-15 | Un œuf à côté
+      windows-1252 | Þórður býr í Reykjavík við Alþingi
+      windows-1252 | As informações e opiniões estão disponíveis
+      windows-1252 | Add ½ cup and 1½in of crème
       windows-1253 | Η άδεια είναι είκοσι πέντε ημέρες τον χρόνο
       windows-1255 | החופשה השנתית היא עשרים ימים לכל העובדים
       windows-1256 | الإجازة السنوية ثلاثون يوما لكل الموظفين
@@ -86,6 +94,8 @@ class DocumentDecoderTest {
         .hasMessageContaining("could not be detected");
     assertThatThrownBy(() -> DocumentDecoder.decode(noise, "text/plain; charset=klingon"))
         .hasMessageContaining("klingon is not known");
+    assertThatThrownBy(() -> DocumentDecoder.decode(bytes("Yılmaz Aydın Sarı", "windows-1254"), ""))
+        .hasMessageContaining("windows-1250 or windows-1254");
     byte[] mixed = Bytes.concat(bytes("Größe für Gäste\n", "UTF-8"), bytes("Köln", "windows-1252"));
     assertThatThrownBy(() -> DocumentDecoder.decode(mixed, "")).hasMessageContaining("line 2");
   }
