@@ -11,6 +11,7 @@ Each MCP server has the tools `count`, which returns the number of its calls, an
 """
 
 import base64
+import json
 import random
 import subprocess
 import time
@@ -140,6 +141,21 @@ def test_a_session_is_one_remote_context_and_answers_its_questions(say):
         "turn 7",
     ]
     assert say("hello", session="other")["message"] == "turn 1"
+
+
+@pytest.mark.parametrize("how", ["handoff", "ask"])
+def test_a_session_keeps_its_remote_context_through_another_agent(gateway, remote, tool, say, how):
+    # Another agent's message is untrusted content, so a tool that writes would wait for an approval.
+    gateway.ask("PUT", f"/v1/tools/{tool}", {"kind": "a2a", "description": "A peer", "risk": "read", "config": {"url": remote.url}})
+    front = fresh()
+    script = [{"tool": f"message.{how}", "arguments": {"to": tool, "message": "{{message}}"}}, {"reply": "{{result}}"}]
+    gateway.ask("PUT", f"/v1/agents/{front}", {"model": "scripted/demo", "handoffs": [tool], "messages": [tool], "script": script})
+
+    def context(session):
+        reply = gateway.ask("POST", f"/v1/agents/{front}/sessions/{session}/messages", {"content": "hello"})["reply"]
+        return (reply if how == "handoff" else json.loads(reply["message"]))["metadata"]["contextId"]
+
+    assert context("s") == context("s") != context("other")
 
 
 def test_chunks_data_parts_and_files_arrive_whole(admin, tool, say):

@@ -123,7 +123,7 @@ record AgentConversationScenarios(Client client, StubOpenAiModel model) {
           return refusal.isPresent() ? refusal.get() : answer(request, "dump", "second");
         });
     crews().reply("first", "s", "a ".repeat(10_000) + "FACT-1 " + "b ".repeat(10_000));
-    assertThat(crews().say("first", "s", "c ".repeat(60_000)).problem(502).path("code").asText())
+    assertThat(crews().say("first", "s", "c ".repeat(60_000)).problem(422).path("code").asText())
         .isEqualTo(ErrorCode.CONTEXT_LENGTH_EXCEEDED.id());
     client.post("/v1/agents/first/sessions/s/fork", "{session: copy}");
     assertThat(crews().reply("first", "copy", "Recall.")).isEqualTo("Known: FACT-1");
@@ -199,7 +199,21 @@ record AgentConversationScenarios(Client client, StubOpenAiModel model) {
     assertThat(model.lastPrompt()).containsOnlyOnce(PNG).contains("data:image/png;base64," + PNG);
     assertThat(reply.at("/attachments/0/data").asText()).isEqualTo(PNG);
 
+    crews().put("agents/colleague", "{model: openai/m}");
+    crews().put("agents/photographer", "{model: openai/m, tools: [camera], handoffs: [colleague]}");
+    model.answers(it -> answer(Json.MAPPER.readTree(it.body()), "camera", "colleague"));
+    crews().reply("photographer", "s", "Look.");
+    crews().reply("photographer", "s", "Pass.");
+    assertThat(model.lastPrompt()).contains("left out, so you cannot see them: a file (image/png");
+
+    String table = "{attachments: [{mediaType: '%s', data: '" + base64("K\u00f6ln") + "'}]}";
+    send("viewer", "table", table.formatted("text/csv; charset=windows-1252"));
+    assertThat(model.lastPrompt()).contains("K\u00f6ln");
+
     String path = "/v1/agents/viewer/sessions/bad/messages";
+    assertThat(client.post(path, table.formatted("text/csv")).problem(422).toString())
+        .contains("not in UTF-8");
+    client.post(path, "{content: '', attachments: []}").problem(422);
     client
         .post(path, "{content: x, attachments: [{mediaType: image/png, data: '?'}]}")
         .problem(422);
@@ -218,6 +232,7 @@ record AgentConversationScenarios(Client client, StubOpenAiModel model) {
                         + "'}}]}"));
     reply = send("viewer", "s", "content: Draw.");
     assertThat(reply.at("/metadata/dropped").asText()).isEqualTo("attachments");
+    assertThat(model.lastPrompt()).contains("does not accept them: a.png]");
     assertThat(reply.at("/attachments/0/data").asText()).isEqualTo(PNG);
   }
 

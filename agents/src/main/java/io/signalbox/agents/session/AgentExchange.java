@@ -66,6 +66,11 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return messageContext().hop().filter(it -> it.kind().equals("tell")).isPresent();
   }
 
+  /** Returns whether the current model is a proxy for a remote agent. */
+  boolean isRemote() {
+    return model().filter(it -> it.startsWith("a2a/")).isPresent();
+  }
+
   Optional<String> sender() {
     return messageContext().hop().map(it -> it.from().session().agent());
   }

@@ -22,9 +22,25 @@ record PlainTurn(String message, String input, String calls, String reply, List<
         input.map(it -> inputText(it) + files.orElseThrow().fileText()).orElse("").strip(),
         turn.rounds().isEmpty()
             ? turn.calls().map(RememberedTurn.CallsText::text).orElse("")
-            : describe(turn.rounds()),
+            : describe(turn.rounds()) + omissionNote(resultMedia(turn.rounds())),
         turn.reply(),
         files.map(ShownValue::media).orElse(List.of()));
+  }
+
+  private static List<Attachment> resultMedia(List<ModelRound> rounds) {
+    return rounds.stream()
+        .flatMap(
+            round ->
+                round.calls().stream()
+                    .filter(it -> !it.endsTurn())
+                    .flatMap(it -> ShownValue.ofResult(it, round.maxTokens()).media().stream()))
+        .toList();
+  }
+
+  private static String omissionNote(List<Attachment> files) {
+    return files.isEmpty()
+        ? ""
+        : "\n[These files are left out, so you cannot see them: " + Attachment.labels(files) + "]";
   }
 
   /** Returns the data and the recalled memories. */
@@ -82,7 +98,8 @@ record PlainTurn(String message, String input, String calls, String reply, List<
     if (tokens() <= maxTokens) {
       return this;
     }
-    List<String> texts = TokenShares.shorten(texts(), maxTokens);
+    List<String> texts =
+        TokenShares.shorten(List.of(message, input + omissionNote(media), calls, reply), maxTokens);
     return new PlainTurn(texts.get(0), texts.get(1), texts.get(2), texts.get(3), List.of());
   }
 }

@@ -14,13 +14,18 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Builds the request for an exchange's current model call. The blobs of the exchange and of the
  * earlier turns must have been loaded. This class is pure.
+ *
+ * @param remoteReply the metadata of the remote agent's reply that a proxy's message follows
  */
-record PromptBuilder(SessionState state, AgentExchange exchange, ConversationContext context) {
+record PromptBuilder(
+    SessionState state,
+    AgentExchange exchange,
+    ConversationContext context,
+    Optional<JsonNode> remoteReply) {
   private static final int MAX_EARLIER_CALLS_LENGTH = 30_000;
 
   static ModelRequest build(
@@ -28,7 +33,8 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
       AgentExchange exchange,
       ConversationContext context,
       Optional<StreamedOutput> live) {
-    return new PromptBuilder(state, exchange, context).request(live);
+    return new PromptBuilder(state, exchange, context, RemoteReplyFinder.lastIn(state))
+        .request(live);
   }
 
   ModelRequest request(Optional<StreamedOutput> live) {
@@ -123,14 +129,7 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
                         : Json.tree(SessionText.describe(it.outcome()))));
     // The proxy for a remote agent continues the remote conversation with these.
     exchange.messageContext().attachments().ifPresent(it -> inputs.set("attachments", it));
-    state.answered().stream()
-        .flatMap(
-            it ->
-                it.outcome() instanceof Outcome.Succeeded ok
-                    ? Stream.of(ok.result().path("metadata"))
-                    : Stream.empty())
-        .filter(it -> it.path("provider").asText().equals("a2a"))
-        .forEach(it -> inputs.set("previous", it));
+    remoteReply.ifPresent(it -> inputs.set("previous", it));
     exchange
         .settled()
         .forEach(
@@ -161,7 +160,8 @@ record PromptBuilder(SessionState state, AgentExchange exchange, ConversationCon
           .append(it.remark().session().isPresent() ? delimitUntrusted(it.text()) : it.text())
           .append("\n\n");
     }
-    if (!context.handed().turns().isEmpty()) {
+    // A remote agent gets only this message.
+    if (!context.handed().turns().isEmpty() && !exchange.isRemote()) {
       text.append("Another agent has handed you the conversation above.\n");
     }
     if (!context.handed().work().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -43,7 +44,10 @@ final class PromptLoader {
                         .contextLoader()
                         .load(exchange, ContextWindow.contextTokens(state, exchange)));
     SessionHistory history = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
-    return new PromptBuilder(state.withHistory(history), loaded, context).request(live);
+    Optional<JsonNode> remoteReply =
+        exchange.isRemote() ? dependencies.remoteReplies().find(state, exchange) : Optional.empty();
+    return new PromptBuilder(state.withHistory(history), loaded, context, remoteReply)
+        .request(live);
   }
 
   /** Stores the model's files as blobs, and adds the prompt's size to an overflow. */

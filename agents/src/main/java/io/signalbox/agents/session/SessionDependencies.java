@@ -35,6 +35,10 @@ public record SessionDependencies(
         services, new HandoffLoader(services.journals(), blobs, sessions));
   }
 
+  RemoteReplyFinder remoteReplies() {
+    return new RemoteReplyFinder(services.journals(), sessions);
+  }
+
   ReplyRecorder replyRecorder() {
     return new ReplyRecorder(services, blobs, guardrails);
   }

@@ -156,7 +156,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   private Optional<Outcome> exceededLimit() {
     long calls = exchange.countedReplies().count();
     return calls >= agent().limits().modelCalls()
-        ? Optional.of(limitFailure(calls + " model calls"))
+        ? Optional.of(limitFailure(calls + " model calls (limits.modelCalls)"))
         : exceededSpending();
   }
 
@@ -169,13 +169,13 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     return limits
         .tokens()
         .filter(it -> used.inputTokens() + used.outputTokens() >= it)
-        .map(it -> it + " tokens")
+        .map(it -> it + " tokens (limits.tokens)")
         .or(
             () ->
                 limits
                     .money()
                     .filter(it -> BigDecimal.valueOf(used.costMicros(), 6).compareTo(it) >= 0)
-                    .map(it -> it + " dollars"))
+                    .map(it -> it + " dollars (limits.money)"))
         .map(SessionStepPlanner::limitFailure);
   }
 
@@ -267,7 +267,11 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
           .set("handoff", Json.object().set("to", outcome.get("handedTo")));
     }
     // The other agent has answered in place of this one.
-    return result("", Optional.ofNullable(outcome.get("data")), metadata)
+    ObjectNode merged = metadata instanceof ObjectNode it ? it.deepCopy() : Json.object();
+    if (outcome.path("metadata") instanceof ObjectNode it) {
+      merged.setAll(it.deepCopy().retain("state", "contextId", "taskId", "closedTaskId"));
+    }
+    return result("", Optional.ofNullable(outcome.get("data")), merged)
         .put("answeredBy", outcome.path("answeredBy").asText(call.arguments().path("to").asText()))
         .set("message", outcome.path("message"));
   }

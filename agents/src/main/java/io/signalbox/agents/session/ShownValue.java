@@ -76,7 +76,11 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
       Optional<String> content = file.text();
       text.append("\nAttached: ").append(file.label());
       content.ifPresent(it -> text.append('\n').append(PromptTokens.shorten(it, maxTokens)));
-      if (content.isEmpty() && (file.data().isPresent() || isDownloadable(file))) {
+      if (content.isEmpty() && file.hasUnknownEncoding()) {
+        text.append("\n[This file is left out, because ")
+            .append(Attachment.UNKNOWN_ENCODING)
+            .append(".]");
+      } else if (content.isEmpty() && (file.data().isPresent() || isDownloadable(file))) {
         media.add(file);
       }
     }

@@ -75,7 +75,7 @@ final class TurnRenderer {
   void addWork(String message, TurnRecord turn, boolean isCurrent) {
     ShownValue files = ShownValue.ofFiles(turn.input().files(), turn.input().maxTokens());
     // A remote agent gets the files themselves.
-    boolean isRemote = exchange.model().filter(it -> it.startsWith("a2a/")).isPresent();
+    boolean isRemote = exchange.isRemote();
     String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
     addUser(
         message + (input.isEmpty() ? "" : "\n\n" + delimit(input)) + omittedCalls(turn),

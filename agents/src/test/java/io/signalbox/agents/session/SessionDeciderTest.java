@@ -152,7 +152,7 @@ class SessionDeciderTest {
     assertThat(play.effects()).noneMatch(SessionEffect.RequestTool.class::isInstance);
     var failed = (Outcome.Failed) play.told();
     assertThat(failed.kind()).isEqualTo("runtime");
-    assertThat(failed.detail()).contains("1 model calls");
+    assertThat(failed.detail()).contains("1 model calls (limits.modelCalls)");
   }
 
   @Test

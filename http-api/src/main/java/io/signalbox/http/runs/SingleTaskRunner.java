@@ -90,6 +90,10 @@ public final class SingleTaskRunner {
       return ProblemException.of(403, "not-allowed", detail)
           .withMember("rule", TextNode.valueOf(error.rule().orElse("tool-approvers")));
     }
+    if (error.errorCode() == ErrorCode.CONTEXT_LENGTH_EXCEEDED) {
+      // Clients retry a 502, which cannot help here.
+      return ProblemException.invalid(detail);
+    }
     if (kind.equals("validation")) {
       return error.status() == 404
           ? ProblemException.notFound(detail)

@@ -76,6 +76,6 @@ public final class A2aFiles {
     attachment.data().ifPresent(it -> part.put("raw", it));
     attachment.url().ifPresent(it -> part.put("url", it));
     attachment.name().ifPresent(it -> part.put("filename", it));
-    return part.put("mediaType", attachment.mediaType());
+    return part.put("mediaType", attachment.contentType());
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -22,10 +23,19 @@ import java.util.regex.Pattern;
  * @param mediaType such as {@code image/png}, in lower case and without parameters
  * @param data the bytes in standard Base64; an attachment has either this or {@code url}
  * @param url the address of the bytes, which the gateway never downloads
+ * @param charset the encoding that the sender's media type names, unless it is UTF-8
  */
 public record Attachment(
-    Optional<String> name, String mediaType, Optional<String> data, Optional<String> url) {
+    Optional<String> name,
+    String mediaType,
+    Optional<String> data,
+    Optional<String> url,
+    Optional<Charset> charset) {
   public static final String FIELD = "attachments";
+
+  /** The reason why a file for which {@link #hasUnknownEncoding} holds cannot be read. */
+  public static final String UNKNOWN_ENCODING =
+      "its text is not in UTF-8, and its media type names no charset that decodes it";
 
   /** The maximum number of attachments of one message or reply. */
   public static final int MAX_COUNT = 20;
@@ -34,8 +44,16 @@ public record Attachment(
   private static final int MAX_URL_LENGTH = 8_192;
   private static final String UNKNOWN_TYPE = "application/octet-stream";
   private static final String PDF_START = "JVBERi0";
+
+  /** The byte order marks FF FE and FE FF in Base64. */
+  private static final Pattern UTF_16_START = Pattern.compile("//[4-7]|/v[89+/]");
+
   private static final Set<String> FIELDS = Set.of("name", "mediaType", "data", "url");
   private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w.+-]{1,64}/[\\w.+*-]{1,127}");
+  private static final Pattern TEXT_TYPE =
+      Pattern.compile("text/.*|application/(.*\\+)?(json|xml|yaml|csv)");
+  private static final Pattern CHARSET =
+      Pattern.compile("(?i);\\s{0,8}charset=\"?([a-z0-9][\\w.:+-]{0,39})");
   private static final Pattern URL = Pattern.compile("(?i)[a-z][a-z0-9+.-]*:\\S+");
 
   /** Replaces a malformed media type and shortens a long name, because peers send both. */
@@ -45,6 +63,21 @@ public record Attachment(
     name =
         name.filter(it -> !it.isBlank())
             .map(it -> it.substring(0, Math.min(it.length(), MAX_NAME_LENGTH)));
+  }
+
+  /** Creates an attachment with the charset that a parameter of the media type names. */
+  public Attachment(
+      Optional<String> name, String mediaType, Optional<String> data, Optional<String> url) {
+    this(name, mediaType, data, url, charsetOf(mediaType));
+  }
+
+  private static Optional<Charset> charsetOf(String mediaType) {
+    return CHARSET
+        .matcher(mediaType)
+        .results()
+        .findFirst()
+        .map(it -> Charset.forName(it.group(1), StandardCharsets.UTF_8))
+        .filter(it -> !it.equals(StandardCharsets.UTF_8));
   }
 
   /** Creates an attachment that holds its bytes. */
@@ -85,10 +118,15 @@ public record Attachment(
   public ObjectNode toJson() {
     ObjectNode value = Json.object();
     name.ifPresent(it -> value.put("name", it));
-    value.put("mediaType", mediaType);
+    value.put("mediaType", contentType());
     data.ifPresent(it -> value.put("data", it));
     url.ifPresent(it -> value.put("url", it));
     return value;
+  }
+
+  /** Returns the media type with its charset. */
+  String contentType() {
+    return mediaType + charset.map(it -> "; charset=" + it.name()).orElse("");
   }
 
   /** Returns what is wrong with a caller's list, worded to follow the name of its field. */
@@ -146,24 +184,51 @@ public record Attachment(
   }
 
   /**
-   * Returns the content if it is text in UTF-8. The bytes decide, because the sender chooses the
-   * media type.
+   * Returns the content if it is text. UTF-8 is tried first whatever the media type says, because
+   * the sender chooses that type and because a redacted file is in UTF-8.
    */
   public Optional<String> text() {
+    return decode(StandardCharsets.UTF_8)
+        .filter(Attachment::isPrintable)
+        .or(() -> otherEncoding().flatMap(this::decode).filter(Attachment::isPrintable));
+  }
+
+  /** Returns whether this is a text file that could be read only by guessing its encoding. */
+  public boolean hasUnknownEncoding() {
+    return TEXT_TYPE.matcher(mediaType).matches()
+        && data.filter(it -> !it.startsWith(PDF_START)).isPresent()
+        && decode(StandardCharsets.UTF_8).isEmpty()
+        && text().isEmpty();
+  }
+
+  private Optional<Charset> otherEncoding() {
+    if (!TEXT_TYPE.matcher(mediaType).matches()) {
+      return Optional.empty();
+    }
+    return data.filter(it -> UTF_16_START.matcher(it).lookingAt()).isPresent()
+        ? Optional.of(StandardCharsets.UTF_16)
+        : charset;
+  }
+
+  private Optional<String> decode(Charset encoding) {
     if (data.isEmpty() || data.get().startsWith(PDF_START)) {
       return Optional.empty();
     }
     try {
-      String text =
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .decode(ByteBuffer.wrap(Base64.getDecoder().decode(data.get())))
-              .toString();
-      return Optional.of(text)
-          .filter(it -> it.chars().allMatch(c -> c >= ' ' || c == 27 || Character.isWhitespace(c)));
+      ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(data.get()));
+      return Optional.of(encoding.newDecoder().decode(bytes).toString());
     } catch (CharacterCodingException | IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  private static boolean isPrintable(String text) {
+    return text.chars().allMatch(c -> c >= ' ' || c == 27 || Character.isWhitespace(c));
+  }
+
+  /** Returns the labels of these files as one text. */
+  public static String labels(List<Attachment> files) {
+    return String.join(", ", files.stream().map(Attachment::label).toList());
   }
 
   /** Returns a description without the content, such as {@code a.png (image/png, 912 bytes)}. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,7 @@ record AgentPrompts(
     ModelApi api,
     boolean schemaAllowsTools,
     AgentPromptFeatures features) {
+  private static final int MAX_NAME_LENGTH = 40;
 
   Prompt build() {
     boolean cachesOnRequest = api == ModelApi.ANTHROPIC || api == ModelApi.BEDROCK;
@@ -120,6 +122,15 @@ record AgentPrompts(
     };
   }
 
+  /** The notice is outside the delimiters of untrusted text, so a name must not form a sentence. */
+  private static String safeName(Attachment file) {
+    String name = file.name().orElse(file.mediaType()).replaceAll("[^\\p{L}\\p{N}./-]", "_");
+    return name.codePoints()
+        .limit(MAX_NAME_LENGTH)
+        .mapToObj(Character::toString)
+        .collect(Collectors.joining());
+  }
+
   private static List<ContentBlock> content(
       String text, List<Attachment> attachments, Set<Attachment> files) {
     List<ContentBlock> media =
@@ -127,12 +138,13 @@ record AgentPrompts(
             .filter(files::contains)
             .<ContentBlock>map(AttachmentMedia::toMedia)
             .toList();
-    int refused = attachments.size() - media.size();
+    List<Attachment> refused = attachments.stream().filter(it -> !files.contains(it)).toList();
     String notice =
-        refused == 0
+        refused.isEmpty()
             ? ""
-            : "\n[%d of these files are left out, because the model does not accept them.]"
-                .formatted(refused);
+            : "\n[These files are left out, because the model does not accept them: %s]"
+                .formatted(
+                    refused.stream().map(AgentPrompts::safeName).collect(Collectors.joining(", ")));
     return Stream.concat(Stream.of(new ContentBlock.Text(text + notice)), media.stream()).toList();
   }
 }

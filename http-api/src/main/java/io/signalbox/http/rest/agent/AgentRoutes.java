@@ -282,12 +282,22 @@ public final class AgentRoutes {
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
     String session = ResourceNames.requireValid("session", call.path("session"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
-    String content = fields.requiredText("content");
     Optional<JsonNode> data = fields.any("data");
     Optional<JsonNode> attachments = fields.any(Attachment.FIELD);
     attachments
         .flatMap(Attachment::findError)
         .ifPresent(it -> fields.addError(Attachment.FIELD, it));
+    List<Attachment> files = attachments.map(Attachment::listOf).orElse(List.of());
+    files.stream()
+        .filter(Attachment::hasUnknownEncoding)
+        .forEach(
+            it ->
+                fields.addError(
+                    Attachment.FIELD,
+                    "has %s, which cannot be read: %s. Convert it to UTF-8, or use a mediaType such as text/csv; charset=windows-1252"
+                        .formatted(it.label(), Attachment.UNKNOWN_ENCODING)));
+    String content =
+        files.isEmpty() ? fields.requiredText("content") : fields.text("content").orElse("");
     fields.validate();
     ObjectNode input = Json.object().put("agent", agent).put("message", content);
     input.put("session", NamespaceScopeGuard.sessionName(call, agent, session));
