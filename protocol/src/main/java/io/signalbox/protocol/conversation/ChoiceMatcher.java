@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the option that an answer chooses. An unclear answer chooses none, because asking again
@@ -14,6 +16,10 @@ public final class ChoiceMatcher {
       Set.of("/", "&", "and", "or", "und", "oder", "y", "o", "et", "ou", "и", "или");
   private static final Set<String> VERDICTS =
       Set.of("is my", "gets my", "has my", "it is", "is best", "is better");
+
+  /** The option is the subject of a remark, as in "I say buy is too expensive". */
+  private static final Pattern JUDGED =
+      Pattern.compile("(?i) (is|was|would|will|has)(n't)?\\b(?! (best|better|my))");
 
   private ChoiceMatcher() {}
 
@@ -42,9 +48,61 @@ public final class ChoiceMatcher {
             .toList();
     List<String> chosen =
         asserted.stream().filter(it -> isChosen(it.at())).map(Mention::option).distinct().toList();
-    return chosen.size() == 1 && asserted.stream().noneMatch(it -> isListed(it, asserted))
+    return chosen.size() == 1
+            && asserted.stream().noneMatch(it -> isListed(it, asserted))
+            && asserted.stream()
+                .map(Mention::at)
+                .anyMatch(it -> isChosen(it) && isOwn(it, options) && !isQualified(it))
         ? Optional.of(chosen.getFirst())
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether only known words lead up to the option. No list could hold all the ways to
+   * refuse an option or to report another member's vote.
+   */
+  private static boolean isOwn(PhraseOccurrence it, List<String> options) {
+    List<String> clause = untilConclusion(it.wordsBefore());
+    if (!clause.isEmpty()) {
+      return clause.stream().allMatch(ChoiceMatcher::leadsToChoice);
+    }
+    // An option on its own may follow a label, as in "Alice: yes", or a rejected option.
+    List<String> named = PhraseOccurrence.words(String.join(" ", options));
+    List<String> lead = untilConclusion(it.sentenceBefore());
+    return lead.stream().allMatch(ChoiceMatcher::leadsToChoice)
+        || (named.contains(lead.getFirst())
+            && lead.stream().skip(1).anyMatch(word -> word.equals("not") || word.equals("don't")));
+  }
+
+  private static List<String> untilConclusion(List<String> words) {
+    return words.stream()
+        .takeWhile(it -> !ConversationVocabulary.CONCLUSIONS.contains(it))
+        .toList();
+  }
+
+  private static boolean leadsToChoice(String word) {
+    return ConversationVocabulary.OWN_CHOICE.contains(word)
+        || ConversationVocabulary.CHOICES.contains(word);
+  }
+
+  /** Returns whether the choice has a condition, is only reported, or is taken back. */
+  private static boolean isQualified(PhraseOccurrence it) {
+    List<String> after =
+        it.sentenceAfter().stream()
+            .takeWhile(word -> !word.equals("because") && !word.equals("since"))
+            .toList();
+    boolean isDenial =
+        ConversationVocabulary.NEGATIONS.containsAll(PhraseOccurrence.words(it.written()));
+    return Stream.concat(untilConclusion(it.sentenceBefore()).stream(), after.stream())
+            .anyMatch(
+                word ->
+                    ConversationVocabulary.PROVISOS.contains(word)
+                        || ConversationVocabulary.REPORTS.contains(word))
+        || after.stream().anyMatch(ConversationVocabulary.RESERVATIONS::contains)
+        || (!it.wordsBefore().isEmpty() && JUDGED.matcher(it.following()).lookingAt())
+        || (!isDenial
+            && PhraseOccurrence.words(it.following()).stream()
+                .anyMatch(ConversationVocabulary.RETRACTIONS::contains));
   }
 
   /** Returns whether another option follows directly, as in "yes and no" or "yes/no". */

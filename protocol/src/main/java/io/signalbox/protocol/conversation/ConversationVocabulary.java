@@ -64,6 +64,67 @@ final class ConversationVocabulary {
           しました です
           """);
 
+  /** The only words that may lead up to the speaker's own present choice. */
+  static final Set<String> OWN_CHOICE =
+      words(
+          """
+          i we my our i'm we're i'll we'll i'd it it's is am are be will would should have to a an
+          the for with in of on favor favour option final decision verdict preference think believe
+          cast must also still now definitely clearly strongly firmly personally ok okay well sure
+          overall next speaker ich wir meine ist für bin yo mi es por je mon est pour eu meu io per
+          ik stem voor я мой голос 我 我们 我投 我选 我选择 我支持 私は 저는
+          """);
+
+  /** Words after which a clause draws its own conclusion. */
+  static final Set<String> CONCLUSIONS =
+      words("so therefore thus hence daher deshalb donc поэтому");
+
+  /** Words that make a whole sentence depend on something that has not happened. */
+  static final Set<String> PROVISOS =
+      words(
+          """
+          if when once until unless provided assuming pending soon maybe perhaps wenn falls sobald
+          cuando lorsque если когда
+          """);
+
+  /** Words that qualify what the sentence has just said. */
+  static final Set<String> RESERVATIONS =
+      words("but however although though except aber jedoch pero mais но");
+
+  /** Words that attribute a choice to another speaker or time. */
+  static final Set<String> REPORTS =
+      words("said says voted votes according earlier previously initially originally yesterday");
+
+  /** Words that take back a choice. */
+  static final Set<String> RETRACTIONS =
+      words("disagree abstain undecided unsure kidding retract withdraw");
+
+  /** Words that turn what follows into a promise or a wish. */
+  static final Set<String> PROMISES =
+      words(
+          """
+          will would shall should might may could going gonna hope plan expect soon i'll we'll it'll
+          i'd we'd
+          """);
+
+  /** Words that name a part of the work. */
+  static final Set<String> PARTS =
+      words("step steps part half section chapter phase stage item subtask first second schritt");
+
+  /** Words that name the whole work, or say that all of it is meant. */
+  static final Set<String> WHOLE =
+      words(
+          """
+          everything everything's tasks steps review draft plan job's hereby finally fully really
+          been my our your wir ich sind bin ist alles todo está tout est c'est всё все
+          """);
+
+  /** Announces more work. */
+  static final Pattern CONTINUATION =
+      Pattern.compile(
+          "(?i)\\b(next,? (i|we|is|comes|up)|next:|(now|then),? (i|we)( will|'ll| need)|now (for|on)"
+              + "|(i|we)( will|'ll) (now|next|continue)|moving on|still (need|have to|to do))");
+
   static final Pattern NEGATING_PREFIX =
       Pattern.compile("(不|未|没|沒|無|无|非|别|別|反对|反對|미|ไม่)[有是能会會要算太再完全说說投选選 ]{0,4}$");
   static final Pattern NEGATING_SUFFIX =

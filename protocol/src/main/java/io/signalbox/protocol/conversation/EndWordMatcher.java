@@ -3,10 +3,30 @@ package io.signalbox.protocol.conversation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the words that end a conversation, as people and models write them. It is pure. */
 public final class EndWordMatcher {
   private static final Set<String> SPEAKERS = Set.of("i", "we");
+
+  /** Words that make the end word a part of their sentence, and not a signal appended to it. */
+  private static final Set<String> LINKS =
+      Set.of("i", "we", "am", "are", "is", "be", "can", "i'm", "we're", "it's", "say");
+
+  private static final Set<String> WITHIN_PROMISE =
+      Set.of(
+          "be",
+          "to",
+          "then",
+          "say",
+          "mark",
+          "it",
+          "as",
+          "able",
+          "happy",
+          "gladly",
+          "happily",
+          "probably");
 
   private EndWordMatcher() {}
 
@@ -17,7 +37,14 @@ public final class EndWordMatcher {
       return text.contains(endWord);
     }
     return PhraseOccurrence.find(PhraseOccurrence.normalize(text), phrase).stream()
-        .anyMatch(it -> it.isAsserted() && !isInstruction(it) && isSignal(it, phrase));
+        .anyMatch(
+            it ->
+                it.isAsserted()
+                    && !isInstruction(it)
+                    && !isPromise(it)
+                    && !isConditional(it)
+                    && isSignal(it, phrase)
+                    && !isProgressReport(it, phrase));
   }
 
   /** Returns whether the text has no content besides end words and courtesies. */
@@ -46,9 +73,56 @@ public final class EndWordMatcher {
             .noneMatch(word -> SPEAKERS.contains(word) || word.equals("the"));
   }
 
+  private static boolean isPromise(PhraseOccurrence it) {
+    List<String> before = it.wordsBefore();
+    return before.stream()
+        .dropWhile(WITHIN_PROMISE::contains)
+        .limit(1)
+        .anyMatch(
+            word ->
+                ConversationVocabulary.PROMISES.contains(word)
+                    || (word.equals("can") && before.contains("then")));
+  }
+
+  private static boolean isConditional(PhraseOccurrence it) {
+    return (it.wordsBefore().stream().limit(1).anyMatch(LINKS::contains)
+            && it.sentenceBefore().stream().anyMatch(ConversationVocabulary.PROVISOS::contains))
+        || it.sentenceAfter().stream()
+            .limit(Math.min(3, it.wordsAfter().size()) + 1)
+            .anyMatch(ConversationVocabulary.PROVISOS::contains);
+  }
+
+  /** The exact word at the end of a message, or as a sentence of its own, is always a signal. */
+  private static boolean isProgressReport(PhraseOccurrence it, String phrase) {
+    List<String> before = it.sentenceBefore();
+    List<String> after = it.sentenceAfter();
+    if (it.written().equals(phrase) && (it.endsText() || (before.isEmpty() && after.isEmpty()))) {
+      return false;
+    }
+    return (!before.contains("all")
+            && Stream.concat(
+                    before.stream().limit(4),
+                    after.stream().limit(Math.min(3, it.wordsAfter().size())))
+                .anyMatch(ConversationVocabulary.PARTS::contains))
+        || (!it.written().equals(phrase)
+            && after.stream().anyMatch(ConversationVocabulary.RESERVATIONS::contains))
+        || ConversationVocabulary.CONTINUATION.matcher(it.following()).find();
+  }
+
+  private static boolean isAboutWholeWork(PhraseOccurrence it) {
+    return it.wordsBefore().stream()
+        .takeWhile(word -> !Set.of("and", "but", "so").contains(word))
+        .allMatch(
+            word ->
+                ConversationVocabulary.COURTESIES.contains(word)
+                    || ConversationVocabulary.WHOLE.contains(word)
+                    || word.equals("think"));
+  }
+
   /**
    * A single word in another case is often part of ordinary prose, as in "I have done the first
-   * half". It counts only if it closes its clause or if the speaker declares it.
+   * half". It counts only if it closes a clause about the whole work, or if the speaker declares
+   * it.
    */
   private static boolean isSignal(PhraseOccurrence it, String phrase) {
     String written = it.written();
@@ -56,6 +130,7 @@ public final class EndWordMatcher {
         || written.equals(phrase.toUpperCase(Locale.ROOT))
         || PhraseOccurrence.words(phrase).size() > 1
         || (ConversationVocabulary.COURTESIES.containsAll(it.wordsAfter())
+            && isAboutWholeWork(it)
             && it.wordsBefore().stream().limit(1).noneMatch(Set.of("well", "be")::contains))
         || it.wordsBefore().stream().limit(1).anyMatch(SPEAKERS::contains);
   }

@@ -22,6 +22,7 @@ record PhraseOccurrence(String text, int start, int end) {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}']+");
   private static final Pattern UNSPACED_LETTER = Pattern.compile("[" + UNSPACED + "]");
   private static final Pattern CLAUSE_END = Pattern.compile("[.,;:!?\\n。、؟،।—–]| - ");
+  private static final Pattern SENTENCE_END = Pattern.compile("[.!?\\n。؟।]");
   private static final Pattern QUESTION = Pattern.compile("[^.;:!\\n。।,、]*[?؟]");
   private static final Pattern DENIED =
       Pattern.compile("(?i)\\W{0,3}[:=]\\W{0,3}(no|false|not yet)\\s*(?![\\w\\s])");
@@ -97,6 +98,21 @@ record PhraseOccurrence(String text, int start, int end) {
     return words(clauseAfter());
   }
 
+  /** Returns the words of the sentence that precede the phrase, nearest first. */
+  List<String> sentenceBefore() {
+    String[] sentences = SENTENCE_END.split(preceding(), -1);
+    return words(sentences[sentences.length - 1]).reversed();
+  }
+
+  List<String> sentenceAfter() {
+    return startsNewSentence() ? List.of() : words(SENTENCE_END.split(following(), 2)[0]);
+  }
+
+  /** Returns whether no word follows the phrase. */
+  boolean endsText() {
+    return !WORD.matcher(text).region(end, text.length()).find();
+  }
+
   /** Returns the nearest preceding word of the clause that carries meaning, or an empty string. */
   String governingWord() {
     return wordsBefore().stream().filter(it -> !FILLERS.contains(it)).findFirst().orElse("");
@@ -127,13 +143,16 @@ record PhraseOccurrence(String text, int start, int end) {
         || ConversationVocabulary.NEGATING_SUFFIX.matcher(clauseAfter()).lookingAt();
   }
 
-  private String following() {
+  private String preceding() {
+    return text.substring(Math.max(0, start - CONTEXT_LENGTH), start);
+  }
+
+  String following() {
     return text.substring(end, Math.min(text.length(), end + CONTEXT_LENGTH));
   }
 
   private String clauseBefore() {
-    String[] clauses =
-        CLAUSE_END.split(text.substring(Math.max(0, start - CONTEXT_LENGTH), start), -1);
+    String[] clauses = CLAUSE_END.split(preceding(), -1);
     return clauses[clauses.length - 1];
   }
 

@@ -41,6 +41,24 @@ class ConversationMatchersTest {
           DONE | Well done. Now the second half. | false
           DONE | <think>They want DONE.</think>Here is a draft | false
           APPROVE | I approve this draft | true
+          APPROVE | Fix the intro and then I will APPROVE. | false
+          APPROVE | Fix the intro and I'll gladly APPROVE | false
+          APPROVE | Fix it, and then I can APPROVE | false
+          APPROVE | If you fix the intro, I APPROVE. | false
+          APPROVE | APPROVE, provided the tests pass | false
+          APPROVE | I approve the intro, but the rest is weak | false
+          APPROVE | After a second look, I APPROVE. | true
+          APPROVE | APPROVE. Next we can publish it. | true
+          DONE | Step 1 is done. Next I will write step 2. | false
+          DONE | Step 1: DONE. Step 2: open. | false
+          DONE | The intro is done. | false
+          DONE | I am DONE with step 1 | false
+          DONE | It will be DONE | false
+          DONE | All steps are done. | true
+          DONE | That was the second step DONE | true
+          DONE | If you need more, let me know DONE | true
+          DONE | DONE, let me know if you need more | true
+          DONE | It will be sunny. DONE | true
           APPROVE | I cannot APPROVE this | false
           END CHAT | **end  chat** now | true
           [END] | Goodbye.[END] | true
@@ -85,6 +103,24 @@ class ConversationMatchersTest {
           yes,no | not yes |
           yes,no | Yes? |
           yes,no | maybe yes |
+          yes,no | There is no way I can vote yes |
+          yes,no | Alice voted yes, but I disagree. |
+          yes,no | Alice votes yes |
+          yes,no | Alice: yes |
+          yes,no | I refuse to vote yes |
+          yes,no | You should vote yes |
+          yes,no | I was going to vote yes |
+          yes,no | If the tests pass, I vote yes |
+          yes,no | I would vote yes, but it is late |
+          yes,no | Yes. Just kidding. |
+          yes,no | No, I disagree. | no
+          yes,no | It is ready, so I vote yes | yes
+          yes,no | Having heard everyone, I vote yes. | yes
+          yes,no | Final answer: yes | yes
+          yes,no | I vote no because it fails when it is busy | no
+          build,buy | Build, I think. | build
+          build,buy | I say buy is too expensive |
+          build,buy | Changing my vote from build to buy |
           build,buy | I prefer build over buy | build
           build,buy | Don't build, buy. | buy
           build,buy | We should buy the product | buy
