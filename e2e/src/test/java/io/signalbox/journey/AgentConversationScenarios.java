@@ -210,6 +210,21 @@ record AgentConversationScenarios(Client client, StubOpenAiModel model) {
     send("viewer", "table", table.formatted("text/csv; charset=windows-1252"));
     assertThat(model.lastPrompt()).contains("K\u00f6ln");
 
+    crews().put("agents/describer", "{model: openai/m}");
+    String tasks =
+        "{members: [viewer, describer], tasks: [{name: one, member: viewer, description: Look.},"
+            + " {name: two, member: describer, description: Describe.}]}";
+    model.answers(
+        it ->
+            it.body().contains("\"tools\"") && !it.body().contains(PNG)
+                ? StubOpenAiModel.calls("camera", "{}")
+                : StubOpenAiModel.says("Seen."));
+    JsonNode result = crews().result(crews().begin(tasks));
+    assertThat(model.lastPrompt())
+        .contains("Describe.", "1 attached, 0 left out")
+        .containsOnlyOnce(PNG);
+    assertThat(result.path("attachments").findValuesAsText("data")).containsExactly(PNG);
+
     String path = "/v1/agents/viewer/sessions/bad/messages";
     assertThat(client.post(path, table.formatted("text/csv")).problem(422).toString())
         .contains("not in UTF-8");

@@ -5293,6 +5293,7 @@ components:
         text: {type: string}
         data: {}
         session: {type: string}
+        files: {type: integer, description: The number of files that the reply has.}
     Note:
       type: object
       required: [text]

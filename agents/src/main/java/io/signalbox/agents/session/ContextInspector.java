@@ -27,7 +27,7 @@ record ContextInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceiv
 
   /**
    * Returns the context after redaction. An earlier turn that does not pass is withheld, because it
-   * would otherwise block every later handoff.
+   * would otherwise block every later handoff. So is a file of another member.
    *
    * @throws RefusalException if any other part does not pass
    */
@@ -63,7 +63,14 @@ record ContextInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceiv
     }
     return new ConversationContext(
         context.messages().stream()
-            .map(it -> new ConversationContext.ShownMessage(it.remark(), remarks.next()))
+            .map(
+                it ->
+                    new ConversationContext.ShownMessage(
+                        it.remark(),
+                        remarks.next(),
+                        it.files().stream()
+                            .flatMap(file -> files(List.of(file), false).stream())
+                            .toList()))
             .toList(),
         context.leftOut(),
         new HandedConversation(

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.run.ShownContent;
 import java.util.List;
@@ -17,7 +18,32 @@ record ConversationContext(
       new ConversationContext(List.of(), 0, HandedConversation.NONE, false);
 
   /** A conversation message and its text as it is shown to the agent. */
-  record ShownMessage(Remark remark, String text) {}
+  record ShownMessage(Remark remark, String text, List<Attachment> files) {
+    ShownMessage(Remark remark, String text) {
+      this(remark, text, List.of());
+    }
+
+    /** Returns the text with the number of files that are shown and left out. */
+    String textWithFileCount() {
+      return text
+          + remark
+              .files()
+              .filter(_ -> remark.kind().equals("reply"))
+              .map(
+                  all ->
+                      "\n[Files of this reply: %d attached, %d left out.]"
+                          .formatted(files.size(), all - files.size()))
+              .orElse("");
+    }
+  }
+
+  /** Returns the files of the conversation and of the handoffs. */
+  List<Attachment> files() {
+    return Stream.concat(
+            messages.stream().flatMap(it -> it.files().stream()), handed.files().stream())
+        .distinct()
+        .toList();
+  }
 
   /** Returns the content to report to the run. */
   Stream<ShownContent> contents() {
@@ -31,7 +57,7 @@ record ConversationContext(
                             ShownContent.Kind.MESSAGE,
                             isFullyTrusted(it.remark()) ? "" : it.text(),
                             sensitive)));
-    String work = handed.work() + ShownValue.ofFiles(handed.files(), Integer.MAX_VALUE).fileText();
+    String work = handed.work() + ShownValue.ofFiles(files(), Integer.MAX_VALUE).fileText();
     return Stream.of(
             handed.shown().stream(),
             remarks,

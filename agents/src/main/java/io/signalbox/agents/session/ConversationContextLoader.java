@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationId;
@@ -7,6 +8,7 @@ import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Remark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,8 +74,18 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
         maxTokens
             - PromptTokens.of(handed.work() + handed.notes())
             - handed.turns().stream().mapToInt(PlainTurn::tokens).sum();
+    List<Remark> remarks = entries.stream().map(ConversationStore.Entry::remark).toList();
+    Map<String, List<Attachment>> files =
+        new RemarkFileLoader(handoffs.journals(), handoffs.blobs()).load(remarks, room / 2);
+    room -=
+        files.values().stream().flatMap(List::stream).distinct().mapToInt(PromptTokens::of).sum();
     List<ConversationContext.ShownMessage> shown =
-        fit(entries.stream().map(ConversationStore.Entry::remark).toList(), room);
+        fit(remarks, room).stream()
+            .map(
+                it ->
+                    new ConversationContext.ShownMessage(
+                        it.remark(), it.text(), files.getOrDefault(it.remark().key(), List.of())))
+            .toList();
     return new ConversationContext(
         shown, leftOut + entries.size() - shown.size(), handed, sensitive);
   }

@@ -80,7 +80,7 @@ record PromptBuilder(
         .forEach(it -> prompt.add(it, hasTools));
     prompt.addWork(
         conversationText() + exchange.received().message() + earlierAttemptsText(),
-        TurnRecord.of(exchange).withFiles(context.handed().files()),
+        TurnRecord.of(exchange).withFiles(context.files()),
         true);
     if (plans) {
       prompt.addPlanRequest();
@@ -157,7 +157,10 @@ record PromptBuilder(
       text.append(it.remark().by())
           .append(it.remark().to().map(to -> " to " + to).orElse(""))
           .append(": ")
-          .append(it.remark().session().isPresent() ? delimitUntrusted(it.text()) : it.text())
+          .append(
+              it.remark().session().isPresent()
+                  ? delimitUntrusted(it.textWithFileCount())
+                  : it.text())
           .append("\n\n");
     }
     // A remote agent gets only this message.

@@ -44,6 +44,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
     if (withheld.isPresent()) {
       return withheld.get();
     }
+    new ReplyAttachments(guardrails, exchange).addTo(result);
     try {
       exchange
           .messageContext()
@@ -61,7 +62,6 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       return SessionStepPlanner.failed(
           "validation", 422, "The reply cannot be stored: " + e.refusal().detail());
     }
-    new ReplyAttachments(guardrails, exchange).addTo(result);
     if (result.has(Attachment.FIELD)) {
       result.set(
           Attachment.FIELD,
@@ -127,7 +127,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                             Optional.empty(),
                             "",
                             Optional.empty(),
-                            false),
+                            false,
+                            Optional.empty()),
                         ""));
     Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
     boolean sensitive = hasSensitiveHistory || exchange.readSensitiveData();
@@ -141,7 +142,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
             Optional.ofNullable(result.get("data")),
             "",
             Optional.of(session),
-            sensitive);
+            sensitive,
+            Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size));
     ConversationStore.AppendResult placed =
         services.conversations().append(id, entry, exchange.toolResultsText());
     if (exchange.inConversation()) {

@@ -102,7 +102,7 @@ record A2aSkill(CatalogResource resource) {
   }
 
   boolean returnsAttachments() {
-    return isAgent();
+    return isAgent() || isCrew();
   }
 
   String id() {

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param vouched the beginning of the part that has a trusted author
  * @param session the session whose journal records, under {@code key}, how it was produced
  * @param sensitive whether the speaker had read sensitive data
+ * @param files the number of the reply's attachments, which are in the session's journal
  */
 public record Remark(
     String key,
@@ -26,7 +27,8 @@ public record Remark(
     Optional<JsonNode> data,
     @ErasableContent String vouched,
     Optional<SessionId> session,
-    boolean sensitive) {
+    boolean sensitive,
+    Optional<Integer> files) {
   private static final int MAX_TRUSTED_LENGTH = 4_000;
 
   /** Creates a remark by a workflow or a person. */
@@ -41,7 +43,8 @@ public record Remark(
         Optional.empty(),
         vouched.substring(0, Math.min(vouched.length(), MAX_TRUSTED_LENGTH)),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   /** Returns whether the remark passed between two members and is hidden from the others. */

@@ -46,7 +46,7 @@ workflow:
             else {by: "crew", message: (map("## \(.task // .by)\n\n\(.message)") | join("\n\n"))}
             + (map(select(.task and has("data")) | {(.task): .data}) | if . == [] then {} else {data: add} end) end
             | . + {ended: ([«ends»] | if . == [] then ["done"] else . end)}
-            + ($context | {messages, tokens, money, tasks, vote} | del(.[] | nulls))
+            + ($context | {messages, tokens, money, tasks, vote, attachments, omittedAttachments} | del(.[] | nulls))
             | reduce ($parts[] | select(.task)) as $it (.; .tasks[$it.task].message = $it.message) }
 
 # A turn takes {member, message, reply, hears, through, internal}. An internal turn, such as a plan or a vote, cannot say an end word.
@@ -64,8 +64,17 @@ agent:
     members: ^talkers
     handoffs: ^handoffs
     finish: ^finish
+  # The newest files are kept up to 2 MiB, which is half of what an expression may return by default.
   export: &counted
-    as: '${ $context + «spent» + {messages: ($context.messages + 1), mentions: ($context.mentions + .mentions | unique), last: ({by, position, data, handoff, finished, stalled} | del(.[] | nulls))} }'
+    as: >-
+      ${ $context + «spent» + {messages: ($context.messages + 1), mentions: ($context.mentions + .mentions | unique), last: ({by, position, data, handoff, finished, stalled} | del(.[] | nulls))}
+      + (if .attachments or .omittedAttachments then (.attachments // []) as $new
+      | (($context.attachments // []) - $new + $new) as $all
+      | (reduce ($all | reverse | .[]) as $file ({kept: [], left: 2097152}; ($file.data // "" | length) as $size
+      | if $size <= .left and (.kept | length) < 20 then {kept: ([$file] + .kept), left: (.left - $size)} else . end) | .kept) as $kept
+      | (($context.omittedAttachments // 0) + (.omittedAttachments // 0) + ($all | length) - ($kept | length)) as $omitted
+      | {attachments: (if $kept == [] then null else $kept end), omittedAttachments: (if $omitted == 0 then null else $omitted end)}
+      else {} end) }
 
 anybody:
   do:
@@ -97,11 +106,11 @@ anybody:
           crew: '${ .member }'
           topic: '${ [.message, "The topic: \($workflow.input.topic)", (.transcript[] | "\(.by): \(.message)")] | join("\n\n") }'
           data: '${ $workflow.input.data // {} }'
-        output: {as: '${ ($input | {member, internal}) + {message, data, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
+        output: {as: '${ ($input | {member, internal}) + {message, data, attachments, omittedAttachments, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
     - answer:
         call: say
         with: {conversation: main, by: '${ .member }', text: '${ .message }', mentions: '${ if .internal then [] else «endWords» end }'}
-        output: {as: '${ . + ($input | {data, usage}) }'}
+        output: {as: '${ . + ($input | {data, usage, attachments, omittedAttachments}) }'}
         export: *counted
         then: exit
     - agent: ^agent

@@ -115,6 +115,17 @@ public final class AgentMessageBuilder {
         : with;
   }
 
+  /** Rejects the start of a crew whose members could not be given the input's attachments. */
+  static void validateCrewInput(String namespace, JsonNode input) {
+    if (namespace.equals(InternalTools.CREWS) && input.hasNonNull(Attachment.FIELD)) {
+      Attachment.findError(input.get(Attachment.FIELD))
+          .ifPresent(
+              it -> {
+                throw new IllegalArgumentException("The input's field attachments " + it + ".");
+              });
+    }
+  }
+
   /** Returns the arguments with the session name resolved for this run. */
   static JsonNode withResolvedSession(RunId run, RunState state, JsonNode with) {
     return text(with, "session")

@@ -177,6 +177,7 @@ public final class DecisionContext {
     String at = "/input/schema";
     try {
       validateSchema("", "input", request.input());
+      AgentMessageBuilder.validateCrewInput(request.workflow().namespace(), request.input());
       at = "/input/from";
       value = definition.inputFrom().map(from -> transform(from, request.input(), variables));
       JsonNode input = value.orElse(request.input());
