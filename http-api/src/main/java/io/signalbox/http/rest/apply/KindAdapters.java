@@ -90,6 +90,7 @@ record KindAdapters(List<KindAdapter> all) {
         state("grant", "/v1/grants", "A standing grant is a person's decision, and it expires."),
         state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
         state("hold", "/v1/audit/holds", "A legal hold protects runs that only this gateway has."),
+        state("suite", "/v1/suites", "A suite holds recordings; `signalbox suites` exports it."),
         state("search", "/v1/searches", "A saved search is private to its owner."));
   }
 
