@@ -272,6 +272,10 @@ class AuthorizationMatrixJourney {
       if (permission == null || OPERATORS.contains(route.toString())) {
         continue;
       }
+      // A run's recording contains its model calls, which belong to threads.
+      if (route.pattern().matches("/v1/runs/[^/]+/(recording|comparison)")) {
+        permission += "', 'thread:read";
+      }
       String who = "right" + number++;
       owner
           .put(

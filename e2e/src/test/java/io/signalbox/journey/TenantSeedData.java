@@ -136,6 +136,7 @@ final class TenantSeedData {
     put(admin, "providers", "provider", "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}");
     put(admin, "model-routes", "route", "models: [{model: nowhere/" + MARKER + "}]");
     admin.send("PUT", "/jobs/" + MARKER + "-job", "").expect(200);
+    admin.put("/jobs/" + MARKER + "-replay", "replay: " + MARKER + "-job").expect(200);
     // The route's provider does not exist, but the failed call is stored and logged.
     admin.send(
         "POST",
@@ -197,6 +198,7 @@ final class TenantSeedData {
             Map.entry("secrets/name", MARKER + "-secret"),
             Map.entry("providers/name", MARKER + "-provider"),
             Map.entry("jobs/job", MARKER + "-job"),
+            Map.entry("replays/job", MARKER + "-replay"),
             Map.entry("a2a/skill", MARKER + "-agent"),
             Map.entry("crews/name", MARKER + "-crew"),
             Map.entry("knowledge/name", MARKER + "-books"),
@@ -259,10 +261,12 @@ final class TenantSeedData {
             .path("id")
             .asText();
     admin.post("/v1/evaluations/" + evaluation + "/trials/1/start", "{}").expect(200);
+    // Changing a required suite needs a second permission, so another suite is the required one.
+    admin.put("/v1/suites/" + MARKER + "-gate", "{}");
     for (String kind : List.of("agent", "crew")) {
       String path = "/v1/%ss/%s-%s".formatted(kind, MARKER, kind);
       admin.put(path + "/draft", body("PUT", "/v1/" + kind + "s/{name}/draft")).expect(200);
-      admin.put(path + "/required-suite", "suite: " + MARKER + "-suite").expect(200);
+      admin.put(path + "/required-suite", "suite: " + MARKER + "-gate").expect(200);
     }
     outside.on("/model", _ -> StubOpenAiModel.says(MARKER));
     put(admin, "providers", "model", "{kind: openai, baseUrl: '" + outside.url() + "/model'}");
@@ -341,6 +345,12 @@ final class TenantSeedData {
     }
     if (pattern.contains("{trial}")) {
       return path(pattern.replace("{trial}", "1"));
+    }
+    if (pattern.equals("/jobs/{job}/comparison")) {
+      return pattern.replace("{job}", values.get("replays/job"));
+    }
+    if (pattern.equals("/v1/runs/{id}/comparison")) {
+      return pattern.replace("{id}", values.get("replays/job") + ".job");
     }
     String kind = pattern.replaceFirst("^/(v1/)?", "").replaceFirst("/.*", "");
     return PARAMETER
