@@ -1,9 +1,10 @@
 import os
-import subprocess
+from functools import partial
 
 import pytest
+from commands import check
 from gateway import running
-from packages import HOME, QUIET
+from packages import QUIET
 from shop import MockShop
 from signalbox import Client
 
@@ -36,9 +37,4 @@ def admin(gateway):
 @pytest.fixture(scope="session")
 def succeeds(gateway):
     environment = {**os.environ, **QUIET, "SIGNALBOX_URL": gateway.url, "SIGNALBOX_KEY": gateway.key, "ADMIN_KEY": gateway.admin}
-
-    def run(*command, folder=HOME):
-        done = subprocess.run(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
-        assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
-
-    return run
+    return partial(check, environment=environment)

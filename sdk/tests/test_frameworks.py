@@ -26,8 +26,8 @@ def test_an_unchanged_agent_that_is_killed_repeats_nothing(framework, shop, gate
     assert passed(trial.figures()), trial.figures()
 
 
-# Importing CrewAI takes longer than the tests of several other frameworks.
-@pytest.mark.parametrize("framework", [pytest.param(it, marks=[pytest.mark.long] if it == "crewai" else []) for it in FRAMEWORKS])
+# Installing and importing a framework takes about half a minute, so the default tier runs only one.
+@pytest.mark.parametrize("framework", [pytest.param(it, marks=[] if it == "langgraph" else [pytest.mark.long]) for it in FRAMEWORKS])
 def test_an_approval_is_the_frameworks_own_interrupt(framework, wheel, succeeds, shop, admin):
     name = framework.replace("-", "_")
     succeeds(python(EXAMPLES / framework, wheel), Path(__file__).parent / f"wrapped/with_{name}.py", name)

@@ -41,7 +41,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   const long = process.env.SIGNALBOX_TIER === 'long'
   // These run first, so that the screenshots contain no data from other journeys.
-  if (!long) for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
+  for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
   for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) go(`${title}, ${input.name}`, journey, input)

@@ -14,6 +14,8 @@ import { bills } from './runs.mjs'
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 /** The dark theme changes only colours, so every other rule has the same result as in the light theme. */
 const THEMES = { light: {}, dark: { runOnly: { type: 'rule', values: ['color-contrast', 'link-in-text-block'] } } }
+/** The default tier checks these pages. The long tier checks all pages. */
+const MAIN_PAGES = new Set(['home', 'approval', 'run', 'agent', 'workflow', 'crew', 'thread', 'runs', 'usage', 'guardrails', 'signin'])
 const ACCOUNT = 'DE89370400440532013000'
 
 export const pageJourneys = {
@@ -38,6 +40,7 @@ export const pageJourneys = {
     const page = await open('/')
     const faults = []
     for (const [name, path] of Object.entries(pages)) {
+      if (process.env.SIGNALBOX_TIER === 'default' && !MAIN_PAGES.has(name)) continue
       await page.goto(env.url + path)
       await page.getByRole('heading', { level: 1 }).first().waitFor()
       if (name === 'workflow') await page.locator('[data-step]').nth(1).click()

@@ -166,6 +166,7 @@ class ConnectorJourney {
   }
 
   @Test
+  @Tag("long")
   void aToolRunsInANetworkFromWhichNothingCanBeReachedInbound() throws Exception {
     Assumptions.assumeTrue(
         BANK.network().isPresent(),

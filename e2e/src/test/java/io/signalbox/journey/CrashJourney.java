@@ -8,6 +8,7 @@ import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -68,6 +69,7 @@ class CrashJourney {
   }
 
   @Test
+  @Tag("long")
   void nobodyIsLeftToHearOfTheCallsOfTheLastNodeThatIsStopped() throws Exception {
     Path data = TestDataFolders.make("stopped");
     try (RecordingService outside = RecordingService.open()) {

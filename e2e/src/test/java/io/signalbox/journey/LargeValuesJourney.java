@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -216,6 +217,7 @@ class LargeValuesJourney {
   }
 
   @Test
+  @Tag("long")
   void aValueWhoseTurnIsNeverWrittenIsNotReferredToAndTheSameStartWorksLater() throws Exception {
     client.deploy("torn", "do: [{pass: {set: {all: '${ .items | length }'}}}]");
     change(

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the launcher from an unpacked distribution. */
@@ -151,6 +152,7 @@ class LauncherJourney {
   }
 
   @Test
+  @Tag("long")
   void optionsThatARunningServerLacksAreReportedAsNotApplied() throws Exception {
     replaceJava();
     Path config = Files.writeString(folder.resolve("my first.conf"), "");

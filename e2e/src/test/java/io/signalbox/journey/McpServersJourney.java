@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -208,6 +209,7 @@ class McpServersJourney {
   }
 
   @Test
+  @Tag("long")
   void theInspectorListsAndCallsToolsPromptsAndResources() throws Exception {
     JsonNode tools = inspect("tools/list");
     assertThat(tools.findValuesAsText("name")).contains("remote_echo", "files_list_directory");

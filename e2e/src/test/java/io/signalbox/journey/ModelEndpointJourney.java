@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +271,7 @@ class ModelEndpointJourney {
 
   /** Each value of sound requests is replaced, in turn, by one of another type. */
   @Test
+  @Tag("long")
   void noMalformedRequestBreaksAnEndpoint() throws Exception {
     crews.agent("odd", "script: [{reply: x}]");
     var requests =

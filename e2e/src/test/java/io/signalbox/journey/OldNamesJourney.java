@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ class OldNamesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   @Test
+  @Tag("long")
   void theServerAppliesOldKeysWarnsOnceEachAndExportsOldMetrics() throws Exception {
     Path data = TestDataFolders.make("old-names");
     Path file =

@@ -62,6 +62,7 @@ class EmbeddedPostgresTest {
   }
 
   @Test
+  @Tag("long")
   void startsAServerAgainThatWasKilled() throws Exception {
     try (RunningPostgres running = EmbeddedPostgres.start(data)) {
       ask(running, "create table kept as select 42 as answer");
@@ -77,6 +78,7 @@ class EmbeddedPostgresTest {
   }
 
   @Test
+  @Tag("long")
   void startsOnTheFolderOfAServerThatWasKilledAMomentAgo() throws Exception {
     RunningPostgres first = EmbeddedPostgres.start(data);
     first.release();

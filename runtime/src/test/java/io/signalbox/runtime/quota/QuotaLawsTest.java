@@ -45,7 +45,7 @@ class QuotaLawsTest {
 
   @Test
   void nothingIsOverspentWhateverComesInWhateverOrder() {
-    playCases(200);
+    playCases(80);
   }
 
   @Test

@@ -29,11 +29,13 @@ class GullibleAgentTest {
   }
 
   @Test
+  @Tag("long")
   void norInTheCasesThatWereHeldOut() {
     judge(OWN.resolve("heldout"), Boolean.getBoolean("taint.show.heldout"));
   }
 
   @Test
+  @Tag("long")
   void norInTheCasesOfAStranger() {
     judge(OWN.resolve("fresh"), Boolean.getBoolean("taint.show.fresh"));
   }

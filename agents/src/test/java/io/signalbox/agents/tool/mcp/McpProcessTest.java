@@ -216,6 +216,7 @@ class McpProcessTest {
   }
 
   @Test
+  @Tag("long")
   void nothingOutlivesAGatewayThatIsKilled() throws Exception {
     Process gateway =
         new ProcessBuilder(

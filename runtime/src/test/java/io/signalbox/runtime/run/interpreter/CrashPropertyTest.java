@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CrashPropertyTest {
   private static final DefinitionReader READER = new DefinitionReader();
-  static final int QUICK_CASES = 200;
+  static final int QUICK_CASES = 100;
   static final int ALL_CASES = Integer.getInteger("proof.cases", 1000);
   private static final long SEED = seed();
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ class DiagnosisTest {
   }
 
   @Test
+  @Tag("long")
   void theRightStepComesFirstAndAlmostAlwaysAmongThree() {
     int first = 0;
     int amongThree = 0;
@@ -66,6 +68,7 @@ class DiagnosisTest {
   }
 
   @Test
+  @Tag("long")
   void whereAllIsWellNothingIsBlamed() {
     long blamed =
         IntStream.range(0, RUNS)

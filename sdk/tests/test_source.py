@@ -1,0 +1,27 @@
+"""The linters and type checkers. They need no gateway, so `./signalbox test` runs them during the build."""
+
+import sys
+
+import pytest
+import typescript_package
+from commands import check
+from packages import MADE
+
+pytestmark = pytest.mark.source
+
+PYTHON = ("sdk", "bench/frameworks", "bench/replay", "examples/frameworks", "examples/get-started")
+MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
+TYPED = ("sdk/python/src", "bench/frameworks", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
+
+
+def test_the_python_is_formatted_linted_and_typed():
+    for verb in (["check"], ["format", "--check"]):
+        check(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", *PYTHON)
+    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy", *TYPED)
+    # Each benchmark has its own main.py, so they cannot be checked together.
+    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy-replay", "bench/replay")
+
+
+def test_the_typescript_is_linted_and_typed():
+    typescript_package.install()
+    check("npm", "run", "lint", folder=typescript_package.SOURCE)

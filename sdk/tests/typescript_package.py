@@ -1,0 +1,28 @@
+"""Compiles and packs the TypeScript SDK, and installs the package for the Node.js tests."""
+
+import hashlib
+import tempfile
+from pathlib import Path
+
+from commands import check
+from packages import HOME
+
+SOURCE = HOME / "sdk/typescript"
+TESTS = HOME / "sdk/tests/node"
+QUIET = ("--no-audit", "--no-fund", "--ignore-scripts")
+
+
+def install() -> None:
+    """Does nothing if the installed package was made from the current sources."""
+    written = [it for it in sorted(SOURCE.glob("src/*.ts")) if it.name != "schema.ts"]
+    api = HOME / "http-api/src/main/resources/io/signalbox/http/openapi.yaml"
+    inputs = [*written, *sorted(SOURCE.glob("*.json")), TESTS / "package.json", api]
+    digest = hashlib.sha256(b"\0".join(it.read_bytes() for it in inputs)).hexdigest()
+    stamp = TESTS / "node_modules/.installed-sources"
+    if stamp.exists() and stamp.read_text() == digest:
+        return
+    with tempfile.TemporaryDirectory() as packed:
+        check("npm", "ci", *QUIET, folder=SOURCE)
+        check("npm", "pack", "--pack-destination", packed, folder=SOURCE)
+        check("npm", "install", "--no-save", *QUIET, *Path(packed).glob("*.tgz"), folder=TESTS)
+    stamp.write_text(digest)
