@@ -11,6 +11,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/runs': () => import('./pages/RunsPage'),
   '/runs/$id': () => import('./run/RunPage'),
   '/runs/$id/compare': () => import('./run/ComparePage'),
+  '/runs/$id/comparison': () => import('./replay/ReplayComparisonPage'),
   '/agents': () => import('./agents/AgentsPage'),
   '/agents/$name': () => import('./agents/AgentPage'),
   '/agents/$name/versions': () => import('./agents/AgentVersionsPage'),

@@ -50,7 +50,7 @@ type RequestParams<P extends Reads> = {
 }
 
 /** These responses hold the arguments and results of calls, whose numbers must be shown as they are sent. */
-const HOLDS_ARGUMENTS = /^\/v1\/(approvals|runs\/\{id\}$)/
+const HOLDS_ARGUMENTS = /^\/v1\/(approvals|suites|runs\/\{id\}$|.*comparison)/
 
 /** Builds query options, as in `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. The query key starts with the path. */
 export function read<P extends Reads>(path: P, params: RequestParams<P> = {}) {

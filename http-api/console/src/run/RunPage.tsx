@@ -10,7 +10,7 @@ import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
-import { about, BUILT_IN_NAMESPACE } from '../ui/runs'
+import { about, BUILT_IN_NAMESPACE, REPLAY_LABEL } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
@@ -30,6 +30,7 @@ import { pointer, describeStatus, type Run } from './describe'
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
 const RunConversation = lazy(() => import('../conversation/RunConversation'))
+const ReplayPanel = lazy(() => import('../replay/ReplayPanel'))
 
 const by = (starter: string) => { const who = formatRequester(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
 const ENDED = ['completed', 'faulted', 'cancelled']
@@ -73,6 +74,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const started = history.started
   const isBuiltIn = run.workflow.namespace === BUILT_IN_NAMESPACE
   const isJob = isBuiltIn && run.workflow.name === 'job'
+  const replay = run.labels[REPLAY_LABEL]
   const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
   const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
   const note = (block: Block) => {
@@ -80,8 +82,14 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
   }
   return (
-    <Page wide title={title} lead={<>{about(run)}. {lead}</>} actions={<RunActions run={run} approval={asks?.id} />}>
+    <Page wide title={replay ? `Replay: ${title}` : title} lead={<>{about(run)}. {lead}</>} actions={<RunActions run={run} approval={asks?.id} />}>
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
+      {replay && (
+        <div className={css.replay}>
+          <p><b>This run is a replay.</b> Its tool calls are answered from a recording, so they have no effect, and no one is notified.</p>
+          <ButtonLink look="main" href={`/runs/${encodeURIComponent(replay)}/comparison`}>Compare with the recording</ButtonLink>
+        </div>
+      )}
       {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
       <Suspense>
@@ -102,6 +110,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {conversations.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
           <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
+          <Suspense>{!replay && <ReplayPanel run={run} />}</Suspense>
           <RunDetails run={run} />
         </div>
       </div>
@@ -126,7 +135,7 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   return (
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
-      <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
+      {!run.labels[REPLAY_LABEL] && <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>}
       {canMigrate && <MigrateButton run={run} />}
       {run.status === 'suspended' ? <ResumeButton id={run.id} /> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
@@ -149,7 +158,7 @@ function RunDetails({ run }: { run: Run }) {
       <dl className={css.values}>
         {row('ID', <code>{run.id}</code>)}
         {row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
-        {Object.entries(run.labels).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
+        {Object.entries(run.labels).filter(([name]) => name !== REPLAY_LABEL).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
         {(run.usage.inputTokens ?? 0) > 0 && row('Model calls', <Link to="/calls" search={{ run: run.id } as never}>Show in the call log</Link>)}
         {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
         {run.forkedFrom && row('Forked from', <Link to="/runs/$id" params={{ id: run.forkedFrom.run }}>{run.forkedFrom.run}</Link>)}

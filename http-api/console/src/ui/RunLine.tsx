@@ -6,7 +6,7 @@ import { cost } from '../conversation/usage'
 import { formatRequester } from '../pages/decision'
 import { useNow } from './now'
 import css from './RunLine.module.css'
-import { captions, sections, stateOf, type Line } from './runs'
+import { captions, REPLAY_LABEL, sections, stateOf, type Line } from './runs'
 import { span, timestamp } from './time'
 import { Track } from './Track'
 
@@ -21,7 +21,7 @@ export function RunLine({ line }: { line: Line }) {
   const { title, subtitle } = captions(line, workflow)
   return (
     <div className={css.line}>
-      <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{subtitle}</span></Link>
+      <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{line.labels[REPLAY_LABEL] && <><i className={css.replay}>Replay</i> </>}{subtitle}</span></Link>
       <Track sections={sections(line, workflow, at)} />
       <span className={css.start}><time dateTime={line.startedAt}>{timestamp(line.startedAt)}</time><span title={line.startedBy}>{line.startedBy && formatRequester(line.startedBy)}</span></span>
       <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}{!!line.costMicros && <span>{cost(line.costMicros)}</span>}</span>

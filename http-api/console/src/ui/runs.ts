@@ -9,6 +9,9 @@ export type Definition = { document?: { title?: string; name?: string }; do?: Re
 /** The namespace of the workflows that run jobs and standalone calls. They cannot be edited. */
 export const BUILT_IN_NAMESPACE = 'signalbox'
 
+/** Every run of a replay has this label. Its value is the ID of the replay's first run. */
+export const REPLAY_LABEL = 'signalbox.replay'
+
 export const isJobId = (run: string): boolean => /[._]job$/.test(run)
 
 /** Parses the kind and step pointer of everything that a run is waiting for. */
@@ -45,7 +48,9 @@ export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definit
 const MAX_SHOWN_ID_LENGTH = 24
 
 /** Identifies a run by its readable labels, or else by its ID. A long ID is shortened to its end. */
-export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) => Object.values(labels).filter((value) => !/^[0-9a-f-]{16,}$/i.test(value)).join(', ') || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
+export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) =>
+  Object.entries(labels).flatMap(([name, value]) => (name === REPLAY_LABEL || /^[0-9a-f-]{16,}$/i.test(value) ? [] : value)).join(', ')
+  || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
 
 /** Formats US dollars. An amount below one dollar keeps its fractions of a cent, as in "$0.025". */
 export function dollars(amount: number): string {

@@ -1,0 +1,89 @@
+import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { Button } from '../ui/Button'
+import { Notice } from '../ui/Notice'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { describeEffects, type Comparison } from './comparison'
+import { Differences, Measures, measuresOf } from './ComparisonSummary'
+import css from './Replay.module.css'
+import { SIDES, StepRow } from './StepRow'
+
+/** A long comparison shows the steps around the chosen one, and this many more on request. */
+const MORE_STEPS = 200
+
+const windowAround = (step: number) => ({ from: step < 30 ? 0 : step - 20, to: step + 40 })
+
+interface ComparisonViewProps {
+  comparison: Comparison
+  /** Whether the replay can still make calls. The verdict is then provisional. */
+  isOpen: boolean
+  about: ReactNode
+  actions: ReactNode
+  children?: ReactNode
+}
+
+/** Shows a replay beside its recording, and opens at the first divergence. */
+export function ComparisonView({ comparison, isOpen, about, actions, children }: ComparisonViewProps) {
+  const { same, firstDivergence, warnings, steps } = comparison
+  // A new object makes the page scroll again, even to the same step.
+  const [current, setCurrent] = useState(firstDivergence && { step: firstDivergence.step })
+  const [{ from, to }, setRange] = useState(windowAround(firstDivergence?.step ?? 0))
+  const list = useRef<HTMLOListElement>(null)
+  const summary = useRef<HTMLDivElement>(null)
+  const show = (step: number) => {
+    if (step < from || step >= to) setRange(windowAround(step))
+    setCurrent({ step })
+  }
+  useEffect(() => {
+    // The router resets the scroll position after a navigation, so this waits for the next frame.
+    const frame = requestAnimationFrame(() => {
+      const row = current && list.current?.querySelector<HTMLElement>(`[data-row="${current.step}"]`)
+      row?.scrollIntoView({ block: row.offsetHeight > innerHeight / 2 ? 'start' : 'center' })
+      row?.focus({ preventScroll: true })
+    })
+    return () => cancelAnimationFrame(frame)
+  }, [current])
+  const differing = steps.flatMap(({ kind, status }, i) => (kind === 'tool' && status !== 'same' ? [i] : []))
+  const previous = differing.findLast((step) => step < (current?.step ?? 0))
+  const next = differing.find((step) => step > (current?.step ?? -1))
+  const verdict = `${same ? 'The replay has the same effects' : 'The replay has different effects'}${isOpen ? ' so far' : ''}`
+  return (
+    <Page wide title={verdict} lead={<>{describeEffects(comparison)} {about}</>} actions={actions}>
+      <div ref={summary} tabIndex={-1} className={css.summary}>
+        {isOpen && <Notice>The replay has not ended, so the calls that it has not made yet count as missing.</Notice>}
+        {warnings.map(({ code, message }) => <Notice key={code}>{message}</Notice>)}
+        {children}
+        <div className={css.cards}>
+          <Differences comparison={comparison} show={show} />
+          <Measures other="Replay" measures={measuresOf(comparison)} />
+        </div>
+      </div>
+      <section className={css.steps} aria-labelledby="compared-steps">
+        <h2 id="compared-steps" className="hidden">Steps</h2>
+        <div className={css.bar}>
+          <div>
+            <StatusBadge state={isOpen ? 'running' : same ? 'done' : 'failed'} word={`${same ? 'Same effects' : 'Different effects'}${isOpen ? ' so far' : ''}`} />
+            <button type="button" className={css.link} onClick={() => { scrollTo(0, 0); summary.current?.focus({ preventScroll: true }) }}>
+              {warnings.length === 0 ? 'Summary' : `Summary and ${warnings.length === 1 ? '1 warning' : `${warnings.length} warnings`}`}
+            </button>
+            {differing.length > 0 && (
+              <span className={css.moves}>
+                <Button aria-label="Previous difference" isDisabled={previous === undefined} onPress={() => show(previous!)}>Previous</Button>
+                <Button aria-label="Next difference" isDisabled={next === undefined} onPress={() => show(next!)}>Next difference</Button>
+              </span>
+            )}
+          </div>
+          <p aria-hidden><b>{SIDES.recorded}</b><b>{SIDES.replayed}</b></p>
+        </div>
+        {steps.length === 0 && <p className={css.none}>Neither side has made a call.</p>}
+        {from > 0 && <Button look="quiet" onPress={() => { setRange({ from: Math.max(0, from - MORE_STEPS), to }); setCurrent({ step: from - 1 }) }}>Show earlier steps ({from.toLocaleString('en')})</Button>}
+        <ol ref={list} aria-label="Steps of the recording and the replay">
+          {steps.slice(from, to).map((row, i) => (
+            <StepRow key={from + i} row={row} index={from + i} isFirstDivergence={from + i === firstDivergence?.step} isCurrent={from + i === current?.step} />
+          ))}
+        </ol>
+        {to < steps.length && <Button look="quiet" onPress={() => { setRange({ from, to: to + MORE_STEPS }); setCurrent({ step: to }) }}>Show later steps ({(steps.length - to).toLocaleString('en')})</Button>}
+      </section>
+    </Page>
+  )
+}

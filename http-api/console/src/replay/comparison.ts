@@ -1,0 +1,94 @@
+import { ExactInteger } from '../api/exactJson'
+import type { Schemas } from '../api/gateway'
+import { countOf } from '../ui/quantities'
+import type { State } from '../ui/StatusBadge'
+import { diff } from '../workflow/diff'
+import { joinWords } from '../workflow/names'
+
+export type Comparison = Schemas['Comparison']
+export type Row = Comparison['steps'][number]
+export type Change = Schemas['CallChange']
+
+/** Counts the differing effects in a sentence. */
+export function describeEffects({ effects: { added, missing, changed }, reworded, steps }: Comparison): string {
+  const kinds = Object.entries({ changed, added, missing }).filter(([, calls]) => calls.length > 0)
+  const total = steps.filter(({ effect }) => effect).length
+  if (kinds.length > 0) return `${joinWords(kinds.map(([kind, calls]) => countOf(calls.length, `${kind} effect`)))}.`
+  if (total === 0) return 'Neither side has an effect.'
+  return `${countOf(total, 'effect')} compared${reworded.length > 0 ? `, ${reworded.length.toLocaleString('en')} of them reworded` : ''}.`
+}
+
+const STATUS_LABELS: Record<Row['status'], string> = { same: 'Same', reworded: 'Reworded', changed: 'Changed', added: 'Added', missing: 'Missing' }
+
+/** Only a differing effect fails a replay, so nothing else is red. */
+export function badgeOf({ kind, status, effect }: Pick<Row, 'kind' | 'status' | 'effect'>): { state: State; word: string } {
+  if (kind === 'model' && status === 'changed') return { state: 'skipped', word: 'Another reply' }
+  const isHarmless = kind === 'model' || status === 'same' || status === 'reworded'
+  return { state: isHarmless ? 'skipped' : effect ? 'failed' : 'caution', word: STATUS_LABELS[status] }
+}
+
+/** Explains a change that concerns the whole call and not one of its arguments. */
+export function describeCallChange({ kind, recorded, replayed }: Change): string | undefined {
+  if (kind === 'approval') return replayed === undefined ? 'The recorded call needed an approval, and this one does not.' : 'The call now needs an approval.'
+  if (kind === 'policy') return replayed === undefined ? `The rule ${recorded} no longer denies the call.` : `The rule ${replayed} now denies the call.`
+  return kind === 'order' ? `The call now comes before ${recorded}, on which it depends.` : undefined
+}
+
+const MAX_DEPTH = 6
+
+/** Lists the innermost values of arguments by JSON pointer. */
+function leaves(value: unknown, pointer = '', depth = 0): [string, unknown][] {
+  const isNested = typeof value === 'object' && value !== null && !(value instanceof ExactInteger) && depth < MAX_DEPTH
+  const members = isNested ? Object.entries(value) : []
+  if (members.length === 0) return value === undefined || (isNested && depth === 0) ? [] : [[pointer, value]]
+  return members.flatMap(([key, inner]) => leaves(inner, `${pointer}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`, depth + 1))
+}
+
+export interface Field { pointer: string; name: string; recorded?: unknown; replayed?: unknown; change?: 'value' | 'wording' }
+
+/** Pairs the arguments of two calls, so that both sides list the same fields in the same order. */
+export function pairFields(recorded: unknown, replayed: unknown, changes: Change[] = []): Field[] {
+  const [before, after] = [new Map(leaves(recorded)), new Map(leaves(replayed))]
+  const kinds = new Map(changes.flatMap(({ kind, path }) => (kind === 'value' || kind === 'wording' ? [[path, kind] as const] : [])))
+  return [...new Set([...before.keys(), ...after.keys()])].map((pointer) => {
+    const parts = pointer.split('/')
+    const field = { pointer, name: parts.slice(1).join('.').replaceAll('~1', '/').replaceAll('~0', '~') || 'input', recorded: before.get(pointer), replayed: after.get(pointer) }
+    if (JSON.stringify(field.recorded) === JSON.stringify(field.replayed)) return field
+    // The gateway may report a change for a whole list, or for a value below the deepest one that is listed here.
+    const above = parts.map((_, i) => kinds.get(parts.slice(0, i + 1).join('/'))).findLast(Boolean)
+    const below = parts.length > MAX_DEPTH ? [...kinds].find(([path]) => path.startsWith(`${pointer}/`))?.[1] : undefined
+    return { ...field, change: above ?? below }
+  })
+}
+
+/** The diff takes quadratic time, so a longer passage is marked as a whole. */
+const MAX_COMPARED_WORDS = 400
+
+/** Splits a text into the passages that the other text has too, and those that it lacks. */
+export function markWords(text: string, other: string): { text: string; differs: boolean }[] {
+  const [own, others] = [text, other].map((it) => it.match(/^\s+|\S+\s*/g) ?? []) as [string[], string[]]
+  const isSame = (one?: string, another?: string) => one !== undefined && one.trim() === another?.trim()
+  let start = 0
+  while (isSame(own[start], others[start])) start++
+  let end = 0
+  while (start + end < Math.min(own.length, others.length) && isSame(own.at(-1 - end), others.at(-1 - end))) end++
+  const [middle, otherMiddle] = [own, others].map((words) => words.slice(start, words.length - end).map((word) => word.trim())) as [string[], string[]]
+  const lines = Math.max(middle.length, otherMiddle.length) > MAX_COMPARED_WORDS ? [] : diff(otherMiddle.join('\n'), middle.join('\n'))
+  const shared = new Set(lines.filter(({ sign }) => sign === ' ').map(({ now }) => start + now! - 1))
+  const passages: { text: string; differs: boolean }[] = []
+  own.forEach((word, i) => {
+    const differs = i >= start && i < own.length - end && !shared.has(i)
+    if (passages.at(-1)?.differs === differs) passages.at(-1)!.text += word
+    else passages.push({ text: word, differs })
+  })
+  return passages
+}
+
+/** Says how an amount relates to the recorded one, such as "35% less". */
+export function describeDelta(recorded: number, now: number): string {
+  if (recorded === now) return 'The same'
+  if (recorded === 0) return 'More'
+  if (now >= 3 * recorded) return `${(now / recorded).toLocaleString('en', { maximumFractionDigits: 1 })} times as much`
+  const percent = Math.min(Math.round((Math.abs(now - recorded) / recorded) * 100), now > 0 && now < recorded ? 99 : Infinity)
+  return percent === 0 ? 'About the same' : `${percent}% ${now < recorded ? 'less' : 'more'}`
+}
