@@ -15,7 +15,9 @@ type Step = Schemas['ComparedStep']
 export const SIDES: Record<Side, string> = { recorded: 'Recording', replayed: 'Replay' }
 
 const MATCHES = { exact: '', similar: 'Answered by a similar recorded call', 'stand-in': 'Answered by a stand-in', missing: 'The recording has no answer' }
-const DECISIONS: Record<string, string> = { approve: 'Approved', edit: 'Approved with changes', reject: 'Rejected', expire: 'The approval expired' }
+const DECISIONS: Record<string, string> = {
+  approved: 'Approved', rejected: 'Rejected', expired: 'The approval expired', granted: 'Approved by a standing grant', open: 'Needs an approval that was not decided',
+}
 const SHOWN_MESSAGES = 4
 
 /** One step of the recording beside its counterpart in the replay. */

@@ -66,7 +66,7 @@ const MAX_COMPARED_WORDS = 400
 
 /** Splits a text into the passages that the other text has too, and those that it lacks. */
 export function markWords(text: string, other: string): { text: string; differs: boolean }[] {
-  const [own, others] = [text, other].map((it) => it.match(/^\s+|\S+\s*/g) ?? []) as [string[], string[]]
+  const [own, others] = [text, other].map((it) => Array.from(it.match(/^\s+|\S+\s*/g) ?? [])) as [string[], string[]]
   const isSame = (one?: string, another?: string) => one !== undefined && one.trim() === another?.trim()
   let start = 0
   while (isSame(own[start], others[start])) start++

@@ -4736,6 +4736,8 @@ components:
       required: [same, effects, reads, reworded, cost, latency, warnings, steps]
       properties:
         same: {type: boolean, description: Whether the replay had the same effects.}
+        source: {type: object, description: "The replayed work. It is absent for a trial, as is `model`.", required: [kind, id], properties: {kind: {type: string}, id: {type: string}, run: {type: string}}}
+        model: {type: string, description: The replay's option `model`.}
         firstDivergence: {$ref: "#/components/schemas/Divergence"}
         effects: {$ref: "#/components/schemas/CallDifferences"}
         reads: {$ref: "#/components/schemas/CallDifferences"}

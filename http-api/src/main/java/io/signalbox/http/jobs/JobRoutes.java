@@ -13,7 +13,6 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.ReplayComparison;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunView;
@@ -73,9 +72,9 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
     return jobs.replays().describe(call.tenant(), job);
   }
 
-  private ReplayComparison compare(ApiCall call, RunId run) {
+  private JsonNode compare(ApiCall call, RunId run) {
     var _ = recordings().requireReadable(call, run);
-    return jobs.replays().compare(run.tenant(), run.id());
+    return jobs.replays().describeComparison(run.tenant(), run.id());
   }
 
   /** Starts the newest version of a run's workflow, crew or agent with the run's input. */

@@ -292,6 +292,19 @@ public record ReplayService(JobService jobs) {
     return RecordingComparator.compare(replay.recording(), replayed(tenant, replay));
   }
 
+  /** Returns a comparison with the origin of its recording. It checks no permissions. */
+  JsonNode describeComparison(String tenant, String id) {
+    ReplayStore.Replay replay = require(tenant, id);
+    Recording.Source source = replay.recording().source();
+    ObjectNode json =
+        (ObjectNode)
+            Json.tree(RecordingComparator.compare(replay.recording(), replayed(tenant, replay)));
+    json.put("model", replay.options().model());
+    ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
+    source.runs().stream().findFirst().ifPresent(it -> origin.put("run", it));
+    return json;
+  }
+
   /** Returns a job's view. That of a replay has the field that confirms the replay mode. */
   public JsonNode describe(String tenant, RunView job) {
     ObjectNode view = (ObjectNode) Json.tree(job);
