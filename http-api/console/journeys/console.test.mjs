@@ -9,6 +9,7 @@ import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
 import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
+import { replayJourneys } from './replays.mjs'
 import { runJourneys } from './runs.mjs'
 import { toolJourneys } from './tools.mjs'
 import { browserPath, Environment } from './environment.mjs'
@@ -44,7 +45,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
-  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys })) go(`${title}, ${input.name}`, journey, input)
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
   if (long) return
 
   for (const [title, journey] of Object.entries(toolJourneys)) go(title, journey, mouse)

@@ -44,7 +44,7 @@ export function Measures({ other, measures }: { other: string; measures: Measure
     <Card title="Cost and latency">
       <table className={css.measures}>
         <caption className="hidden">Cost and latency</caption>
-        <thead><tr><td /><th scope="col">Recording</th><th scope="col">{other}</th><th scope="col">Change</th></tr></thead>
+        <thead><tr><th scope="col"><span className="hidden">Measure</span></th><th scope="col">Recording</th><th scope="col">{other}</th><th scope="col">Change</th></tr></thead>
         <tbody>
           {measures.map(({ name, recorded, now, format }) => (
             <tr key={name}>

@@ -14,7 +14,7 @@ type Step = Schemas['ComparedStep']
 
 export const SIDES: Record<Side, string> = { recorded: 'Recording', replayed: 'Replay' }
 
-const MATCHES = { exact: '', similar: 'Answered by a similar recorded call', 'stand-in': 'Answered by a stand-in', missing: 'The recording has no answer' }
+const MATCHES = { exact: '', similar: 'Answered by a similar recorded call', 'stand-in': 'Answered by a stand-in', missing: 'The recording has no answer, so the call failed' }
 const DECISIONS: Record<string, string> = {
   approved: 'Approved', rejected: 'Rejected', expired: 'The approval expired', granted: 'Approved by a standing grant', open: 'Needs an approval that was not decided',
 }
@@ -32,7 +32,7 @@ export const StepRow = memo(function StepRow({ row, index, isFirstDivergence, is
       <p className={css.side}>{SIDES[side]}</p>
       {!own ? <p className="quiet">The {SIDES[side].toLowerCase()} does not make this call.</p>
         : kind === 'model' ? <ModelCall step={own} other={other} /> : <ToolCall step={own} fields={fields} side={side} />}
-      {own?.error && <p className={css.error}><MarkedText text={own.error} /></p>}
+      {own?.error && own.match !== 'missing' && <p className={css.error}><MarkedText text={own.error} /></p>}
     </div>
   )
   return (
