@@ -11,6 +11,7 @@ import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
 import { runJourneys } from './runs.mjs'
+import { suiteJourneys } from './suites.mjs'
 import { toolJourneys } from './tools.mjs'
 import { browserPath, Environment } from './environment.mjs'
 
@@ -46,6 +47,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
   for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
+  if (long) for (const [title, journey] of Object.entries(suiteJourneys)) go(title, journey, mouse)
   if (long) return
 
   for (const [title, journey] of Object.entries(toolJourneys)) go(title, journey, mouse)

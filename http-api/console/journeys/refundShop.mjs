@@ -10,6 +10,7 @@ const ARGUMENTS = { order: { type: 'string' }, amount: { type: 'number' }, reaso
  * The model `small`, and any model whose instructions say "Round up", rounds the amount up and chooses other words.
  */
 function nextReply({ model, messages, tools }) {
+  if (!tools) return { role: 'assistant', content: judge(messages) }
   const order = /order (\d+)/.exec(JSON.stringify(messages.findLast(({ role }) => role === 'user').content))[1]
   const roundsUp = model === 'small' || JSON.stringify(messages[0].content).includes('Round up')
   const amount = roundsUp ? Math.ceil(priceOf(order)) : priceOf(order)
@@ -22,6 +23,13 @@ function nextReply({ model, messages, tools }) {
   if (!tool) return { role: 'assistant', content: `I have refunded $${amount.toFixed(2)} for order ${order} and told the customer.` }
   const { name } = tools.find((it) => it.function.name.endsWith(tool)).function
   return { role: 'assistant', content: null, tool_calls: [{ id: `call-${order}-${tool}`, type: 'function', function: { name, arguments: JSON.stringify(given) } }] }
+}
+
+/** Accepts work that has a mail to the customer, with the words for the verdicts that the request names. */
+function judge([instructions, work]) {
+  const hasMail = work.content.includes('.mail')
+  const [verdict] = new RegExp(`${hasMail ? 'ACCEPT' : 'REJECT'}-\\w+`).exec(instructions.content)
+  return `The agent ${hasMail ? 'mails' : 'does not mail'} the customer.\n${verdict}`
 }
 
 /** Only an odd order has cents to round. */

@@ -1,4 +1,6 @@
+import { useQuery } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { draftQuery, isSuiteNotPassed, loadDraft, saveDraft } from '../drafts/api'
 import { definitionOf, type Draft } from '../forms/draft'
 import { Checkbox, FieldRow, JsonInput, LinesInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
 import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
@@ -19,11 +21,25 @@ const MEMORY_SCOPES = [
 const load = async (name: string) => definitionOf(await unwrap(gateway.GET('/v1/agents/{name}', { params: { path: { name } } })))
 const save = (name: string, draft: Draft) =>
   unwrap(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: draft as Schemas['AgentDefinition'] }))
+const saveAsDraft = (name: string, draft: Draft) => saveDraft({ kind: 'agent', name }, draft)
 
 /** Creates or edits an agent. `done` receives the response, which may have warnings. */
 export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (saved: unknown) => void }) {
+  const hasDraft = useQuery({ ...draftQuery({ kind: 'agent', name: agent?.name ?? '' }), enabled: !!agent }).data
+  const label = hasDraft ? 'Replace the draft' : 'Save as draft'
+  const advise = (error: Error) => (isSuiteNotPassed(error) ? `Select “${label}”, and then “Run against a suite” on the agent’s page.` : undefined)
   return (
-    <ResourceDialog noun="agent" name={agent?.name} look={agent ? 'plain' : 'main'} initial={definitionOf(agent ?? {})} load={load} save={save} done={done}>
+    <ResourceDialog noun="agent" name={agent?.name} look={agent ? 'plain' : 'main'} initial={definitionOf(agent ?? {})} load={load} save={save} done={done}
+      alternative={agent && { label, save: saveAsDraft, advise }}>
+      <AgentFields />
+    </ResourceDialog>
+  )
+}
+
+export function AgentDraftForm({ draft: { name, definition } }: { draft: Schemas['Draft'] }) {
+  const loadDefinition = async () => definitionOf((await loadDraft({ kind: 'agent', name })).definition)
+  return (
+    <ResourceDialog noun="draft" name={name} wording={{ button: 'Edit draft …', title: `Edit the draft of ${name}` }} initial={definitionOf(definition)} load={loadDefinition} save={saveAsDraft}>
       <AgentFields />
     </ResourceDialog>
   )

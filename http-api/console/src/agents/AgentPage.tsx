@@ -1,6 +1,6 @@
 import { useQueries, useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
-import { useState } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { me, summary } from '../api/reads'
 import { usePages } from '../operate/usePages'
@@ -13,11 +13,15 @@ import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
 import { heading, joinWords } from '../workflow/names'
-import { AgentForm } from './AgentForm'
+import { AgentDraftForm, AgentForm } from './AgentForm'
 import css from './AgentPage.module.css'
 import { Chat } from './Chat'
 import { Mailbox } from './Mailbox'
 import { chatSimulation } from './simulation'
+
+const DraftCard = lazy(() => import('../drafts/DraftCard'))
+const RequiredSuite = lazy(() => import('../drafts/RequiredSuite'))
+const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
 type Agent = Schemas['Agent']
 
@@ -38,6 +42,7 @@ export default function AgentPage() {
       <AgentForm agent={agent} done={setSaved} />
     </>}>
       <SaveWarnings saved={saved} />
+      <Suspense><DraftCard key={name} owner={{ kind: 'agent', name }} edit={(draft) => <AgentDraftForm draft={draft} />} /></Suspense>
       <div className={css.pair}>
         <Chat key={now} agent={name} session={now} open={open} />
         <div>
@@ -51,7 +56,9 @@ export default function AgentPage() {
             <Button onPress={() => open(`console-${randomId().slice(0, 8)}`)}>New session</Button>
             {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
             <FormDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
+            <Suspense>{now && <SaveToSuite what="this session" sources={{ sessions: [`${name}/${now}`] }} />}</Suspense>
           </div>
+          <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /></Suspense>
         </div>
       </div>
     </Page>

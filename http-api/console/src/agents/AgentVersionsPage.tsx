@@ -1,7 +1,8 @@
-import { useParams } from '@tanstack/react-router'
+import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { stringify } from 'yaml'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { saveDraft, useRequiredSuite } from '../drafts/api'
 import { Diff } from '../editor/Diff'
 import { definitionOf } from '../forms/draft'
 import { usePages } from '../operate/usePages'
@@ -55,15 +56,26 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
   // An earlier version is compared with the current one, so the page shows what a roll-back would change.
   const [base, setBase] = useState(others[0]?.version ?? '')
   const [before, after] = [others.find((other) => other.version === base), shown].map(toYaml)
+  const navigate = useNavigate()
+  const required = useRequiredSuite({ kind: 'agent', name })
   const rollBack = () => unwrap(gateway.POST('/v1/agents/{name}/rollback', { params: { path: { name } }, body: { version } }))
   return (
     <section className={css.detail} aria-label={`Version ${version}`}>
       <header>
         <h2>{base ? `Changes from version ${base} to version ${version}` : `Version ${version}`}</h2>
         {!shown.current && (
-          <FormDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" fields={[]} send={rollBack} done={restored}>
-            <p>This definition is saved as a new version and takes effect at once. The other versions are kept.</p>
-          </FormDialog>
+          <div className={css.tools}>
+            {versions.some(({ current }) => current) && (
+              <FormDialog button="Save as draft …" title={`Save version ${version} as the draft?`} act="Save as draft" fields={[]}
+                send={() => saveDraft({ kind: 'agent', name }, toDefinition(shown))} done={() => void navigate({ to: '/agents/$name', params: { name } })}>
+                <p>You can then run it against a suite and publish it. It replaces the agent’s draft, if there is one.</p>
+              </FormDialog>
+            )}
+            <FormDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" fields={[]} send={rollBack} done={restored}>
+              <p>This definition is saved as a new version and takes effect at once. The other versions are kept.</p>
+              {required && <p>It must have passed the suite {required.suite} as that is now. If it has not, select “Save as draft” and run it against the suite.</p>}
+            </FormDialog>
+          </div>
         )}
       </header>
       <Toolbar>
@@ -80,8 +92,6 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
   )
 }
 
-function toYaml(version: Version | undefined): string {
-  if (!version) return ''
-  const { author: _author, current: _current, ...agent } = version
-  return stringify(definitionOf(agent), { lineWidth: 0, sortMapEntries: true }).trimEnd()
-}
+const toDefinition = ({ author: _author, current: _current, ...agent }: Version) => definitionOf(agent)
+
+const toYaml = (version: Version | undefined): string => (version ? stringify(toDefinition(version), { lineWidth: 0, sortMapEntries: true }).trimEnd() : '')

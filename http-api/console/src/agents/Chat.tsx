@@ -13,8 +13,7 @@ import { heading } from '../workflow/names'
 import css from './Chat.module.css'
 import { useJournals } from './useJournals'
 import { usePendingApprovals } from './usePendingApprovals'
-
-const MAX_EXPORT_PAGES = 200
+import { exportedEvents, useSessionFiles } from './useSessionFiles'
 
 /** The conversation of one session, with a field for the next message. An empty `session` starts a new one. */
 export function Chat({ agent, session, open }: { agent: string; session: string; open: (session: string) => void }) {
@@ -37,7 +36,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   })
   const exported = useMutation({ mutationFn: () => exportSession(agent, name) })
   const turns = restoreContent(data?.transcript ?? [], exported.data ?? [])
-  const entries = fromSession(heading(agent), turns, useJournals(turns))
+  const attached = useSessionFiles(agent, name, turns)
+  const entries = fromSession(heading(agent), turns, useJournals(turns), attached.files)
   const lastMessage = turns.findLast(({ role }) => role === 'user')?.at
   const unsent: Entry[] = say.isPending && say.variables.after === lastMessage ? [{ id: 'unsent', role: 'user', speaker: 'You', parts: [toPart(say.variables.content)] }] : []
   const shownApprovals = entries.flatMap(({ parts }) => toolCalls(parts).map(({ approval }) => approval))
@@ -52,13 +52,14 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
     event.preventDefault()
     if (draft.trim() && !say.isPending) say.mutate({ to: name || `console-${randomId().slice(0, 8)}`, content: draft.trim(), after: lastMessage })
   }
-  const error = say.error ?? exported.error
+  const error = say.error ?? exported.error ?? attached.error
   return (
     <section className={css.chat} aria-label="Conversation">
       {turns.length === 0 && !say.isPending && <p className="quiet">No messages yet. Send one to start the conversation.</p>}
       {turns.length > 0 && turns[0]!.role !== 'user' && <p className="quiet">This session is long, so only its newest messages are shown.</p>}
       <ConversationView entries={[...entries, ...unsent]} focus={focus} live />
       {turns.some(isTruncated) && <p><Button isDisabled={exported.isPending} onPress={() => exported.mutate()}>Load the full text of long messages</Button></p>}
+      {attached.load && <p><Button onPress={attached.load}>Load images and files</Button></p>}
       {approvals.filter(({ id }) => !shownApprovals.includes(id)).map(({ id, what }) => (
         <p key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></p>
       ))}
@@ -73,14 +74,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   )
 }
 
-/** Loads the events of a session, which are not truncated as its transcript is. */
 async function exportSession(name: string, session: string): Promise<Record<string, unknown>[]> {
   const events: Record<string, unknown>[] = []
-  let cursor: string | undefined
-  for (let page = 0; page < MAX_EXPORT_PAGES && (page === 0 || cursor); page++) {
-    const { items, nextCursor } = await unwrap(gateway.GET('/v1/agents/{name}/sessions/{session}/export', { params: { path: { name, session }, query: { cursor } } }))
-    events.push(...items)
-    cursor = nextCursor
-  }
+  for await (const event of exportedEvents(name, session)) events.push(event)
   return events
 }

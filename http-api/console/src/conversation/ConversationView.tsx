@@ -12,6 +12,7 @@ interface ConversationProps {
   focus?: string
   /** Announces new entries to screen readers. */
   live?: boolean
+  label?: string
   /** Draws something beside each entry. */
   gutter?: (entry: Entry) => ReactNode
 }
@@ -20,9 +21,9 @@ interface ConversationProps {
  * Shows a thread, a job, an agent's session or a crew's conversation.
  * Every entry is in the page, so searching and screen readers reach it, but only those near the viewport are formatted and laid out.
  */
-export const ConversationView = memo(function ConversationView({ entries, focus, live, gutter }: ConversationProps) {
+export const ConversationView = memo(function ConversationView({ entries, focus, live, label = 'Transcript', gutter }: ConversationProps) {
   return (
-    <ol className={css.entries} aria-label="Transcript" aria-live={live ? 'polite' : undefined}>
+    <ol className={css.entries} aria-label={label} aria-live={live ? 'polite' : undefined}>
       {entries.map((entry) => <EntryView key={entry.id} entry={entry} focused={entry.id === focus} gutter={gutter?.(entry)} />)}
     </ol>
   )

@@ -13,6 +13,7 @@ import { summarizeCommand } from './command'
 import css from './ConversationView.module.css'
 import { LocalCallDetails, LocalCallSummary } from './LocalCallDetails'
 import { Markdown, MessageImage, PlainText } from './Markdown'
+import { MessageFile } from './MessageFile'
 import type { Outcome, Part, ToolCall } from './model'
 import { count } from './usage'
 
@@ -47,6 +48,7 @@ function PartView({ part, formatted }: { part: Part; formatted: boolean }): Reac
     case 'error': return <div className={css.error}><Text text={part.text} formatted={false} />{formatted && part.run && <RunError id={part.run} />}</div>
     case 'note': return <p className="quiet">{part.text}</p>
     case 'image': return <div><MessageImage url={part.url} /></div>
+    case 'file': return <MessageFile label={part.label} file={part.file} />
     case 'data': return part.label ? <Disclosure summary={part.label}><Value value={part.value} /></Disclosure> : <div><Value value={part.value} /></div>
     case 'tool': return <ToolCallView call={part} />
   }

@@ -1,5 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useParams, useSearch } from '@tanstack/react-router'
+import { lazy, Suspense } from 'react'
 import { useHistory } from '../run/useHistory'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
@@ -10,6 +11,9 @@ import css from './ConversationView.module.css'
 import { ThreadView } from './ThreadView'
 import { count, describeUsage } from './usage'
 import { useThread } from './useThread'
+
+const CompareModelButton = lazy(() => import('../evaluations/CompareModelButton'))
+const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
 export default function ThreadPage() {
   const { id } = useParams({ strict: false }) as { id: string }
@@ -30,6 +34,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
     <>
       {job && <ButtonLink href={`/runs/${encodeURIComponent(job)}`}>Open job</ButtonLink>}
       <ButtonLink href={`/calls?thread=${encodeURIComponent(JSON.stringify(thread.id))}`}>List calls</ButtonLink>
+      <Suspense><SaveToSuite what="this thread" sources={{ threads: [thread.id] }} /><CompareModelButton thread={thread.id} /></Suspense>
     </>
   )
   return (

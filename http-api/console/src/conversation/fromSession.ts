@@ -1,6 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import type { JournalCall } from './journal'
 import { outcomeOfFailure, parseJson, toPart, type Entry, type ToolCall, type Usage } from './model'
+import { fileParts, type SessionFiles } from './sessionFiles'
 
 export type Turn = Schemas['Session']['transcript'][number]
 
@@ -18,7 +19,7 @@ const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 export type Journals = Record<string, JournalCall[]>
 
 /** Converts the transcript of an agent's session. The journals tell what an open call waits for, and whether an approval expired. */
-export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}): Entry[] {
+export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}, files: SessionFiles = {}): Entry[] {
   const turns = groupByMessage(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
@@ -26,7 +27,7 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
     const id = `${key}/${turn.at}/${turn.role}/${entries.filter(({ at }) => at === turn.at).length}`
     if (turn.role === 'tool') return
     if (turn.role === 'user') {
-      entries.push({ id, role: 'user', speaker: from ?? 'User', detail: editedBy && `edited by ${editedBy}`, at: turn.at, parts: [toPart(turn.content)] })
+      entries.push({ id, role: 'user', speaker: from ?? 'User', detail: editedBy && `edited by ${editedBy}`, at: turn.at, parts: [toPart(turn.content), ...fileParts(turn, files)] })
       return
     }
     const part = turn.tool ? toolCall(turns, i, journal) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
@@ -36,7 +37,7 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
     }
     entries.push({
       id, role: 'assistant', speaker: agent, detail: model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
-      parts: thoughts ? [{ type: 'reasoning', text: thoughts }, part] : [part],
+      parts: [...(thoughts ? [{ type: 'reasoning' as const, text: thoughts }] : []), part, ...fileParts(turn, files)],
       link: run ? { label: 'Run', href: `/runs/${encodeURIComponent(run)}` } : undefined,
     })
   })

@@ -23,6 +23,8 @@ export interface ToolCall {
   local?: Schemas['LocalCall']
 }
 
+export type Attachment = Schemas['Attachments'][number]
+
 export type Part =
   | { type: 'text' | 'reasoning' | 'note'; text: string }
   /** Text that a coding agent wraps in tags and adds to the user's message. It is collapsed. */
@@ -30,6 +32,8 @@ export type Part =
   /** `run` names a run whose error has the details. */
   | { type: 'error'; text: string; run?: string }
   | { type: 'image'; url: string }
+  /** A file of a message. `label` has its name and type, and `file` is absent until its content is loaded. */
+  | { type: 'file'; label: string; file?: Attachment }
   /** Structured content. With a label, it is collapsed. */
   | { type: 'data'; value: unknown; label?: string }
   | ToolCall

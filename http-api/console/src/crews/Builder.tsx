@@ -2,6 +2,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
+import { isSuiteNotPassed, saveDraft } from '../drafts/api'
 import { Button } from '../ui/Button'
 import { splitList } from '../ui/Form'
 import { Card } from '../ui/Table'
@@ -11,22 +12,26 @@ import { SelectInput, TextInput } from './Inputs'
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
-/** Creates or edits a crew in a form. Settings that have no field here are preserved. */
-export function Builder({ kept }: { kept?: Schemas['Crew'] }) {
-  const [crew, change] = useState<Crew>(kept ?? { members: [] })
+/** Creates or edits a crew in a form, or edits its draft if it has one. Settings that have no field here are preserved. */
+export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schemas['Draft'] | null }) {
+  const [crew, change] = useState<Crew>((draft?.definition as Crew | undefined) ?? kept ?? { members: [] })
   const [name, setName] = useState(kept?.name ?? '')
   const agents = useQuery(read('/v1/agents', { query: { limit: 500 } })).data?.items.map((it) => it.name).sort() ?? []
   const cache = useQueryClient()
   const go = useNavigate()
   const keep = useMutation({
-    mutationFn: () => unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) })),
+    mutationFn: async (asDraft: boolean) => {
+      if (asDraft) return saveDraft({ kind: 'crew', name }, toRequest(crew)).then(() => 'Saved as the draft.')
+      const { version } = await unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) }))
+      return `Saved as version ${version}.`
+    },
     onSuccess: async () => { await cache.invalidateQueries(); await go({ to: '/crews/$name', params: { name } }) },
   })
   const set = (more: Partial<Crew>) => { keep.reset(); change({ ...crew, ...more }) }
   const faults = keep.error instanceof ApiError ? keep.error.problem.errors : undefined
   return (
-    <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate() }}>
-      <Card title="General">
+    <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate(!!draft) }}>
+      <Card title="General" lead={draft && 'This form edits the draft.'}>
         <div className={css.row}>
           {!kept && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
           <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
@@ -49,7 +54,12 @@ export function Builder({ kept }: { kept?: Schemas['Crew'] }) {
         </div>
       </Card>
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
-      <p><Button type="submit" look="main" isDisabled={keep.isPending}>Save crew</Button> <span role="status" className="quiet">{keep.data && `Saved as version ${keep.data.version}.`}</span></p>
+      {isSuiteNotPassed(keep.error) && <p>Select “Save as draft”, and then “Run against a suite” at the top of this page.</p>}
+      <p className={css.acts}>
+        <Button type="submit" look="main" isDisabled={keep.isPending}>{draft ? 'Save draft' : 'Save crew'}</Button>
+        {kept && !draft && <Button isDisabled={keep.isPending} onPress={() => keep.mutate(true)}>Save as draft</Button>}
+        <span role="status" className="quiet">{keep.data}</span>
+      </p>
     </form>
   )
 }

@@ -49,6 +49,10 @@ interface Props<T> {
   save: (name: string, draft: Draft) => Promise<T>
   done?: (saved: T, name: string) => void
   look?: 'quiet' | 'plain' | 'main'
+  /** Replaces the label of the button and the title. */
+  wording?: { button: string; title: string }
+  /** A second way to save the form. `advise` may return a sentence that recommends it after an error. */
+  alternative?: { label: string; save: (name: string, draft: Draft) => Promise<unknown>; advise: (error: Error) => string | undefined } | undefined
   children: ReactNode
 }
 
@@ -57,7 +61,7 @@ export function ResourceDialog<T>(props: Props<T>) {
   const { noun, name, look = name ? 'quiet' : 'main' } = props
   return (
     <DialogTrigger>
-      <Button look={look}>{name ? 'Edit …' : `New ${noun} …`}</Button>
+      <Button look={look}>{props.wording?.button ?? (name ? 'Edit …' : `New ${noun} …`)}</Button>
       <ModalOverlay className={dialog.overlay!}>
         <Modal>
           <Dialog className={`${dialog.dialog} ${css.wide}`}>{({ close }) => <ResourceForm {...props} close={close} />}</Dialog>
@@ -67,7 +71,7 @@ export function ResourceDialog<T>(props: Props<T>) {
   )
 }
 
-function ResourceForm<T>({ noun, name, initial, load, save, done, children, close }: Props<T> & { close: () => void }) {
+function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alternative, children, close }: Props<T> & { close: () => void }) {
   const cache = useQueryClient()
   const [original] = useState(initial)
   const [draft, setDraft] = useState(initial)
@@ -75,32 +79,35 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, children, clos
   const [visible, setVisible] = useState<string[]>([])
   const target = name ?? newName.trim()
   const submit = useMutation({
-    mutationFn: async () => {
+    mutationFn: async (isAlternative: boolean) => {
       const stored = await load(target).catch(nullIfAbsent)
       if (stored && !name) throw new Error(`The ${noun} ${target} already exists. Choose another name.`)
       if (name && JSON.stringify(stored) !== JSON.stringify(original)) {
         throw new Error(`The ${noun} ${name} was changed or deleted after you opened this form. Cancel and open it again.`)
       }
-      return save(target, draft)
+      if (isAlternative) await alternative!.save(target, draft)
+      else return { saved: await save(target, draft) }
     },
-    onSuccess: (saved) => { close(); done?.(saved, target) },
+    onSuccess: (result) => { close(); if (result) done?.(result.saved, target) },
     onSettled: () => void cache.invalidateQueries(),
   })
   const errors = submit.error instanceof ApiError ? (submit.error.problem.errors ?? []) : []
   const elsewhere = errors.filter((error) => !visible.some((pointer) => isAbout(error, pointer)))
   return (
-    <form onSubmit={(event) => { event.preventDefault(); if (!submit.isPending) submit.mutate() }}>
-      <Heading slot="title">{name ? `Edit ${name}` : `New ${noun}`}</Heading>
+    <form onSubmit={(event) => { event.preventDefault(); if (!submit.isPending) submit.mutate(false) }}>
+      <Heading slot="title">{wording?.title ?? (name ? `Edit ${name}` : `New ${noun}`)}</Heading>
       {!name && <TextField value={newName} onChange={setNewName} isRequired><Label>Name</Label><Input /></TextField>}
       <FormContext value={{ draft, setDraft, errors, setVisible }}>{children}</FormContext>
       {submit.error && (
         <div role="alert" className={dialog.fault}>
           <p>{errors.length > 0 ? `The ${noun} was not saved.` : submit.error.message}{errors.length > elsewhere.length && ' Correct the marked fields.'}</p>
+          {alternative?.advise(submit.error) && <p>{alternative.advise(submit.error)}</p>}
           {elsewhere.map((error) => <p key={error.pointer + error.message}>{formatFieldError(error.pointer.slice(1), error)}</p>)}
         </div>
       )}
       <div className={dialog.acts}>
         <Button look="quiet" onPress={close}>Cancel</Button>
+        {alternative && <Button isDisabled={submit.isPending} onPress={({ target: button }) => { if (button.closest('form')!.reportValidity()) submit.mutate(true) }}>{alternative.label}</Button>}
         <Button type="submit" look="main" isDisabled={target === ''} isPending={submit.isPending}>Save</Button>
       </div>
     </form>

@@ -1,19 +1,23 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
-import { useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { ToggleButton, ToggleButtonGroup } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
 import { useAffectedRuns } from './AffectedRuns'
+import { caseSearchOf } from '../suites/sources'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { RunLine } from '../ui/RunLine'
+import { isJobId, REPLAY_LABEL } from '../ui/runs'
 import { SearchBox } from '../ui/SearchBox'
 import { Page } from '../ui/Shell'
 import { NoRuns } from './NoRuns'
 import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
 import { selectStatus } from './statusFilter'
+
+const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
 type Status = Schemas['RunStatus']
 
@@ -50,9 +54,12 @@ export default function RunsPage() {
   const { hasNextPage, isFetchingNextPage, fetchNextPage } = pages
   useEffect(() => { if (seen >= lines.length - 20 && hasNextPage && !isFetchingNextPage) void fetchNextPage() }, [seen, lines.length, hasNextPage, isFetchingNextPage, fetchNextPage])
 
+  const cases = caseSearchOf({ ...search })
+  const hasCases = cases && lines.some(({ id, labels }) => (cases.crew || isJobId(id)) && !labels[REPLAY_LABEL])
   const way = counts && counts.running + counts.waiting + counts.suspended
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} />}>
+    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} />}
+      actions={hasCases && <Suspense><SaveToSuite what={cases.crew ? 'these runs' : 'the jobs in this list'} sources={{ search: cases }} /></Suspense>}>
       <div className={css.filter}>
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
           {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}

@@ -10,7 +10,7 @@ export type Side = 'recorded' | 'replayed'
 const SHOWN_FIELDS = 12
 
 /** Lists one side's arguments of a call. Changed fields are marked, and are listed however many others there are. */
-export function CallFields({ fields, side }: { fields: Field[]; side: Side }) {
+export function CallFields({ fields, side, unlabelled }: { fields: Field[]; side: Side; /** Does not say of which kind a change is. */ unlabelled?: boolean }) {
   const [whole, setWhole] = useState(false)
   const present = fields.filter((field) => field.change || field[side] !== undefined)
   const shown = present.filter(({ change }, i) => whole || change || i < SHOWN_FIELDS)
@@ -21,7 +21,7 @@ export function CallFields({ fields, side }: { fields: Field[]; side: Side }) {
         {shown.map((field) => (
           <div key={field.pointer} data-change={field.change}>
             <dt>{withVisibleCodes(field.name)}</dt>
-            <dd><FieldValue field={field} side={side} />{field.change && <small>{field.change === 'value' ? 'changed' : 'reworded'}</small>}</dd>
+            <dd><FieldValue field={field} side={side} />{field.change && !unlabelled && <small>{field.change === 'value' ? 'changed' : 'reworded'}</small>}</dd>
           </div>
         ))}
       </dl>

@@ -2,6 +2,7 @@ import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import SaveToSuite from '../suites/SaveToSuite'
 import { CommandLine } from '../ui/CommandLine'
 import { DialogButton, DialogForm } from '../ui/DialogForm'
 import { BUILT_IN_NAMESPACE } from '../ui/runs'
@@ -23,6 +24,8 @@ export default function ReplayPanel({ run }: { run: Schemas['Run'] }) {
       {job && <CommandLine words={['signalbox', 'replay', job, '--', 'YOUR_COMMAND']} />}
       <div className={css.buttons}>
         {canRestart && <DialogButton button="Replay …" look="plain"><ReplayForm id={run.id} /></DialogButton>}
+        {job && <SaveToSuite what="this job" sources={{ jobs: [job] }} />}
+        {namespace === 'crews' && <SaveToSuite what="this run" sources={{ runs: [run.id] }} />}
       </div>
     </Card>
   )

@@ -33,6 +33,7 @@ const RunConversation = lazy(() => import('../conversation/RunConversation'))
 const ReplayPanel = lazy(() => import('../replay/ReplayPanel'))
 
 const by = (starter: string) => { const who = formatRequester(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
+const STARTS_CREW = /\b(namespace\W+crews|call\W+crew)\b/
 const ENDED = ['completed', 'faulted', 'cancelled']
 
 export default function RunPage() {
@@ -75,7 +76,10 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const isBuiltIn = run.workflow.namespace === BUILT_IN_NAMESPACE
   const isJob = isBuiltIn && run.workflow.name === 'job'
   const replay = run.labels[REPLAY_LABEL]
-  const conversations = [...new Set(history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : [])))].slice(0, 3)
+  const isCrew = run.workflow.namespace === 'crews'
+  const named = history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : []))
+  // The stream of the main conversation also has the words of the crews that a workflow starts.
+  const conversations = [...new Set([...(isCrew || STARTS_CREW.test(text) ? ['main'] : []), ...named])].slice(0, 3)
   const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
   const note = (block: Block) => {
     const step = history.steps.get(pointer(block))
@@ -108,7 +112,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
           {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
           <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
-          {conversations.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
+          {named.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
           <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
           <Suspense>{!replay && <ReplayPanel run={run} />}</Suspense>
           <RunDetails run={run} />

@@ -1,5 +1,5 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useContext, type ReactNode } from 'react'
+import { useContext, useId, type ReactNode } from 'react'
 import { Dialog, DialogTrigger, Heading, Modal, ModalOverlay, OverlayTriggerStateContext } from 'react-aria-components'
 import { ApiError } from '../api/gateway'
 import { heading } from '../workflow/names'
@@ -25,25 +25,39 @@ interface DialogFormProps<T> {
   /** Saves the form. It throws an error whose message tells the user what to correct. */
   send: () => Promise<T>
   done?: ((saved: T) => void) | undefined
+  /** Keeps the dialog open after a successful save, and shows this in place of the fields. */
+  outcome?: (saved: T) => ReactNode
   /** The labels of the request's fields, where they differ from the field names in the gateway's errors. */
   labels?: Record<string, string>
   children: ReactNode
 }
 
 /** The form inside a `DialogButton`. It closes the dialog after a successful save. */
-export function DialogForm<T>({ title, act = 'Save', send, done, labels = {}, children }: DialogFormProps<T>) {
+export function DialogForm<T>({ title, act = 'Save', send, done, outcome, labels = {}, children }: DialogFormProps<T>) {
   const cache = useQueryClient()
   const dialog = useContext(OverlayTriggerStateContext)
+  const outcomeId = useId()
   const run = useMutation({
     mutationFn: async () => send(),
     gcTime: 0,
     onSuccess: (saved) => {
       done?.(saved)
-      dialog?.close()
+      if (!outcome) dialog?.close()
     },
     // A form that sends several requests may have saved some of them before it failed.
     onSettled: () => void cache.invalidateQueries(),
   })
+  if (outcome && run.isSuccess) {
+    return (
+      <form onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); dialog?.close() }}>
+        <Heading slot="title">{title}</Heading>
+        <div id={outcomeId} className={css.outcome}>{outcome(run.data)}</div>
+        {/* The button that had the focus is gone. */}
+        {/* oxlint-disable-next-line jsx-a11y/no-autofocus */}
+        <div className={css.acts}><Button key="close" type="submit" look="main" aria-describedby={outcomeId} autoFocus>Close</Button></div>
+      </form>
+    )
+  }
   return (
     <form noValidate onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); if (!run.isPending) run.mutate() }}>
       <Heading slot="title">{title}</Heading>

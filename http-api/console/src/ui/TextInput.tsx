@@ -1,5 +1,5 @@
-import type { ReactNode } from 'react'
-import { Input, Label, Text, TextField } from 'react-aria-components'
+import { useId, type ReactNode } from 'react'
+import { Input, Label, Text, TextArea, TextField } from 'react-aria-components'
 import css from './Dialog.module.css'
 
 interface TextInputProps {
@@ -10,17 +10,32 @@ interface TextInputProps {
   placeholder?: string
   optional?: boolean
   kind?: 'text' | 'number' | 'secret' | 'date'
+  /** Makes the field take several lines. */
+  rows?: number
 }
 
 /** A labelled line of text in a dialog or toolbar. Numbers stay text until the form is saved, so that a typing error is reported. */
-export function TextInput({ label, value, onChange, hint, placeholder, optional, kind = 'text' }: TextInputProps) {
+export function TextInput({ label, value, onChange, hint, placeholder, optional, kind = 'text', rows }: TextInputProps) {
   const type = kind === 'secret' ? 'password' : kind === 'date' ? 'date' : 'text'
   return (
     <TextField value={value} onChange={onChange} type={type} inputMode={kind === 'number' ? 'decimal' : undefined} autoComplete={kind === 'secret' ? 'new-password' : 'off'}>
       <Label>{label} {optional && <span>optional</span>}</Label>
-      <Input placeholder={placeholder} spellCheck={false} />
+      {rows ? <TextArea rows={rows} placeholder={placeholder} spellCheck={false} /> : <Input placeholder={placeholder} spellCheck={false} />}
       {hint && <Text slot="description" className="quiet">{hint}</Text>}
     </TextField>
+  )
+}
+
+/** A labelled choice among a few options, which are given as labels by value. */
+export function SelectField<T extends string>({ label, value, options, onChange }: { label: string; value: T; options: Record<T, string>; onChange: (value: T) => void }) {
+  const id = useId()
+  return (
+    <div>
+      <label htmlFor={id}>{label}</label>
+      <select id={id} value={value} onChange={({ target }) => onChange(target.value as T)}>
+        {Object.entries<string>(options).map(([key, text]) => <option key={key} value={key}>{text}</option>)}
+      </select>
+    </div>
   )
 }
 

@@ -25,6 +25,7 @@ const GROUPS: Record<string, NavigationEntry[]> = {
     { to: '/workflows', label: 'Workflows', icon: icons.Workflows, needs: 'workflow:read' },
     { to: '/agents', label: 'Agents', icon: icons.Agent, needs: 'agent:read' },
     { to: '/crews', label: 'Crews', icon: icons.Crew, needs: 'workflow:read' },
+    { to: '/suites', label: 'Suites', icon: icons.Suite, needs: 'suite:read' },
     { to: '/knowledge', label: 'Knowledge', icon: icons.Knowledge },
     { to: '/memory', label: 'Memory', icon: icons.Memory },
   ],

@@ -6,6 +6,7 @@ import { fetchAll, wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { describeLimits, describeScope } from '../operate/budgets'
 import { Button, ButtonLink } from '../ui/Button'
+import { download } from '../ui/download'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table, Toolbar } from '../ui/Table'
@@ -108,9 +109,5 @@ async function downloadCsv(period: Period): Promise<void> {
     pages.push(pages.length === 0 ? text : text.slice(text.indexOf('\n') + 1))
     cursor = (await request).response.headers.get('Signalbox-Next-Cursor') ?? undefined
   } while (cursor)
-  const link = document.createElement('a')
-  link.href = URL.createObjectURL(new Blob(pages, { type: 'text/csv' }))
-  link.download = `usage-${period.from}-to-${period.to}.csv`
-  link.click()
-  URL.revokeObjectURL(link.href)
+  download(`usage-${period.from}-to-${period.to}.csv`, pages)
 }

@@ -1,0 +1,212 @@
+// Journeys for suites, evaluations, drafts and model comparisons. Only the long tier runs them.
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { assertAccessible } from './accessibility.mjs'
+import { until } from './environment.mjs'
+import { startRefundShop } from './refundShop.mjs'
+import { focusedStep } from './replays.mjs'
+
+const PHONE = { width: 390, height: 844 }
+const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor()
+
+async function pick(page, label, text) {
+  await page.getByRole('combobox', { name: label }).fill(text)
+  await page.keyboard.press('Tab')
+}
+
+async function downloaded(page, button) {
+  const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: button, exact: true }).click()])
+  return readFileSync(await file.path())
+}
+
+async function saveToSuite(page, user, suite, cases) {
+  await user.press(page, 'button', 'Save to a suite …')
+  await pick(page, 'Suite', suite)
+  await user.press(page, 'button', /^Save$/)
+  await page.getByText(`has received ${cases}.`).waitFor()
+}
+
+async function onPhone(page, name) {
+  const size = page.viewportSize()
+  await page.setViewportSize(PHONE)
+  await assertAccessible(page, `${name}-narrow`)
+  await page.setViewportSize(size)
+}
+
+/** Writes the files of an archive whose entries are not compressed. */
+function unpack(archive, folder) {
+  for (let at = 0; archive.readUInt32LE(at) === 0x04034b50;) {
+    const start = at + 30 + archive.readUInt16LE(at + 26)
+    const file = join(folder, archive.toString('utf8', at + 30, start))
+    at = start + archive.readUInt32LE(at + 18)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, archive.subarray(start, at))
+  }
+}
+
+export const suiteJourneys = {
+  async 'jobs are saved as a suite, checked without JSON, evaluated, exported and imported'({ env, user, open, name }) {
+    const shop = await startRefundShop(env, name)
+    const { id } = await shop.runAgent(`${name}-4711`, 4711)
+    await shop.runAgent(`${name}-4712`, 4712)
+    const page = await open(`/runs/${id}`)
+    await page.getByText(`signalbox replay ${name}-4711 -- YOUR_COMMAND`).waitFor()
+    await saveToSuite(page, user, name, '1 case')
+    await until('both jobs are listed', async () => (await env.request('GET', `/v1/runs?q=${name}-`)).items.length === 2, 30_000)
+    await page.goto(`${env.url}/runs?q=${name}-`)
+    await saveToSuite(page, user, name, '2 cases')
+    await page.getByRole('dialog').getByRole('link', { name }).click()
+
+    await user.press(page, 'button', 'Edit checks …')
+    await user.press(page, 'button', 'Add check')
+    await pick(page, 'Tool', `${name}.refund`)
+    await user.press(page, 'button', 'Match an argument')
+    await user.write(page, /^Argument/, 'amount')
+    await user.write(page, /^Value/, '30')
+    await assertAccessible(page, 'suite-checks')
+    await user.press(page, 'button', /^Save$/)
+    await page.getByText(`The agent calls ${name}.refund with amount = 30.`).waitFor()
+    assert.deepEqual((await env.request('GET', `/v1/suites/${name}`)).checks[1].arguments, { amount: 30 })
+    await page.getByRole('row', { name: /4712/ }).getByRole('button', { name: 'Edit …' }).click()
+    await user.press(page, 'button', 'Add check')
+    await page.getByRole('combobox', { name: 'Check 1' }).selectOption('judge')
+    await pick(page, 'Judging model', `${name}/small`)
+    await user.write(page, /^Criteria/, 'The customer is told about the refund.')
+    await user.press(page, 'button', /^Save$/)
+
+    await user.press(page, 'button', 'Evaluate …')
+    await pick(page, 'Subject', 'The recorded calls')
+    await user.write(page, /^Repeats/, '2')
+    await user.press(page, 'button', 'Start evaluation')
+    await title(page, '2 of 4 trials passed')
+    await page.getByRole('row', { name: /4712, repeat 2 Passed.*Opinion of the model/ }).waitFor()
+    assert.match(await page.getByRole('list', { name: 'Pass rates' }).innerText(), /All cases\s+50%[^]*15% to 85%/)
+    await assertAccessible(page, 'evaluation')
+    await onPhone(page, 'evaluation')
+    assert.match(String(await downloaded(page, 'Download JUnit XML')), /failures="2"/)
+    await user.press(page, 'link', `${name}-4711, repeat 1`)
+    await page.getByText('The trial did not pass.').waitFor()
+    await assertAccessible(page, 'trial')
+
+    await page.goto(`${env.url}/suites/${name}`)
+    await page.getByRole('row', { name: /Did not pass/ }).waitFor()
+    await assertAccessible(page, 'suite')
+    await user.press(page, 'button', 'Export …')
+    const archive = await downloaded(page, 'Export')
+    await page.getByText('The export has 2 cases.').waitFor()
+    const folder = mkdtempSync(join(tmpdir(), 'signalbox-suite-'))
+    try {
+      unpack(archive, folder)
+      await page.goto(`${env.url}/suites`)
+      await page.getByRole('row', { name: /Did not pass/ }).first().waitFor()
+      await assertAccessible(page, 'suites')
+      await user.press(page, 'button', 'Import …')
+      await page.getByLabel('Folder with suite.json').setInputFiles(folder)
+      await user.write(page, /^Name/, `${name}-copy`)
+      await user.press(page, 'button', /^Import$/)
+      await title(page, `${name}-copy`)
+      await page.getByRole('heading', { name: '2 cases' }).waitFor()
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+    assert.equal(shop.requests.length, 6)
+  },
+
+  async 'the draft of an agent is published only after it has passed the required suite'({ env, user, open, name }) {
+    const shop = await startRefundShop(env, name)
+    await env.request('PUT', `/v1/agents/${name}`, { model: `${name}/large`, instructions: 'You handle refunds for a shop.', tools: shop.tools })
+    await env.request('POST', `/v1/agents/${name}/sessions/desk/messages`, { content: 'The kettle of order 4711 arrived broken. Write to customer@shop.example.' })
+    const page = await open(`/agents/${name}?session=desk`)
+    await saveToSuite(page, user, name, '1 case')
+    await user.press(page, 'button', 'Close')
+    await user.press(page, 'button', 'Require a suite …')
+    await pick(page, 'Suite', name)
+    await user.press(page, 'button', /^Save$/)
+    await page.getByText('A change must pass').waitFor()
+
+    const evaluate = async (result) => {
+      await page.getByText('The draft cannot be published yet.').waitFor()
+      assert.equal(await page.getByRole('button', { name: 'Publish …' }).count(), 0)
+      await user.press(page, 'button', 'Run against a suite …')
+      await user.press(page, 'button', 'Start evaluation')
+      await title(page, result)
+    }
+    await user.press(page, 'button', /^Edit …$/)
+    await user.write(page, /^Instructions/, 'You handle refunds for a shop. Round up.')
+    await user.press(page, 'button', /^Save$/)
+    await page.getByRole('alert').getByText('Select “Save as draft”').waitFor()
+    await user.press(page, 'button', 'Save as draft')
+    await page.getByRole('table', { name: 'Changes of the draft' }).locator('mark', { hasText: 'Round up.' }).waitFor()
+    await assertAccessible(page, 'draft')
+    await evaluate('0 of 1 trial passed')
+    await page.getByRole('table', { name: 'Trials' }).getByRole('link').click()
+    await focusedStep(page, /refund effect.*First divergence/)
+    await onPhone(page, 'replay')
+
+    await page.goto(`${env.url}/agents/${name}`)
+    await user.fill(page, 'Edit draft …', [[/^Instructions/, 'You handle refunds for a shop. Be brief.']], /^Save$/)
+    await page.locator('mark', { hasText: 'Be brief.' }).waitFor()
+    await evaluate('1 of 1 trial passed')
+    await user.press(page, 'link', 'Open the agent')
+    await user.fill(page, 'Publish …', [], /^Publish$/)
+    await page.getByText('The draft is now live as version 2.').waitFor()
+    assert.match((await env.request('GET', `/v1/agents/${name}`)).instructions, /Be brief/)
+    assert.equal(shop.requests.length, 3)
+  },
+
+  async 'a crew is replayed with a button, and its draft is published'({ env, user, open, name }) {
+    await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', script: [{ reply: 'The fence is green.' }] })
+    await env.request('PUT', `/v1/crews/${name}-inner`, { members: [name], tasks: [{ name: 'paint', description: 'Paint it', member: name }] })
+    await env.request('PUT', `/v1/crews/${name}`, { members: [{ crew: `${name}-inner` }], tasks: [{ name: 'order', description: 'Have it painted', member: `${name}-inner` }] })
+    const { id } = await env.request('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'crews', name }, input: { topic: 'The fence' } })
+    await env.ended(id)
+    const page = await open(`/runs/${id}`)
+    await page.getByRole('listitem').filter({ hasText: `in the crew ${name}-inner` }).getByText('The fence is green.').waitFor()
+    await assertAccessible(page, 'nested-crew')
+    await user.fill(page, 'Replay …', [], 'Start replay')
+    await title(page, /^The replay has the same effects$/)
+
+    await page.goto(`${env.url}/crews/${name}`)
+    await user.write(page, /^Description/, 'Paints fences')
+    await user.press(page, 'button', 'Save as draft')
+    await page.getByRole('row', { name: 'Description Not set Paints fences' }).waitFor()
+    assert.equal((await env.request('GET', `/v1/crews/${name}`)).description, undefined)
+    await assertAccessible(page, 'crew-draft')
+    await user.fill(page, 'Publish …', [], /^Publish$/)
+    assert.equal((await env.request('GET', `/v1/crews/${name}`)).description, 'Paints fences')
+  },
+
+  async 'a cheaper model is compared on a thread'({ env, user, open, name }) {
+    const shop = await startRefundShop(env, name)
+    const { id } = await shop.runAgent(name, 4711)
+    const page = await open(`/runs/${id}`)
+    await user.press(page, 'link', 'Open thread')
+    await user.press(page, 'button', 'Would a cheaper model do?')
+    await pick(page, 'Model', `${name}/small`)
+    await user.press(page, 'button', /^Compare$/)
+    await title(page, `${name}/small agrees in 3 of 4 turns`)
+    await page.getByRole('row', { name: /^Cost .* 9\d% less$/ }).waitFor()
+    await page.getByRole('listitem').filter({ hasText: /Turn 2\s*Different/ }).locator('mark', { hasText: '43' }).waitFor()
+    await assertAccessible(page, 'model-comparison')
+    assert.equal(shop.requests.length, 3)
+  },
+
+  async 'a session shows a raster image, and offers every other file only for download'({ env, open, name }) {
+    const page = await open('/agents')
+    const png = (await page.screenshot({ clip: { x: 0, y: 0, width: 640, height: 300 } })).toString('base64')
+    const svg = '<svg xmlns="http://www.w3.org/2000/svg"><text>Chart</text></svg>'
+    await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', script: [{ reply: 'I have three files.' }] })
+    await env.request('POST', `/v1/agents/${name}/sessions/desk/messages`, { content: 'What is wrong here?', attachments: [
+      { name: 'screen.png', mediaType: 'image/png', data: png },
+      { name: '<b>chart</b>.svg', mediaType: 'image/svg+xml', data: btoa(svg) },
+      { name: 'remote.png', mediaType: 'image/png', url: 'https://shop.example/remote.png' },
+    ] })
+    await page.goto(`${env.url}/agents/${name}?session=desk`)
+    await until('the image is drawn', () => page.getByRole('img', { name: 'screen.png' }).evaluate((image) => image.naturalWidth === 640), 30_000)
+    assert.equal(await page.getByRole('list', { name: 'Transcript' }).locator('img').count(), 1)
+    assert.equal(String(await downloaded(page, 'Download <b>chart</b>.svg')), svg)
+    await assertAccessible(page, 'session-files')
+  },
+}

@@ -1,0 +1,49 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { gateway, unwrap } from '../api/gateway'
+import type { Turn } from '../conversation/fromSession'
+import type { Attachment } from '../conversation/model'
+import { fileLabels, filesOfEvent, type SessionFiles } from '../conversation/sessionFiles'
+
+const MAX_EXPORT_PAGES = 200
+
+/** The files are only in the export of the whole session, so a session with more of them loads them on request. */
+const MAX_FILES_AT_ONCE = 10
+
+/** Reads the events of a session page by page. They are not truncated as its transcript is. */
+export async function* exportedEvents(name: string, session: string, signal?: AbortSignal): AsyncGenerator<Record<string, unknown>> {
+  let cursor: string | undefined
+  for (let page = 0; page < MAX_EXPORT_PAGES && (page === 0 || cursor); page++) {
+    const { items, nextCursor } = await unwrap(gateway.GET('/v1/agents/{name}/sessions/{session}/export', { params: { path: { name, session }, query: { cursor } }, signal }))
+    yield* items
+    cursor = nextCursor
+  }
+}
+
+/** Loads the content of the files that these turns name. `load` is defined while it waits for the user. */
+export function useSessionFiles(agent: string, session: string, turns: Turn[]) {
+  const [isWanted, setWanted] = useState(false)
+  const times = new Set(turns.filter((turn) => fileLabels(turn).length > 0).map(({ at }) => Date.parse(at)))
+  const isSmall = turns[0]?.role === 'user' && turns.flatMap(fileLabels).length <= MAX_FILES_AT_ONCE
+  const { data = {}, error } = useQuery({
+    queryKey: ['session-files', agent, session, [...times]], enabled: times.size > 0 && (isSmall || isWanted), staleTime: 'static', gcTime: 0, placeholderData: keepPreviousData,
+    queryFn: async ({ signal }) => {
+      const files: SessionFiles = {}
+      for await (const event of exportedEvents(agent, session, signal)) {
+        const found = times.has(Date.parse(String(event.at))) && filesOfEvent(event)
+        if (found) files[found[0]] = await resolve(found[1], signal) as Attachment[]
+      }
+      return files
+    },
+  })
+  return { files: data, error, load: times.size > 0 && !isSmall && !isWanted ? () => setWanted(true) : undefined }
+}
+
+/** Replaces the links that stand for values which did not fit into the response. */
+async function resolve(value: unknown, signal: AbortSignal): Promise<unknown> {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return Promise.all(value.map((item) => resolve(item, signal)))
+  const digest = /\/v1\/blobs\/([0-9a-f]{64})$/.exec(String((value as { $large?: unknown }).$large))?.[1]
+  if (digest) return unwrap(gateway.GET('/v1/blobs/{digest}', { params: { path: { digest } }, signal }))
+  return Object.fromEntries(await Promise.all(Object.entries(value).map(async ([key, inner]) => [key, await resolve(inner, signal)])))
+}

@@ -1,0 +1,69 @@
+import { useQuery } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
+import { useState, type ReactNode } from 'react'
+import { read, type Schemas } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { EvaluateForm } from '../evaluations/EvaluateForm'
+import { EvaluationBadge } from '../evaluations/EvaluationBadge'
+import { MarkedText } from '../replay/MarkedText'
+import { DialogButton } from '../ui/DialogForm'
+import { FormDialog } from '../ui/Form'
+import { Notice, SaveWarnings } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { Card, Table } from '../ui/Table'
+import { moment, timestamp } from '../ui/time'
+import { formatPrincipal, heading } from '../workflow/names'
+import { discardDraft, draftQuery, publishDraft, writePermission, type Owner } from './api'
+
+type Draft = Schemas['Draft']
+
+/** Shows the draft of an agent or a crew, if it has one, with the steps that lead to publishing it. `edit` returns its edit button. */
+export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft: Draft) => ReactNode }) {
+  const { data: draft, error } = useQuery(draftQuery(owner))
+  const [published, setPublished] = useState<unknown>()
+  const may = usePermissions()
+  if (error && !draft) return <Notice>The draft could not be loaded. {error.message}</Notice>
+  if (!draft) return !!published && <><Notice tone="success">The draft is now live as version {(published as { version: string }).version}.</Notice><SaveWarnings saved={published} /></>
+  const { author, updatedAt, changes, digest, publishable, requiredSuite, detail } = draft
+  return (
+    <Card title="Draft" lead={`Saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. The live ${owner.kind} stays as it is until you publish.`} actions={may(writePermission(owner)) && <>
+      <FormDialog button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setPublished(undefined)}>
+        <p>Its changes are lost. The live {owner.kind} stays as it is.</p>
+      </FormDialog>
+      {edit?.(draft)}
+      {may('suite:evaluate') && (
+        <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={{ ...owner, version: 'draft' }} required={requiredSuite} /></DialogButton>
+      )}
+      {publishable && (
+        <FormDialog button="Publish …" look="main" title="Publish the draft?" act="Publish" fields={[]} send={() => publishDraft(owner, digest)} done={setPublished}>
+          <p>The draft becomes the next version of {owner.name} and takes effect at once. It has {countOf(changes.length, 'change')}.</p>
+        </FormDialog>
+      )}
+    </>}>
+      {(!publishable || requiredSuite) && (
+        <Notice tone={publishable ? 'success' : 'warning'}>
+          <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {detail}</>}</p>
+          {requiredSuite && may('suite:read') && <LatestEvaluation suite={requiredSuite.suite} digest={digest} />}
+        </Notice>
+      )}
+      <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
+        { name: 'Field', show: ({ pointer }) => pointer.split('/').slice(1).map(heading).join(', ') },
+        { name: 'Live', show: ({ from, to }) => <ChangedValue value={from} other={to} /> },
+        { name: 'Draft', show: ({ from, to }) => <ChangedValue value={to} other={from} /> },
+      ]} />
+    </Card>
+  )
+}
+
+function LatestEvaluation({ suite, digest }: { suite: string; digest: string }) {
+  const latest = useQuery(read('/v1/suites/{name}/evaluations', { path: { name: suite } })).data?.items.find(({ subject }) => subject.digest === digest)
+  return latest && <p><Link to="/evaluations/$id" params={{ id: latest.id }}>Evaluation of {timestamp(latest.startedAt)}</Link> <EvaluationBadge evaluation={latest} /></p>
+}
+
+function format(value: unknown): string {
+  if (Array.isArray(value) && value.length > 0 && value.every((item) => typeof item === 'string')) return value.join('\n')
+  return typeof value === 'string' ? value : JSON.stringify(value, null, 2) ?? ''
+}
+
+const ChangedValue = ({ value, other }: { value: unknown; other: unknown }) =>
+  (value === undefined ? <span className="quiet">Not set</span> : <MarkedText exact text={format(value)} other={format(other)} />)

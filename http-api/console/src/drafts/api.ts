@@ -1,0 +1,34 @@
+import { useQuery } from '@tanstack/react-query'
+import { ApiError, gateway, unwrap, type Schemas } from '../api/gateway'
+
+/** An agent or a crew. Both have the same routes for drafts. */
+export interface Owner { kind: 'agent' | 'crew'; name: string }
+
+/** The routes of crews have the same types as those of agents, apart from the definition. */
+const pathOf = <T extends 'draft' | 'publish' | 'required-suite'>({ kind }: Owner, route: T) => `/v1/${kind}s/{name}/${route}` as `/v1/agents/{name}/${T}`
+const paramsOf = ({ name }: Owner) => ({ path: { name } })
+
+function nullIfAbsent(error: unknown): null {
+  if (error instanceof ApiError && error.problem.status === 404) return null
+  throw error
+}
+
+export const loadDraft = (owner: Owner) => unwrap(gateway.GET(pathOf(owner, 'draft'), { params: paramsOf(owner) }))
+export const saveDraft = (owner: Owner, definition: object) => unwrap(gateway.PUT(pathOf(owner, 'draft'), { params: paramsOf(owner), body: definition as never }))
+export const discardDraft = (owner: Owner) => unwrap(gateway.DELETE(pathOf(owner, 'draft'), { params: paramsOf(owner) }))
+export const publishDraft = (owner: Owner, digest: string) => unwrap<unknown>(gateway.POST(pathOf(owner, 'publish'), { params: paramsOf(owner), body: { digest } }))
+
+export const setRequiredSuite = (owner: Owner, body: Schemas['RequiredSuite'] | undefined) => unwrap<unknown>(body
+  ? gateway.PUT(pathOf(owner, 'required-suite'), { params: paramsOf(owner), body })
+  : gateway.DELETE(pathOf(owner, 'required-suite'), { params: paramsOf(owner) }))
+
+/** The query for the draft. Its data is null if there is none. */
+export const draftQuery = (owner: Owner) => ({ queryKey: ['draft', owner], queryFn: () => loadDraft(owner).catch(nullIfAbsent), staleTime: 0 })
+
+export const useRequiredSuite = (owner: Owner) => useQuery({
+  queryKey: ['required-suite', owner], queryFn: () => unwrap(gateway.GET(pathOf(owner, 'required-suite'), { params: paramsOf(owner) })).catch(nullIfAbsent),
+}).data
+
+export const isSuiteNotPassed = (error: unknown): boolean => error instanceof ApiError && error.problem.code === 'suite_not_passed'
+
+export const writePermission = ({ kind }: Owner) => (kind === 'agent' ? 'agent:write' : 'workflow:write')

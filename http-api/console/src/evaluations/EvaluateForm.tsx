@@ -1,0 +1,81 @@
+import { useNavigate } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { useList } from '../api/lists'
+import { DEFAULT_OPTIONS, ReplayModelFields } from '../replay/ReplayModelFields'
+import { CommandLine } from '../ui/CommandLine'
+import { DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
+import { parseAmount, parseName } from '../ui/formValues'
+import { Notice } from '../ui/Notice'
+import { Picker } from '../ui/Picker'
+import { countOf } from '../ui/quantities'
+import { SelectField, TextInput } from '../ui/TextInput'
+import { exactPercent, parsePassRate, type Subject } from './report'
+
+const RECORDING = 'recording'
+const VERSIONS = { live: 'The live version', draft: 'The draft' }
+
+/** Either the suite is given and the form asks for a subject, or the reverse. */
+type EvaluateProps = { suite: Schemas['Suite']; draft?: never; required?: never } | { suite?: never; draft: Subject; required: Schemas['RequiredSuite'] | undefined }
+
+/** Starts an evaluation and opens its page. */
+export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
+  const navigate = useNavigate()
+  const suites = useList('/v1/suites', 'suite:read')
+  const [name, setName] = useState(suite?.name ?? required?.suite ?? '')
+  const [chosen, choose] = useState(suite?.requiredBy[0] ?? '')
+  const [version, setVersion] = useState<keyof typeof VERSIONS>('live')
+  const [options, setOptions] = useState(DEFAULT_OPTIONS)
+  const [repeats, setRepeats] = useState(String(required?.minRepeats ?? 1))
+  const [passRate, setPassRate] = useState(exactPercent(required?.minPassRate ?? 1))
+  const [budget, setBudget] = useState('')
+  const [parallelism, setParallelism] = useState('4')
+  const hasAgent = chosen !== RECORDING
+  const send = () => {
+    const [kind, agent] = chosen.split('/') as [Subject['kind'], string?]
+    if (!draft && !chosen) throw new Error('Fill in “Subject”.')
+    const body = {
+      subject: draft ?? (hasAgent ? { kind, name: agent, version } : { kind }),
+      ...(hasAgent ? options : { liveReads: false }),
+      repeats: parseAmount('Repeats', repeats, 'whole') ?? 1,
+      parallelism: parseAmount('Trials at once', parallelism, 'whole') ?? 4,
+      budget: parseAmount('Budget in dollars', budget),
+      minPassRate: parsePassRate(passRate),
+      timeout: 'PT10M',
+    }
+    return unwrap(gateway.POST('/v1/suites/{name}/evaluations', { params: { path: { name: parseName('Suite', name) } }, body }))
+  }
+  const isIgnored = required?.suite === name && (options.model !== 'live' || Number(repeats) < required.minRepeats)
+  return (
+    <DialogForm title={suite ? `Evaluate ${suite.name}` : 'Run the draft against a suite'} act="Start evaluation" send={send} labels={{ parallelism: 'Trials at once' }}
+      done={({ id }) => void navigate({ to: '/evaluations/$id', params: { id } })}>
+      {suite ? <SubjectPicker value={chosen} onChange={choose} /> : (
+        <Picker label="Suite" value={name} onChange={setName} options={suites.map((it) => ({ value: it.name, description: countOf(it.cases, 'case') }))}
+          empty="There is no suite yet. Open a session or a run, and select “Save to a suite”." />
+      )}
+      {suite && hasAgent && <SelectField label="Version" value={version} options={VERSIONS} onChange={setVersion} />}
+      {hasAgent && <ReplayModelFields value={options} onChange={setOptions} />}
+      <FieldRow>
+        <TextInput label="Repeats" kind="number" value={repeats} onChange={setRepeats} hint="Trials for each case." />
+        <TextInput label="Budget in dollars" optional kind="number" value={budget} onChange={setBudget} hint="For all trials and judges." />
+      </FieldRow>
+      <MoreFields title="More options">
+        <FieldRow>
+          <TextInput label="Required pass rate" kind="number" value={passRate} onChange={setPassRate} hint="In percent of the trials." />
+          <TextInput label="Trials at once" kind="number" value={parallelism} onChange={setParallelism} />
+        </FieldRow>
+      </MoreFields>
+      {isIgnored && <Notice>This evaluation will not count for publishing, which needs the draft’s own model and at least {countOf(required.minRepeats, 'repeat')}.</Notice>}
+      {suite && <MoreFields title="Evaluate an agent that runs outside the gateway"><CommandLine words={['signalbox', 'eval', suite.name, '--', 'YOUR_COMMAND']} /></MoreFields>}
+    </DialogForm>
+  )
+}
+
+function SubjectPicker(props: { value: string; onChange: (value: string) => void }) {
+  const options = [
+    { value: RECORDING, label: 'The recorded calls', description: 'Tests the checks and today’s policies, without an agent.' },
+    ...useList('/v1/agents', 'agent:read').map(({ name }) => ({ value: `agent/${name}`, label: `Agent ${name}` })),
+    ...useList('/v1/crews', 'workflow:read').map(({ name }) => ({ value: `crew/${name}`, label: `Crew ${name}` })),
+  ]
+  return <Picker label="Subject" options={options} {...props} />
+}

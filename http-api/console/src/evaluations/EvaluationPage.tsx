@@ -1,0 +1,101 @@
+import { useMutation, useQuery, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
+import { Link, useParams } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { me } from '../api/reads'
+import { cost } from '../conversation/usage'
+import { Button, ButtonLink } from '../ui/Button'
+import { download } from '../ui/download'
+import { FormDialog } from '../ui/Form'
+import { Notice } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { dollars } from '../ui/runs'
+import { Page } from '../ui/Shell'
+import { Card } from '../ui/Table'
+import { span, timestamp } from '../ui/time'
+import { formatPrincipal } from '../workflow/names'
+import { EvaluationBadge } from './EvaluationBadge'
+import css from './Evaluations.module.css'
+import { Progress } from './Progress'
+import { RateChart } from './RateBar'
+import { describeSubject, exactPercent, type Evaluation } from './report'
+import { Trials } from './Trials'
+
+const SHOWN_CASES = 8
+const TITLES = { running: 'is running', cancelled: 'was cancelled', interrupted: 'was interrupted' }
+
+export default function EvaluationPage() {
+  const { id } = useParams({ strict: false }) as { id: string }
+  const evaluation = useSuspenseQuery({
+    ...read('/v1/evaluations/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000,
+  }).data
+  const { suite, subject, model, status, passed, detail, trials } = evaluation
+  const title = status === 'completed' ? `${trials.passed.toLocaleString('en')} of ${countOf(trials.total, 'trial')} passed` : `The evaluation ${TITLES[status]}`
+  const withModel = subject.kind === 'recording' || model === 'live' ? '' : `, with ${model === 'recorded' ? 'the recorded replies' : model}`
+  return (
+    <Page title={title} actions={<Actions evaluation={evaluation} />}
+      lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.</>}>
+      <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
+        {detail && !passed && <p>{detail}</p>}
+        <Progress label="Trials that have ended" shares={[
+          { label: 'passed', count: trials.passed, tone: 'good' }, { label: 'failed', count: trials.failed, tone: 'bad' },
+          { label: 'with an error', count: trials.error, tone: 'warning' }, { label: 'skipped', count: trials.skipped, tone: 'neutral' },
+          { label: 'running', count: trials.running }, { label: 'not started', count: trials.pending },
+        ]} />
+        <Facts evaluation={evaluation} />
+      </Card>
+      <PassRates key={id} evaluation={evaluation} />
+      <Trials key={`trials ${id}`} evaluation={evaluation} />
+    </Page>
+  )
+}
+
+function Actions({ evaluation: { id, suite, subject, status, passed, startedBy } }: { evaluation: Evaluation }) {
+  const cache = useQueryClient()
+  const mayEvaluate = usePermissions()('suite:evaluate')
+  const isOwn = useQuery(me).data?.principal === startedBy
+  const params = { path: { id } }
+  const resume = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/evaluations/{id}/resume', { params })), onSettled: () => cache.invalidateQueries() })
+  const junit = useMutation({
+    mutationFn: async () => download(`${suite}-junit.xml`, [await unwrap<string>(gateway.GET('/v1/evaluations/{id}/junit', { params, parseAs: 'text' }))]),
+  })
+  const error = resume.error ?? junit.error
+  return (
+    <>
+      {error && <Notice tone="failure">{error.message}</Notice>}
+      {mayEvaluate && (status === 'running' || status === 'interrupted') && (
+        <FormDialog button="Cancel evaluation …" title="Cancel this evaluation?" act="Cancel evaluation" stop fields={[]} send={() => unwrap(gateway.POST('/v1/evaluations/{id}/cancel', { params }))}>
+          <p>The results so far are kept, and the remaining trials are skipped. A cancelled evaluation cannot be resumed.</p>
+        </FormDialog>
+      )}
+      {status !== 'running' && <Button isPending={junit.isPending} onPress={() => junit.mutate()}>Download JUnit XML</Button>}
+      {mayEvaluate && isOwn && status === 'interrupted' && subject.kind !== 'external' && <Button look="main" isPending={resume.isPending} onPress={() => resume.mutate()}>Resume</Button>}
+      {subject.name && <ButtonLink look={passed && subject.version !== 'live' ? 'main' : 'plain'} href={`/${subject.kind}s/${subject.name}`}>Open the {subject.kind}</ButtonLink>}
+    </>
+  )
+}
+
+function Facts({ evaluation: { costMicros, budget, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {
+  const facts = {
+    Cost: `${cost(costMicros)}${budget === undefined ? '' : ` of ${dollars(budget)}`}`,
+    'Required pass rate': `${exactPercent(minPassRate)}%`,
+    Repeats: repeats,
+    Started: `${timestamp(startedAt)} by ${formatPrincipal(startedBy)}`,
+    ...(endedAt && { Duration: span(Date.parse(endedAt) - Date.parse(startedAt)) }),
+  }
+  return <dl className={css.facts}>{Object.entries(facts).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}</dl>
+}
+
+function PassRates({ evaluation: { passRate, minPassRate, cases = [] } }: { evaluation: Evaluation }) {
+  const [limit, setLimit] = useState(SHOWN_CASES)
+  if (!passRate) return null
+  const rows = cases.toSorted((a, b) => (a.passRate?.rate ?? 2) - (b.passRate?.rate ?? 2)).slice(0, limit)
+    .map(({ name, passed, trials, passRate: rate }) => ({ key: name, name, count: `${passed} of ${trials}`, rate }))
+  return (
+    <Card title="Pass rates" lead="The dot is the share of trials that passed, and the band is its 95% interval. The dashed line is the required rate. The weakest cases come first.">
+      <RateChart label="Pass rates" rows={[{ key: '', name: <b>All cases</b>, rate: passRate, required: minPassRate }, ...rows]} />
+      {cases.length > limit && <Button onPress={() => setLimit(limit * 10)}>Show more cases ({(cases.length - limit).toLocaleString('en')})</Button>}
+    </Card>
+  )
+}

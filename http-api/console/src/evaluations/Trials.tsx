@@ -1,0 +1,66 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
+import { useState } from 'react'
+import type { Schemas } from '../api/gateway'
+import { fetchAll } from '../api/lists'
+import { cost } from '../conversation/usage'
+import { withVisibleCodes } from '../ui/invisible'
+import { StatusBadge, type State } from '../ui/StatusBadge'
+import { Card, Table } from '../ui/Table'
+import { span } from '../ui/time'
+import css from './Evaluations.module.css'
+import type { Evaluation } from './report'
+
+type Trial = Schemas['Trial']
+
+const SHOWN_TRIALS = 25
+
+/** The statuses in the order of the list, which begins with the trials that need attention. */
+const STATUSES: Record<Trial['status'], { state: State; word: string }> = {
+  failed: { state: 'failed', word: 'Failed' }, error: { state: 'caution', word: 'Error' }, running: { state: 'running', word: 'Running' },
+  skipped: { state: 'skipped', word: 'Skipped' }, passed: { state: 'done', word: 'Passed' }, pending: { state: 'ahead', word: 'Not started' },
+}
+const ORDER = Object.keys(STATUSES)
+
+export function Trials({ evaluation: { id, status, repeats, trials: { total } } }: { evaluation: Evaluation }) {
+  const [limit, setLimit] = useState(SHOWN_TRIALS)
+  const { data, error } = useQuery({
+    queryKey: ['/v1/evaluations/{id}/trials', id, status], placeholderData: keepPreviousData,
+    queryFn: ({ signal }) => fetchAll<Trial>(`/v1/evaluations/${encodeURIComponent(id)}/trials`, { limit: 500 }, signal),
+    refetchInterval: status === 'running' && Math.max(2_000, 5 * total),
+  })
+  const rows = (data ?? []).toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status))
+  return (
+    <Card title="Trials" lead="Select a trial to compare it with its recording. Those that did not pass come first.">
+      <Table label="Trials" rows={rows.slice(0, limit)} of={({ number }) => number} empty={error?.message ?? 'Loading …'}
+        more={rows.length > limit ? () => setLimit(limit * 4) : undefined} columns={[
+          { name: 'Case', wraps: true, show: (trial) => {
+            const name = repeats > 1 ? `${trial.case}, repeat ${trial.repeat}` : trial.case
+            const isComparable = trial.run && trial.status !== 'running'
+            return isComparable ? <Link to="/evaluations/$id/trials/$trial" params={{ id, trial: String(trial.number) }}>{name}</Link> : name
+          } },
+          { name: 'Result', show: (trial) => <StatusBadge {...STATUSES[trial.status]} small /> },
+          { name: 'Findings', show: (trial) => <Findings trial={trial} /> },
+          { name: 'Cost', figures: true, show: ({ costMicros }) => cost(costMicros) },
+          { name: 'Duration', figures: true, show: ({ durationMs }) => durationMs !== undefined && span(durationMs) },
+        ]} />
+    </Card>
+  )
+}
+
+/** Lists the failed checks. A model's verdict is also listed if it passed, because it is only an opinion. */
+export function Findings({ trial: { checks = [], detail, warnings = [] } }: { trial: Trial }) {
+  const shown = checks.filter(({ passed, opinionOf }) => !passed || opinionOf)
+  return (
+    <ul className={css.findings}>
+      {detail && shown.every(({ passed }) => passed) && <li>{withVisibleCodes(detail.replaceAll('\n', ' '))}</li>}
+      {shown.map(({ name, passed, opinionOf, detail: text }, i) => (
+        <li key={i}>
+          <b>{name}{passed && ' (passed)'}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
+          <p>{withVisibleCodes(text.replaceAll('\n', ' '))}</p>
+        </li>
+      ))}
+      {warnings.map((warning) => <li key={warning} className="quiet">{warning}</li>)}
+    </ul>
+  )
+}

@@ -1,0 +1,55 @@
+import { Link } from '@tanstack/react-router'
+import { useState, type ReactNode } from 'react'
+import { gateway, unwrap } from '../api/gateway'
+import { useList } from '../api/lists'
+import { usePermissions } from '../api/permissions'
+import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { parseAmount, parseName } from '../ui/formValues'
+import { Notice } from '../ui/Notice'
+import { Picker } from '../ui/Picker'
+import { countOf } from '../ui/quantities'
+import { TextInput } from '../ui/TextInput'
+import type { CaseSources } from './sources'
+
+const SHOWN_SKIPPED = 10
+
+/** A button that saves past work as cases. `what` names that work in the dialog's title. */
+export default function SaveToSuite({ what, sources, look = 'plain' }: { what: string; sources: CaseSources; look?: 'plain' | 'quiet' }) {
+  return usePermissions()('suite:write') && (
+    <DialogButton button="Save to a suite …" look={look}><SaveCasesForm title={`Save ${what} to a suite`} sources={() => sources} isSearch={!!sources.search} /></DialogButton>
+  )
+}
+
+interface SaveCasesProps { title: string; /** Without it, the form asks for a suite. */ suite?: string; sources: () => CaseSources; isSearch: boolean; children?: ReactNode }
+
+export function SaveCasesForm({ title, suite, sources, isSearch, children }: SaveCasesProps) {
+  const suites = useList('/v1/suites', 'suite:read')
+  const [name, setName] = useState(suite ?? '')
+  const [limit, setLimit] = useState('50')
+  const send = () => {
+    const { search, ...listed } = sources()
+    const body = search ? { search: { ...search, limit: parseAmount('Most cases', limit, 'whole') ?? 50 } } : listed
+    return unwrap(gateway.POST('/v1/suites/{name}/cases', { params: { path: { name: parseName('Suite', name) } }, body }))
+  }
+  return (
+    <DialogForm title={title} send={send} outcome={({ added, skipped }) => (
+      <>
+        <Notice tone="success">The suite {suite ?? <Link to="/suites/$name" params={{ name: name.trim() }}>{name}</Link>} has received {countOf(added.length, 'case')}.</Notice>
+        {skipped.length > 0 && (
+          <Notice>
+            <p>{skipped.length.toLocaleString('en')} could not be saved{skipped.length > SHOWN_SKIPPED && ', such as these'}:</p>
+            <ul>{skipped.slice(0, SHOWN_SKIPPED).map(({ source, detail }) => <li key={source.id}><b>{source.id}</b>: {detail}</li>)}</ul>
+          </Notice>
+        )}
+      </>
+    )}>
+      <p>A case keeps a copy of the recording, so that a changed agent can be tested against it. Retention does not remove it.</p>
+      {!suite && (
+        <Picker label="Suite" allowCustom value={name} onChange={setName} hint="A new name creates a suite." empty="There is no suite yet. Type a name to create one."
+          options={suites.map((it) => ({ value: it.name, description: countOf(it.cases, 'case') }))} />
+      )}
+      {children}
+      {isSearch && <TextInput label="Most cases" kind="number" value={limit} onChange={setLimit} hint="The newest ones are saved, up to 500. Replays are left out." />}
+    </DialogForm>
+  )
+}

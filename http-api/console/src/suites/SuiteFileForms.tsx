@@ -1,0 +1,65 @@
+import { useNavigate } from '@tanstack/react-router'
+import { useId, useState } from 'react'
+import { requireNew } from '../api/lists'
+import { DialogForm } from '../ui/DialogForm'
+import { parseName } from '../ui/formValues'
+import { Notice } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { CheckInput, TextInput } from '../ui/TextInput'
+import { exportSuite, importSuite, type ExportReport } from './suiteFiles'
+
+const lines = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean)
+
+export function ExportForm({ suite }: { suite: string }) {
+  const [replace, setReplace] = useState('')
+  const [keep, setKeep] = useState('')
+  return (
+    <DialogForm title={`Export ${suite}`} act="Export" send={() => exportSuite(suite, { keep: lines(keep), replace: lines(replace) })} outcome={(report) => <Exported report={report} />}>
+      <p>The ZIP file has one file for each case, for your repository. Secrets and detected personal data are replaced by pseudonyms.</p>
+      <TextInput label="Also replace" optional rows={2} value={replace} onChange={setReplace} hint="Names and other texts that the detectors miss, one on each line." />
+      <TextInput label="Keep" optional rows={2} value={keep} onChange={setKeep} hint="Values that your agent’s code contains, such as a fixed recipient, one on each line." />
+    </DialogForm>
+  )
+}
+
+function Exported({ report: { cases, pseudonyms, warnings } }: { report: ExportReport }) {
+  const replaced = Object.entries(pseudonyms).map(([kind, count]) => `${kind} (${count.toLocaleString('en')})`).join(', ')
+  return (
+    <>
+      <Notice tone="success">The export has {countOf(cases, 'case')}. {replaced ? `These values were replaced: ${replaced}.` : 'No value was replaced.'}</Notice>
+      <Notice>
+        <p><b>Read the files before you commit them.</b> The export does not find most names, postal addresses, customer numbers or the content of images.</p>
+        <ul>{warnings.map((warning) => <li key={warning}>{warning}</li>)}</ul>
+      </Notice>
+    </>
+  )
+}
+
+/** Creates a suite from a folder, or replaces the content of `suite`. */
+export function ImportForm({ suite }: { suite?: string }) {
+  const navigate = useNavigate()
+  const id = useId()
+  const [folder, setFolder] = useState<File[]>([])
+  const [typed, setTyped] = useState<string>()
+  const [replace, setReplace] = useState(false)
+  const name = suite ?? typed ?? folder[0]?.webkitRelativePath.split('/')[0] ?? ''
+  const send = async () => {
+    if (folder.length === 0) throw new Error('Choose the folder of an exported suite.')
+    const target = parseName('Name', name)
+    if (!suite) await requireNew('/v1/suites', 'suite', target)
+    await importSuite(target, folder, replace)
+    return target
+  }
+  return (
+    <DialogForm title={suite ? `Import into ${suite}` : 'Import a suite'} act="Import" send={send} done={(target) => void navigate({ to: '/suites/$name', params: { name: target } })}>
+      {suite && <p>The files replace the checks and all cases of this suite.</p>}
+      <div>
+        <label htmlFor={id}>Folder with suite.json</label>
+        <input id={id} type="file" {...{ webkitdirectory: '' }} onChange={({ target }) => setFolder([...target.files ?? []])} />
+      </div>
+      {suite
+        ? <CheckInput checked={replace} onChange={setReplace}>Also replace cases that were saved on this gateway</CheckInput>
+        : <TextInput label="Name" value={name} onChange={setTyped} />}
+    </DialogForm>
+  )
+}

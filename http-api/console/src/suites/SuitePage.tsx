@@ -1,0 +1,120 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { Link, useNavigate, useParams } from '@tanstack/react-router'
+import { Link as PathLink } from 'react-aria-components'
+import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { sessionPath } from '../conversation/fromCrew'
+import { cost } from '../conversation/usage'
+import { EvaluateForm } from '../evaluations/EvaluateForm'
+import { EvaluationBadge } from '../evaluations/EvaluationBadge'
+import { RateBar } from '../evaluations/RateBar'
+import { describeSubject } from '../evaluations/report'
+import { usePages } from '../operate/usePages'
+import { DialogButton } from '../ui/DialogForm'
+import { FormDialog } from '../ui/Form'
+import { Notice } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { Card, Table, type Column } from '../ui/Table'
+import { moment, timestamp } from '../ui/time'
+import { heading } from '../workflow/names'
+import { AddCasesForm } from './AddCasesForm'
+import { describeCheck } from './checks'
+import { RequiredBy } from './RequiredBy'
+import { ExportForm, ImportForm } from './SuiteFileForms'
+import { CaseForm, SuiteForm } from './SuiteForms'
+import css from './Suites.module.css'
+
+type SuiteCase = Schemas['SuiteCase']
+
+export default function SuitePage() {
+  const { name } = useParams({ strict: false }) as { name: string }
+  const suite = useSuspenseQuery(read('/v1/suites/{name}', { path: { name } })).data
+  const navigate = useNavigate()
+  const may = usePermissions()
+  const isRequired = suite.requiredBy.length > 0
+  const mayWrite = may('suite:write') && (!isRequired || may('admin:suite:write'))
+  const remove = async () => {
+    await unwrap(gateway.DELETE('/v1/suites/{name}', { params: { path: { name } } }))
+    await navigate({ to: '/suites' })
+  }
+  const lead = (suite.description || isRequired) && <>{suite.description} {isRequired && <>A change of <RequiredBy users={suite.requiredBy} /> must pass this suite.</>}</>
+  return (
+    <Page title={name} lead={lead} actions={<>
+      {mayWrite && !isRequired && (
+        <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={remove}>
+          <p>The suite, its {countOf(suite.cases, 'case')} and its evaluations are deleted permanently.</p>
+        </FormDialog>
+      )}
+      {mayWrite && <DialogButton button="Import …"><ImportForm suite={name} /></DialogButton>}
+      {may('suite:export') && suite.cases > 0 && <DialogButton button="Export …" look="plain"><ExportForm suite={name} /></DialogButton>}
+      {may('suite:evaluate') && suite.cases > 0 && <DialogButton button="Evaluate …" look="main"><EvaluateForm suite={suite} /></DialogButton>}
+    </>}>
+      {suite.unusableCases > 0 && (
+        <Notice>The suite has {countOf(suite.unusableCases, 'erased or missing case')}. No evaluation of all cases passes until you remove or import them.</Notice>
+      )}
+      <Card title="Checks" lead="A trial passes if it meets these checks and those of its case."
+        actions={mayWrite && <DialogButton button="Edit checks …" look="plain"><SuiteForm suite={suite} /></DialogButton>}>
+        {suite.checks.length === 0 && <p>The suite has no checks of its own.</p>}
+        <ul className={css.checks}>{suite.checks.map((check, i) => <li key={i}>{check.name && <b>{check.name}: </b>}{describeCheck(check)}</li>)}</ul>
+      </Card>
+      <Evaluations suite={name} />
+      <Cases suite={suite} mayWrite={mayWrite} />
+    </Page>
+  )
+}
+
+function Evaluations({ suite: name }: { suite: string }) {
+  const { rows, ready, more } = usePages(['/v1/suites/{name}/evaluations', name], (cursor, signal) =>
+    unwrap(gateway.GET('/v1/suites/{name}/evaluations', { params: { path: { name }, query: { cursor, limit: 5 } }, signal })), 5_000)
+  return (
+    <Card title="Evaluations">
+      <Table label="Evaluations" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'The suite has not been evaluated yet.' : 'Loading …'} columns={[
+        { name: 'Started', show: ({ id, startedAt }) => <Link to="/evaluations/$id" params={{ id }}>{timestamp(startedAt)}</Link> },
+        { name: 'Subject', show: ({ subject }) => describeSubject(subject).replace(/^./, (letter) => letter.toUpperCase()) },
+        { name: 'Result', show: (evaluation) => <EvaluationBadge evaluation={evaluation} /> },
+        { name: 'Pass rate', show: ({ passRate }) => passRate && <RateBar rate={passRate} compact /> },
+        { name: 'Cost', figures: true, show: ({ costMicros }) => cost(costMicros) },
+      ]} />
+    </Card>
+  )
+}
+
+function Cases({ suite: { name, cases }, mayWrite }: { suite: Schemas['Suite']; mayWrite: boolean }) {
+  const { rows, ready, more } = usePages(['/v1/suites/{name}/cases', name], (cursor, signal) =>
+    unwrap(gateway.GET('/v1/suites/{name}/cases', { params: { path: { name }, query: { cursor } }, signal })))
+  const actions: Column<SuiteCase> = { name: 'Actions', acts: true, show: (saved) => (
+    <>
+      {saved.status === 'ready' && <DialogButton button="Edit …"><CaseForm suite={name} name={saved.name} /></DialogButton>}
+      <FormDialog button="Remove …" title={`Remove ${saved.name}?`} act="Remove" stop fields={[]}
+        send={() => unwrap(gateway.DELETE('/v1/suites/{name}/cases/{case}', { params: { path: { name, case: saved.name } } }))}>
+        <p>The case and the runs of its trials are deleted permanently.</p>
+      </FormDialog>
+    </>
+  ) }
+  return (
+    <Card title={cases > 0 ? countOf(cases, 'case') : 'Cases'} actions={mayWrite && <DialogButton button="Add cases …" look="plain"><AddCasesForm suite={name} /></DialogButton>}>
+      <Table label="Cases" rows={rows} of={(saved) => saved.name} more={more}
+        empty={ready ? `The suite has no cases.${mayWrite ? ' Select “Add cases” to save past work.' : ''}` : 'Loading …'} columns={[
+          { name: 'Case', wraps: true, show: (saved) => saved.name },
+          { name: 'Source', show: (saved) => (saved.status === 'ready' ? <Source source={saved.source} /> : <StatusBadge state="caution" word={heading(saved.status)} small />) },
+          { name: 'Model calls', figures: true, show: ({ modelCalls }) => modelCalls },
+          { name: 'Tool calls', figures: true, show: ({ toolCalls }) => toolCalls },
+          { name: 'Saved', show: ({ createdAt }) => moment(createdAt) },
+          ...(mayWrite ? [actions] : []),
+        ]} />
+    </Card>
+  )
+}
+
+function Source({ source: { kind, id } }: { source: SuiteCase['source'] }) {
+  const [agent = '', ...session] = id.split('/')
+  switch (kind) {
+    case 'file': return 'Imported file'
+    case 'job': return <Link to="/runs" search={{ q: id } as never}>Job</Link>
+    case 'run': return <Link to="/runs/$id" params={{ id }}>Run</Link>
+    case 'thread': return <Link to="/threads/$id" params={{ id }}>Thread</Link>
+    case 'session': return <PathLink href={sessionPath(agent, session.join('/'))}>Session of {agent}</PathLink>
+  }
+}

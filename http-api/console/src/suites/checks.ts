@@ -1,0 +1,68 @@
+import { parseExactJson } from '../api/exactJson'
+import type { Schemas } from '../api/gateway'
+import { amountText, parseAmount } from '../ui/formValues'
+import { countOf } from '../ui/quantities'
+import { dollars } from '../ui/runs'
+
+export type Check = Schemas['SuiteCheck']
+
+export const CHECK_TYPES: Record<Check['type'], string> = {
+  sameEffects: 'The effects are the same', toolCalled: 'A tool is called', toolNotCalled: 'A tool is not called', expression: 'An expression holds for the result',
+  maxCost: 'The cost has a limit', maxTurns: 'The model calls have a limit', judge: 'A model judges the result',
+}
+
+/** A check while it is edited. Its values stay text, so that a typing error is reported when it is saved. */
+export interface CheckDraft { type: Check['type']; name: string; tool: string; arguments: [string, string][]; amount: string; expression: string; model: string; criteria: string }
+
+/** Reads text as a number, a flag, a list or an object if it is written as one. Anything else is text. */
+export function parseValue(text: string): unknown {
+  try {
+    return parseExactJson(text)
+  } catch {
+    return text
+  }
+}
+
+/** Writes a value so that `parseValue` returns it. Only a text that looks like another value gets quotes. */
+export const valueText = (value: unknown): string => (typeof value === 'string' && parseValue(value) === value && !value.includes('\n') ? value : JSON.stringify(value))
+
+export const toDraft = ({ type, name = '', tool = '', arguments: given = {}, times, dollars: money, turns, expression = '', model = '', criteria = '' }: Check): CheckDraft => ({
+  type, name, tool, expression, model, criteria, amount: amountText(times ?? money ?? turns), arguments: Object.entries(given).map(([key, value]) => [key, valueText(value)]),
+})
+
+/** Returns the check with the fields of its type, or throws an error that names the check and the field. */
+export function toCheck(draft: CheckDraft, index: number): Check {
+  const need = (label: string, text: string) => {
+    if (text.trim() === '') throw new Error(`Fill in “${label}” of check ${index + 1}.`)
+    return text.trim()
+  }
+  const common = { type: draft.type, name: draft.name.trim() || undefined }
+  const toolCall = () => {
+    const given = draft.arguments.filter((row) => row.join('') !== '').map(([key, value]) => [need('Argument', key), parseValue(value)] as const)
+    if (new Map(given).size < given.length) throw new Error(`Check ${index + 1} names an argument twice.`)
+    return { ...common, tool: need('Tool', draft.tool), arguments: given.length > 0 ? (Object.fromEntries(given) as Check['arguments']) : undefined }
+  }
+  switch (draft.type) {
+    case 'sameEffects': return common
+    case 'toolCalled': return { ...toolCall(), times: parseAmount('Number of calls', draft.amount, 'whole') }
+    case 'toolNotCalled': return toolCall()
+    case 'expression': return { ...common, expression: need('Expression', draft.expression) }
+    case 'maxCost': return { ...common, dollars: parseAmount('Dollars', need('Dollars', draft.amount)) }
+    case 'maxTurns': return { ...common, turns: parseAmount('Model calls', need('Model calls', draft.amount), 'whole') }
+    case 'judge': return { ...common, model: need('Judging model', draft.model), criteria: need('Criteria', draft.criteria) }
+  }
+}
+
+export function describeCheck(check: Check): string {
+  const given = Object.entries(check.arguments ?? {}).map(([key, value]) => `${key} = ${valueText(value)}`).join(', ')
+  const call = given && ` with ${given}`
+  switch (check.type) {
+    case 'sameEffects': return 'The effects are the same as in the recording.'
+    case 'toolCalled': return `The agent calls ${check.tool}${call}${check.times === undefined ? '' : ` exactly ${check.times === 1 ? 'once' : `${check.times} times`}`}.`
+    case 'toolNotCalled': return `The agent does not call ${check.tool}${call}.`
+    case 'expression': return `The result meets the expression ${check.expression}`
+    case 'maxCost': return `The model calls cost at most ${dollars(check.dollars ?? 0)}.`
+    case 'maxTurns': return `The agent makes at most ${countOf(check.turns ?? 0, 'model call')}.`
+    case 'judge': return `In the opinion of the model ${check.model}: ${check.criteria}`
+  }
+}
