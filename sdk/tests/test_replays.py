@@ -2,10 +2,12 @@
 
 import json
 import os
+import signal
 import subprocess
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from xml.etree import ElementTree
 
 import pytest
 from packages import HOME
@@ -21,6 +23,24 @@ def run(task, order="taped"):
         assert task == "Note the order."
         return it.call("shop.note", {"order": order}).text
 """
+#: An agent that asks a model once. It takes its address from the variable that its argument names.
+CHAT = """
+import json, os, sys, urllib.request
+assert not [name for name, value in os.environ.items() if "stale" in value]
+body = {"model": "openai/gpt-4o", "max_tokens": 10, "messages": [{"role": "user", "content": os.environ["TASK"]}]}
+headers = {"Authorization": "Bearer " + os.environ["OPENAI_API_KEY"], "Content-Type": "application/json"}
+urllib.request.urlopen(urllib.request.Request(os.environ[sys.argv[1]] + "/chat/completions", json.dumps(body).encode(), headers))
+"""
+#: Variables that a developer's shell may already have.
+STALE_ADDRESSES = ("OPENAI_BASE_URL", "OPENAI_API_BASE", "ANTHROPIC_BASE_URL")
+STALE_VALUES = ("OPENAI_API_KEY", "ANTHROPIC_API_KEY", "GROQ_API_KEY", "SIGNALBOX_JOB", "GOOGLE_GENAI_USE_VERTEXAI")
+
+
+@pytest.fixture(scope="module")
+def chat(admin):
+    body = {"model": "openai/gpt-4o", "max_tokens": 10, "messages": [{"role": "user", "content": "Hello"}]}
+    admin.request("POST", "/jobs/chat/v1/chat/completions", body)
+    admin.add_suite_cases("chats", {"jobs": ["chat"]})
 
 
 @pytest.fixture(scope="module")
@@ -44,10 +64,10 @@ def run(gateway, admin, shop, taped, tmp_path):
     real = {"REAL": "=" + gateway.url, "REAL_KEY": gateway.admin[::-1]}
     variables = {**os.environ, **real, "SIGNALBOX_URL": gateway.url, "SIGNALBOX_KEY": gateway.admin}
 
-    def start(*command):
-        options = {"cwd": tmp_path, "env": variables, "text": True, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    def start(*command, wait=True, **more):
+        options = {"cwd": tmp_path, "env": variables | more, "text": True, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         command = [HOME / it if it == "signalbox" else it for it in command]
-        return subprocess.run(command, timeout=200, **options)
+        return subprocess.run(command, timeout=200, **options) if wait else subprocess.Popen(command, **options)
 
     yield start
     assert shop.effects[effects:] == []
@@ -89,9 +109,12 @@ def test_a_gateway_that_ignores_the_replay_is_refused():
 
 
 def test_in_a_replay_the_sdk_reaches_nothing_else(gateway, admin, shop, taped, monkeypatch):
+    for name in (*STALE_ADDRESSES, *STALE_VALUES):
+        monkeypatch.setenv(name, "stale-value")
     with replay(taped, client=admin) as it, monkeypatch.context() as patch:
         for name, value in it.environment().items():
             patch.setenv(name, value)
+        assert "stale-value" not in os.environ.values()
         with pytest.raises(SignalboxError, match="in a replay"):
             admin.call_tool("shop.note", {"arguments": {"order": "taped"}})
         patch.setenv("SIGNALBOX_REPLAY", f"{gateway.url}/jobs/{taped}")
@@ -149,6 +172,22 @@ assert httpx.post(os.environ["REAL"][1:] + "/jobs/own-name/mcp", headers=headers
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("verb", [["replay", "taped", "--name", "interrupted"], ["eval", "notes", "--repeats", "3", "--parallel", "1"]])
+def test_an_interrupt_stops_the_command_and_ends_the_work(run, admin, notes, tmp_path, verb):
+    os.mkfifo(tmp_path / "pid")
+    cli = run("signalbox", *verb, "--", "sh", "-c", "trap '' TERM; sleep 600 & echo $! > pid; wait", wait=False)
+    child = (tmp_path / "pid").read_text().strip()
+    cli.send_signal(signal.SIGINT)
+    output, _ = cli.communicate(timeout=60)
+    assert (cli.returncode, output) == (130, "")
+    assert subprocess.run(["ps", "-o", "stat=", "-p", child], capture_output=True, text=True).stdout.strip()[:1] in ("", "Z")
+    if verb[0] == "replay":
+        assert admin.get_job("interrupted")["status"] == "completed"
+    else:
+        assert admin.list_evaluations("notes")["items"][0]["status"] == "cancelled"
+
+
+@pytest.mark.long
 def test_a_suite_moves_through_files_and_a_damaged_file_is_refused(run, notes, tmp_path):
     def succeeds(*arguments):
         done = run("signalbox", *arguments)
@@ -193,8 +232,56 @@ def test_a_draft_is_published_after_it_has_passed_its_suite(run, admin, tmp_path
 
 
 @pytest.mark.long
-def test_another_model_is_compared_on_a_thread(run, admin):
-    admin.request("POST", "/jobs/chat/v1/chat/completions", {"model": "openai/m", "messages": [{"role": "user", "content": "Hello"}]})
+def test_a_draft_of_a_crew_is_evaluated(run, admin, tmp_path):
+    admin.put_agent("usher", {"model": "openai/m"})
+    (tmp_path / "crew.yaml").write_text("{process: swarm, members: [{agent: usher}, {agent: porter}]}")
+    admin.request("PUT", "/v1/crews/door", {"process": "swarm", "members": [{"agent": "porter"}, {"agent": "usher"}]})
+    started = json.loads(run("signalbox", "run", "crews/door", '{"topic": "Hello"}', "--wait", "--json").stdout)
+    admin.add_suite_cases("doors", {"runs": [started["id"]]})
+    assert "drafts save" in run("signalbox", "drafts", "show", "crew", "door").stderr
+    assert "/members" in run("signalbox", "drafts", "save", "crew", "door", "crew.yaml").stdout
+    done = run("signalbox", "eval", "doors", "--crew", "door")
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.long
+def test_another_model_is_compared_on_a_thread(run, chat):
     done = run("signalbox", "compare-models", "chat", "openai/small")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "Turns: 1 same" in done.stdout
+
+
+@pytest.mark.long
+def test_the_shells_addresses_and_keys_do_not_reach_the_agent(run, shop, chat):
+    stale = dict.fromkeys(STALE_ADDRESSES, f"{shop.url}/stale") | dict.fromkeys(STALE_VALUES, "stale-value")
+    shop.last = {}
+    done = run("signalbox", "replay", "chat", "--thread", "--model=recorded", "--", sys.executable, "-c", CHAT, "OPENAI_API_BASE", **stale)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert shop.last == {}
+
+
+@pytest.mark.long
+def test_trials_above_the_budget_fail_the_evaluation_and_its_report(run, chat, tmp_path):
+    options = ["--repeats=3", "--parallel=1", "--budget=0.000001", "--junit=reports/chats.xml"]
+    done = run("signalbox", "eval", "chats", *options, "--", sys.executable, "-c", CHAT, "OPENAI_BASE_URL")
+    assert done.returncode == 1
+    assert "[3/3] skipped chat" in done.stderr
+    assert done.stdout.count("A budget did not cover") == 1, done.stdout
+    errors = ElementTree.parse(tmp_path / "reports/chats.xml").findall("testsuite/testcase/error")
+    assert ["budget" in it.text for it in errors] == [True] * 3
+
+
+@pytest.mark.long
+def test_live_reads_execute_only_reading_tools(run, admin, shop, taped):
+    config = {"method": "post", "url": f"{shop.url}/shop/peek"}
+    admin.put_tool("peek", {"kind": "http", "description": "Reads", "risk": "read", "parameters": {"type": "object"}, "config": config})
+    script = """
+from signalbox import job
+with job("own-name") as it:
+    for tool, order in ("peek", "live"), ("shop.collect", "live"), ("shop.note", "taped"):
+        it.call(tool, {"order": order})
+"""
+    done = run("signalbox", "replay", "taped", "--live-reads", "--", sys.executable, "-c", script)
+    admin.delete_tool("peek")
+    assert "The effects differ: 1 added, 0 missing, 0 changed." in done.stdout, done.stdout + done.stderr
+    assert shop.effects.pop() == ("live", "peek")

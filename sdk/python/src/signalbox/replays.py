@@ -18,6 +18,8 @@ _PROVIDER_KEY = re.compile(
     "|NVIDIA|NVIDIA_NIM|DEEPINFRA|MOONSHOT|DASHSCOPE|OLLAMA|LITELLM|AI_GATEWAY|PYDANTIC_AI_GATEWAY)"
     "_(API_KEY|AUTH_TOKEN|OAUTH_TOKEN|AD_TOKEN)|AWS_BEARER_TOKEN_BEDROCK"
 )
+#: These make a client ignore its base URL and call a cloud provider.
+_CLOUD_SWITCH = re.compile("CLAUDE_CODE_USE_(BEDROCK|VERTEX|FOUNDRY)|GOOGLE_GENAI_USE_(VERTEXAI|ENTERPRISE)")
 #: Linux allows 128 KiB for one variable.
 _MAX_TASK_BYTES = 100_000
 
@@ -52,6 +54,7 @@ class Replay(Job):
         ):
             variables.update(dict.fromkeys(names.split(), value))
         variables.update({name: self.key for name in ("GOOGLE_API_KEY", "ANTHROPIC_AUTH_TOKEN") if name in os.environ})
+        variables.update({name: "" for name in os.environ if _CLOUD_SWITCH.fullmatch(name)})
         return variables
 
 

@@ -75,7 +75,7 @@ public final class CliException extends Exception {
         summary + " (" + statusAndCode + ", " + requestLine + ")",
         locations,
         List.of(),
-        hint(status, code),
+        hint(status, code, requestLine),
         body);
   }
 
@@ -125,7 +125,13 @@ public final class CliException extends Exception {
     return hint;
   }
 
-  private static String hint(int status, String code) {
+  private static String hint(int status, String code, String requestLine) {
+    if (status == 404 && requestLine.matches("\\w+ /v1/(?:agents|crews)/[^/]+/(?:draft|publish)")) {
+      return "Check the name, or save a draft with `signalbox drafts save`.";
+    }
+    if (status == 404 && code.equals("not_found") && requestLine.contains(" /v1/suites/")) {
+      return "Check the name. `signalbox suites` lists the suites, and `suites show` their cases.";
+    }
     if (code.equals("workflow_not_found")) {
       return "Deploy it with `signalbox deploy FILE`.";
     }

@@ -71,7 +71,8 @@ class ReplayCommandTest {
       assertThat(CliJson.parseLenient(crashed.out()).path("exitCode").asInt()).isEqualTo(3);
       assertThat(slow.exit()).isEqualTo(1);
       assertThat(slow.out()).contains("stopped after 1 s");
-      assertThat(replay(cli, "--", "no-such-program").err()).contains("Cannot run");
+      assertThat(replay(cli, "--", "no-such-program").err())
+          .contains("Cannot run \"no-such-program\": No such file or directory.\n");
     }
   }
 
@@ -82,6 +83,44 @@ class ReplayCommandTest {
 
       assertThat(result.exit()).isEqualTo(1);
       assertThat(result.out()).contains("made no call");
+    }
+  }
+
+  @Test
+  void rewordedTextIsShownAndPasses() throws IOException {
+    String reworded =
+        """
+        {"reworded": [{"step": 0, "summary": "Other words.", "changes": [
+          {"kind": "wording", "path": "/body", "recorded": "Hi", "replayed": "Hello"}]}],
+        """;
+    try (CliHarness cli = gateway(reworded + SAME.substring(1))) {
+      assertThat(replay(cli, "--", "true").out())
+          .contains("Step 1: Other words.\n  - /body: \"Hi\"\n  + /body: \"Hello\"\n", "PASSED");
+    }
+  }
+
+  @Test
+  void anEvaluationThatCannotStartLeavesNoReport(@TempDir Path folder) throws IOException {
+    Path report = Files.writeString(folder.resolve("report.xml"), "<testsuites/>");
+    try (CliHarness cli = new CliHarness().at("/v1/suites/s/evaluations", 404, "{}")) {
+      assertThat(cli.run("eval", "s", "--junit", report.toString()).exit()).isEqualTo(1);
+      assertThat(report).doesNotExist();
+    }
+  }
+
+  @Test
+  void aModelThatAnswersNothingGetsOneErrorAndNoFigures() throws IOException {
+    String comparison =
+        """
+        {"id": "c", "status": "completed", "counts": {"total": 2, "error": 2}, "turns": [
+          {"turn": 1, "outcome": "error", "detail": "No such model."},
+          {"turn": 2, "outcome": "error", "detail": "No such model."}]}
+        """;
+    try (CliHarness cli = new CliHarness().at("/v1/threads/t/model-comparisons", 201, comparison)) {
+      CliHarness.Result result = cli.run("compare-models", "t", "a/b");
+
+      assertThat(result.exit()).isEqualTo(1);
+      assertThat(result.out()).containsOnlyOnce("No such model.").doesNotContain("%", "$");
     }
   }
 

@@ -63,8 +63,11 @@ final class AgentLauncher {
         return new AgentExit(exit.code(), problems, exit.result());
       }
     } catch (IOException e) {
+      // The JDK wraps the system's message in one that repeats the command and has an error number.
+      String cause =
+          String.valueOf(e.getMessage()).replaceFirst("(?s).*error[=:] ?\\d+,? \\(?([^)]*).*", "$1");
       throw CliException.local(
-          "Cannot run \"" + command.getFirst() + "\": " + e.getMessage(),
+          "Cannot run \"" + command.getFirst() + "\": " + cause + ".",
           "Check the command after --. It is run without a shell.");
     }
   }
@@ -113,7 +116,7 @@ final class AgentLauncher {
   private synchronized AgentProcess start(ProcessBuilder builder, AgentStreams streams)
       throws IOException {
     if (isStopped) {
-      throw new IOException("The CLI is stopping.");
+      throw new IOException("The CLI is stopping");
     }
     if (streams.inheritsInput()) {
       builder.redirectInput(ProcessBuilder.Redirect.INHERIT);

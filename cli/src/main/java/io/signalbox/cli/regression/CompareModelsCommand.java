@@ -12,8 +12,10 @@ import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -48,13 +50,15 @@ public final class CompareModelsCommand extends ServerCommand {
     String path = "/v1/model-comparisons/" + CliPathEncoder.encode(comparison.path("id").asText());
     try (InterruptHook _ =
         new InterruptHook(() -> client.query(path + "/cancel", CliJson.object()))) {
-      int reported = -1;
+      TerminalWriter err = TerminalWriter.standardError();
+      err.println("Sending the requests of %s to %s.".formatted(thread, model));
+      int reported = 0;
       while (comparison.path("status").asText().equals("running")) {
         int total = comparison.at("/counts/total").asInt();
         int ended = total - comparison.at("/counts/pending").asInt();
         if (ended > reported) {
           reported = ended;
-          TerminalWriter.standardError().println("[%d/%d] turns compared".formatted(ended, total));
+          err.println("[%d/%d] turns compared".formatted(ended, total));
         }
         comparison = RequestRetrier.send(() -> client.get(path + "?wait=PT2S"));
       }
@@ -64,17 +68,35 @@ public final class CompareModelsCommand extends ServerCommand {
     } else {
       print(comparison);
     }
+    return comparison.path("status").asText().equals("completed") && hasAnswers(comparison) ? 0 : 1;
+  }
+
+  private static boolean hasAnswers(JsonNode comparison) {
     JsonNode counts = comparison.path("counts");
-    boolean hasAnswers =
-        counts.path("error").asInt() + counts.path("skipped").asInt()
-            < counts.path("total").asInt();
-    return comparison.path("status").asText().equals("completed") && hasAnswers ? 0 : 1;
+    return counts.path("error").asInt() + counts.path("skipped").asInt()
+        < counts.path("total").asInt();
   }
 
   private void print(JsonNode comparison) {
-    for (JsonNode turn : comparison.path("turns")) {
+    printTurns(comparison.path("turns"));
+    if (hasAnswers(comparison)) {
+      printTotals(comparison);
+    } else {
+      out.println("The model " + model + " answered no turn, so there is nothing to compare.");
+    }
+    if (comparison.hasNonNull("detail")) {
+      out.println(comparison.path("detail").asText());
+    }
+  }
+
+  /** Prints each different turn, and the first turn for each cause of an error or a skip. */
+  private void printTurns(JsonNode turns) {
+    Set<String> causes = new HashSet<>();
+    for (JsonNode turn : turns) {
       String outcome = turn.path("outcome").asText();
-      if (outcome.matches("different|error")) {
+      if (outcome.equals("different")
+          || (outcome.matches("error|skipped")
+              && causes.add(turn.path("detail").asText().replaceAll("[\\d.]+", "")))) {
         out.println(
             AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": " + outcome),
             turn.hasNonNull("detail") ? ". " + turn.path("detail").asText() : "");
@@ -84,6 +106,9 @@ public final class CompareModelsCommand extends ServerCommand {
         out.println(AnsiStyle.GREEN.apply("  + " + calls(turn.path("candidate"))));
       }
     }
+  }
+
+  private void printTotals(JsonNode comparison) {
     TextTable table = new TextTable("MODEL", "COST", "TOTAL TIME", "MEDIAN TIME");
     for (String side : List.of("recorded", "candidate")) {
       JsonNode totals = comparison.path(side);
@@ -111,9 +136,6 @@ public final class CompareModelsCommand extends ServerCommand {
         "Agreement in turns with a tool call: "
             + EvaluationPrinter.rate(comparison.path("toolAgreement"))
             + ".");
-    if (comparison.hasNonNull("detail")) {
-      out.println(comparison.path("detail").asText());
-    }
   }
 
   private static String calls(JsonNode reply) {

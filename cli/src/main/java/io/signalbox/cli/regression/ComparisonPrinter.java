@@ -36,8 +36,10 @@ record ComparisonPrinter(TerminalWriter out) {
       printDifference("First divergence at step ", first);
     }
     List<JsonNode> further =
-        Stream.of("added", "missing", "changed")
-            .flatMap(it -> effects.path(it).valueStream())
+        Stream.concat(
+                Stream.of("added", "missing", "changed").map(effects::path),
+                Stream.of(comparison.path("reworded")))
+            .flatMap(JsonNode::valueStream)
             .filter(it -> !it.equals(first))
             .sorted(Comparator.comparingInt(it -> it.path("step").asInt()))
             .toList();

@@ -11,6 +11,7 @@ import io.signalbox.cli.TerminalWriter;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -82,9 +83,7 @@ public final class EvalCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     ObjectNode subject = subject();
-    // An old report must not pass for this one, and a wrong path should fail before anything is
-    // paid.
-    writeJunit("");
+    clearJunit();
     Path folder = Path.of(source);
     boolean isFolder = source.contains("/") || source.equals(".") || SuiteFolder.exists(folder);
     String suite = isFolder ? new SuiteFolder(folder).importCopy(client) : source;
@@ -219,6 +218,17 @@ public final class EvalCommand extends ServerCommand {
     } catch (CliException failure) {
       err.println("The evaluation was not cancelled: " + failure.summary());
     }
+  }
+
+  /**
+   * Fails on a wrong path before anything is paid. It leaves neither an old report, which could pass
+   * for this one, nor an empty file, which CI systems cannot parse.
+   */
+  private void clearJunit() throws CliException {
+    writeJunit("");
+    junit
+        .filter(it -> Files.isRegularFile(it, LinkOption.NOFOLLOW_LINKS))
+        .ifPresent(it -> it.toFile().delete());
   }
 
   private void writeJunit(String xml) throws CliException {

@@ -6,8 +6,10 @@ import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.StyledText;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Prints the result of an evaluation: the trials that did not pass, and the pass rates. */
 record EvaluationPrinter(TerminalWriter out) {
@@ -35,7 +37,7 @@ record EvaluationPrinter(TerminalWriter out) {
         table.row(
             it.path("name").asText(),
             it.path("passed").asInt() + " of " + it.path("trials").asInt(),
-            rate(it.path("passRate")));
+            it.path("trials").asInt() == 0 ? "not run" : rate(it.path("passRate")));
       }
       table.print(out);
     }
@@ -67,10 +69,12 @@ record EvaluationPrinter(TerminalWriter out) {
 
   private void printSummary(JsonNode evaluation, List<JsonNode> trials) {
     JsonNode counts = evaluation.path("trials");
+    // Refusals of one budget differ only in their figures, so the first one stands for the others.
+    Set<String> causes = new HashSet<>();
     trials.stream()
         .filter(it -> it.path("status").asText().equals("skipped"))
         .map(it -> it.path("detail").asText(""))
-        .distinct()
+        .filter(it -> causes.add(it.replaceAll("[\\d.]+", "")))
         .limit(MAX_WARNINGS)
         .forEach(it -> out.println(AnsiStyle.YELLOW.apply("skipped"), " ", it));
     out.println(

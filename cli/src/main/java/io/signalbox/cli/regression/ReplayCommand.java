@@ -89,7 +89,7 @@ public final class ReplayCommand extends ServerCommand {
         client.delete(path);
       }
     }
-    return report(client.get(path + "/comparison"), opened, exit);
+    return report(RequestRetrier.send(() -> client.get(path + "/comparison")), opened, exit);
   }
 
   private JsonNode open(GatewayClient client, String path) throws CliException {
@@ -110,7 +110,7 @@ public final class ReplayCommand extends ServerCommand {
     }
     // A job that a killed CLI leaves behind ends by itself.
     long idle = options.timeout().toSeconds() + IDLE_MARGIN_SECONDS;
-    JsonNode opened = client.put(path + "?idle=" + idle, body);
+    JsonNode opened = RequestRetrier.send(() -> client.put(path + "?idle=" + idle, body));
     OpenedReplay.requireConfirmation(opened);
     return opened;
   }

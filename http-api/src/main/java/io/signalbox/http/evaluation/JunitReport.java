@@ -2,9 +2,8 @@ package io.signalbox.http.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Writes an evaluation as JUnit XML that is well-formed whatever its texts hold. It is pure. */
 final class JunitReport {
@@ -69,13 +68,18 @@ final class JunitReport {
   /** A trial that did not run is an error, because CI systems count a skipped test as a success. */
   private static void appendOutcome(StringBuilder xml, JsonNode trial) {
     String status = trial.path("status").asText();
-    String lines =
-        escape(
-                Stream.concat(
-                        trial.path("checks").valueStream().map(JunitReport::describe),
-                        trial.path("warnings").valueStream().map(it -> "Warning: " + it.asText()))
-                    .collect(Collectors.joining("\n")))
-            .replace("&#10;", "\n");
+    String detail = trial.path("detail").asText("The trial has not ended.");
+    List<String> texts = new ArrayList<>();
+    trial.path("checks").forEach(it -> texts.add(describe(it)));
+    trial.path("warnings").forEach(it -> texts.add("Warning: " + it.asText()));
+    if (trial.hasNonNull("run")) {
+      texts.add("Run: " + trial.path("run").asText());
+    }
+    if (!status.matches("passed|failed")) {
+      // Some CI systems show only the element's text, and no check explains an error.
+      texts.addFirst(detail);
+    }
+    String lines = escape(String.join("\n", texts)).replace("&#10;", "\n");
     if (status.equals("passed")) {
       xml.append("      <system-out>").append(lines).append("</system-out>\n");
     } else {
@@ -85,7 +89,7 @@ final class JunitReport {
           .append(" type=\"")
           .append(status)
           .append("\" message=\"")
-          .append(escape(trial.path("detail").asText("The trial has not ended.")))
+          .append(escape(detail))
           .append("\">")
           .append(lines)
           .append("</")
@@ -109,7 +113,7 @@ final class JunitReport {
     return BigDecimal.valueOf(millis, 3).toPlainString();
   }
 
-  /** XML 1.0 cannot hold most control characters at all, so they are replaced. */
+  /** Replaces the characters that XML 1.0 cannot hold, and those that reorder the shown text. */
   private static String escape(String text) {
     StringBuilder out = new StringBuilder();
     text.codePoints()
@@ -120,6 +124,8 @@ final class JunitReport {
               } else {
                 boolean isAllowed =
                     !Character.isISOControl(it)
+                        && !(it >= 0x202a && it <= 0x202e)
+                        && !(it >= 0x2066 && it <= 0x2069)
                         && (it < 0xd800 || (it >= 0xe000 && it <= 0xfffd) || it > 0xffff);
                 out.appendCodePoint(isAllowed ? it : 0xfffd);
               }

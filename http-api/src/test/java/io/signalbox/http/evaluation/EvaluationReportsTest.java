@@ -64,6 +64,9 @@ class EvaluationReportsTest {
     assertThat(failure.getTextContent())
         .startsWith("Failed tone (the opinion of the model a/b): ]]><a b=\"&amp;😀");
     assertThat(document.getElementsByTagName("error").getLength()).isOne();
+    assertThat(document.getElementsByTagName("error").item(0).getTextContent())
+        .isEqualTo("The trial has not ended.");
+    assertThat(xml).doesNotContain(Character.toString(0x202e));
   }
 
   @Test

@@ -253,8 +253,8 @@ public final class RecordingComparator {
       warnings.add(
           new ReplayWarning(
               "not-recorded",
-              "The recording has no answer to %d of the replay's calls, so they failed."
-                  .formatted(missing)));
+              "The recording has no answer to %d of the replay's calls, so %s failed."
+                  .formatted(missing, missing == 1 ? "it" : "they")));
     }
     if (replayed.steps().isEmpty() && !recorded.steps().isEmpty()) {
       warnings.add(

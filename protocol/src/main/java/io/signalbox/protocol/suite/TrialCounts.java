@@ -2,6 +2,7 @@ package io.signalbox.protocol.suite;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.math.BigDecimal;
 import java.util.Optional;
 
 /** The number of trials in each status. */
@@ -46,7 +47,10 @@ public record TrialCounts(Map<Trial.Status, Integer> byStatus) {
     return (double) passed / total() >= minPassRate
         ? Optional.empty()
         : Optional.of(
-            "%d of %d trials passed, which is below the pass rate of %s."
-                .formatted(passed, total(), minPassRate));
+            "%d of %d trials passed, which is below the required %s%%."
+                .formatted(
+                    passed,
+                    total(),
+                    BigDecimal.valueOf(minPassRate).movePointRight(2).toPlainString()));
   }
 }
