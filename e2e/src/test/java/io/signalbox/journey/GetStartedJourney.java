@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,9 +27,15 @@ import org.junit.jupiter.api.Test;
 final class GetStartedJourney {
   private static final Path TUTORIALS = Path.of("../docs/get-started");
   private static final List<String> PAGES =
-      List.of("install.md", "first-model-call.md", "first-workflow.md", "durable-agent.md");
+      List.of(
+          "install.md",
+          "first-model-call.md",
+          "first-workflow.md",
+          "durable-agent.md",
+          "regression-test.md");
+  private static final String CI_PAGE = "regression-test.md";
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7420";
-  private static final int TIMEOUT_MINUTES = 4;
+  private static final int TIMEOUT_MINUTES = 8;
 
   private Path folder = Path.of("");
 
@@ -46,11 +54,54 @@ final class GetStartedJourney {
 
   @Test
   void everyCommandPrintsWhatItsPageShows() throws Exception {
+    List<TutorialStep> steps = steps();
+
+    // The check that fails here is the one that the page's CI configuration runs.
+    assertThat(failingCheck(steps).commands()).contains(ciCommands().getLast() + " ||");
+    execute(steps);
+  }
+
+  /** Runs the commands of the page's GitHub workflow as a runner does, with a gateway of its own. */
+  @Test
+  @Tag("long")
+  void theCiConfigurationFailsTheBrokenAgentOnAnEmptyGateway() throws Exception {
+    List<TutorialStep> steps = steps();
+    String runner =
+        """
+        (
+          unset SIGNALBOX_URL SIGNALBOX_KEY OPENAI_BASE_URL OPENAI_API_KEY
+          RUNNER_TEMP=$FOLDER/runner GITHUB_PATH=$FOLDER/runner/path PATH=${PATH#*:}
+          ARCHIVE=file://$RUNNER_TEMP/archive.tar.gz SIGNALBOX_DATA=$RUNNER_TEMP/data
+          mkdir "$RUNNER_TEMP"
+          tar -czf "$RUNNER_TEMP/archive.tar.gz" -C "$FOLDER" ./signalbox ./runtime ./lib
+          trap 'signalbox stop >&2' EXIT
+        %s
+        )
+        """
+            .formatted(
+                String.join("\nPATH=$(cat \"$GITHUB_PATH\"):$PATH\n", ciCommands())
+                    + " || echo \"exit code $?\"");
+    String expected = "ready …\n" + failingCheck(steps).expected();
+    steps.add(steps.size() - 1, new TutorialStep(CI_PAGE, runner, expected));
+
+    execute(steps);
+  }
+
+  private static TutorialStep failingCheck(List<TutorialStep> steps) {
+    return steps.stream().filter(it -> it.expected().contains("FAILED")).findAny().orElseThrow();
+  }
+
+  private static List<String> ciCommands() throws IOException {
+    String page = Files.readString(TUTORIALS.resolve(CI_PAGE));
+    String workflow = page.replaceFirst("(?s).*```yaml\n(.*?)```.*", "$1");
+    return new YAMLMapper().readTree(workflow).findValuesAsText("run");
+  }
+
+  private void execute(List<TutorialStep> steps) throws Exception {
     assumeTrue(
         System.getenv("CI") != null
             || run(shell("command -v curl && command -v jq && command -v python3")) == 0,
         "The tutorials need curl, jq and python3.");
-    List<TutorialStep> steps = steps();
     int port = Ports.free();
     int stubPort = Ports.free();
     ProcessBuilder shell = shell(script(steps));
@@ -99,10 +150,10 @@ final class GetStartedJourney {
   /** Joins the steps into one script that stops at the first failure and leaves no job running. */
   private static String script(List<TutorialStep> steps) {
     StringBuilder script =
-        new StringBuilder("set -e -o pipefail\ntrap 'kill $(jobs -p) || true' EXIT\n");
+        new StringBuilder("set -e -o pipefail\nFOLDER=$PWD\ntrap 'kill $(jobs -p) || true' EXIT\n");
     for (int i = 0; i < steps.size(); i++) {
       script.append(
-          "{\n%s} >%2$d.out 2>%2$d.err\n: >%2$d.done\n".formatted(steps.get(i).commands(), i));
+          "{\n%s} >\"$FOLDER/%2$d.out\" 2>\"$FOLDER/%2$d.err\"\n: >\"$FOLDER/%2$d.done\"\n".formatted(steps.get(i).commands(), i));
     }
     return script.toString();
   }
