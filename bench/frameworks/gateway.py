@@ -48,9 +48,9 @@ class Gateway(socketserver.ThreadingTCPServer):
         if done.returncode:
             raise RuntimeError(done.stdout + done.stderr)
 
-    def ask(self, method: str, path: str, body: object = None) -> Any:
-        """Sends a request as the administrator. Raises OSError for any failure."""
-        headers = {"Authorization": f"Bearer {self.admin}", "Content-Type": "application/json"}
+    def ask(self, method: str, path: str, body: object = None, key: str = "") -> Any:
+        """Sends a request with the key, or else as the administrator. Raises OSError for any failure."""
+        headers = {"Authorization": f"Bearer {key or self.admin}", "Content-Type": "application/json"}
         request = urllib.request.Request(self.url + path, None if body is None else json.dumps(body).encode(), headers, method=method)
         with urllib.request.urlopen(request, timeout=60) as response:
             return json.loads(response.read() or "null")

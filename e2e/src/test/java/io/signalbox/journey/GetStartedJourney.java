@@ -61,7 +61,9 @@ final class GetStartedJourney {
     execute(steps);
   }
 
-  /** Runs the commands of the page's GitHub workflow as a runner does, with a gateway of its own. */
+  /**
+   * Runs the commands of the page's GitHub workflow as a runner does, with a gateway of its own.
+   */
   @Test
   @Tag("long")
   void theCiConfigurationFailsTheBrokenAgentOnAnEmptyGateway() throws Exception {
@@ -153,7 +155,8 @@ final class GetStartedJourney {
         new StringBuilder("set -e -o pipefail\nFOLDER=$PWD\ntrap 'kill $(jobs -p) || true' EXIT\n");
     for (int i = 0; i < steps.size(); i++) {
       script.append(
-          "{\n%s} >\"$FOLDER/%2$d.out\" 2>\"$FOLDER/%2$d.err\"\n: >\"$FOLDER/%2$d.done\"\n".formatted(steps.get(i).commands(), i));
+          "{\n%s} >\"$FOLDER/%2$d.out\" 2>\"$FOLDER/%2$d.err\"\n: >\"$FOLDER/%2$d.done\"\n"
+              .formatted(steps.get(i).commands(), i));
     }
     return script.toString();
   }

@@ -65,7 +65,8 @@ final class AgentLauncher {
     } catch (IOException e) {
       // The JDK wraps the system's message in one that repeats the command and has an error number.
       String cause =
-          String.valueOf(e.getMessage()).replaceFirst("(?s).*error[=:] ?\\d+,? \\(?([^)]*).*", "$1");
+          String.valueOf(e.getMessage())
+              .replaceFirst("(?s).*error[=:] ?\\d+,? \\(?([^)]*).*", "$1");
       throw CliException.local(
           "Cannot run \"" + command.getFirst() + "\": " + cause + ".",
           "Check the command after --. It is run without a shell.");

@@ -221,8 +221,8 @@ public final class EvalCommand extends ServerCommand {
   }
 
   /**
-   * Fails on a wrong path before anything is paid. It leaves neither an old report, which could pass
-   * for this one, nor an empty file, which CI systems cannot parse.
+   * Fails on a wrong path before anything is paid. It leaves neither an old report, which could
+   * pass for this one, nor an empty file, which CI systems cannot parse.
    */
   private void clearJunit() throws CliException {
     writeJunit("");

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.suite;
 
+import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
-import java.math.BigDecimal;
 import java.util.Optional;
 
 /** The number of trials in each status. */
