@@ -177,6 +177,18 @@ def test_a_file_passes_through_the_gateways_server_and_client_in_both_directions
     assert "attachments" not in reply["data"]
 
 
+def test_a_question_passes_through_the_gateways_server_and_keeps_its_task_waiting(gateway, tool, say):
+    def send(text, **ids):
+        message = {"messageId": text, "role": "ROLE_USER", "parts": [{"text": text}], **ids}
+        answer = gateway.ask("POST", f"/a2a/{tool}", {"jsonrpc": "2.0", "id": 1, "method": "SendMessage", "params": {"message": message}})
+        return answer["result"]["task"]
+
+    task = send("convert")
+    for status in task["status"], send("unsure", taskId=task["id"])["status"]:
+        assert (status["state"], status["message"]["parts"][0]["text"]) == ("TASK_STATE_INPUT_REQUIRED", "Into which currency?")
+    assert send("CAD", taskId=task["id"])["artifacts"][0]["parts"][0]["text"] == "13 CAD"
+
+
 def test_a_workflow_answers_a_question_and_cannot_answer_it_twice(admin, remote):
     def send(text, **ids):
         parameters = {"message": {"parts": [{"kind": "text", "text": text}], **ids}}

@@ -17,13 +17,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests A2A skills and tasks. {@code sdk/tests} tests the gateway with the official clients and
  * server.
  */
-class A2aJourney {
+class A2aJourney implements RemoteMemberScenarios {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  static final String INITIALIZE =
+      "{jsonrpc: '2.0', id: 1, method: initialize, params: {protocolVersion: '2025-06-18', capabilities: {}, clientInfo: {name: c, version: '1'}}}";
+
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
 
-  private static JsonNode rpc(Client as, String skill, String method, String params)
-      throws Exception {
+  @Override
+  public Crews crews() {
+    return crews;
+  }
+
+  static JsonNode rpc(Client as, String skill, String method, String params) throws Exception {
     return as.post(
             "/a2a/" + skill,
             "{jsonrpc: '2.0', id: 1, method: %s, params: {%s}}".formatted(method, params))
@@ -31,12 +38,12 @@ class A2aJourney {
         .json();
   }
 
-  private static String message(String text, String more) {
+  static String message(String text, String more) {
     return "message: {messageId: m, role: ROLE_USER, parts: [{text: %s}], %s}"
         .formatted(text, more);
   }
 
-  private static String said(JsonNode reply) {
+  static String said(JsonNode reply) {
     return reply.at("/result/task/artifacts/0/parts/0/text").asText(reply.toString());
   }
 
@@ -231,7 +238,8 @@ class A2aJourney {
   }
 
   /** Defines an agent that passes its messages to a stand-in, which responds in YAML. */
-  private void proxy(
+  @Override
+  public void proxy(
       String name, String risk, RecordingService peer, Function<String, String> respond)
       throws Exception {
     String card =
@@ -252,10 +260,8 @@ class A2aJourney {
 
   @Test
   void theMcpEndpointsAcceptATrailingSlash() throws Exception {
-    String initialize =
-        "{jsonrpc: '2.0', id: 1, method: initialize, params: {protocolVersion: '2025-06-18', capabilities: {}, clientInfo: {name: c, version: '1'}}}";
     for (String path : List.of("/mcp/", "/jobs/slash/mcp/")) {
-      client.post(path, initialize, "Accept", "application/json, text/event-stream").expect(200);
+      client.post(path, INITIALIZE, "Accept", "application/json, text/event-stream").expect(200);
     }
     client.get("/.well-known/oauth-protected-resource/mcp/").expect(200);
     client.get("/v1/tools/").expect(404);

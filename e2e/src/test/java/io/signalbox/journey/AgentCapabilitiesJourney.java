@@ -71,6 +71,11 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void aForkOfALongSessionTakesSeveralRowsAndKeepsEveryTurn() throws Exception {
+    new AgentConversationScenarios(client, MODEL).longFork();
+  }
+
+  @Test
   void resultsOfEarlierTurnsCannotSteerACallEvenAfterAHandoff() throws Exception {
     new AgentConversationScenarios(client, MODEL).earlierResultsStayUntrusted();
   }

@@ -137,6 +137,22 @@ record AgentConversationScenarios(Client client, StubOpenAiModel model) {
     assertThat(crews().reply("first", "filtered", "Pass.")).isEqualTo("Known: FACT-3");
   }
 
+  void longFork() throws Exception {
+    crews().put("agents/reciter", "{model: openai/m}");
+    model.answers(it -> answer(Json.MAPPER.readTree(it.body()), "", ""));
+    for (int i = 1; i <= 6; i++) {
+      crews().reply("reciter", "s", "FACT-" + i + " a".repeat(14_000));
+    }
+    String sessions = "/v1/agents/reciter/sessions/";
+    client.post(sessions + "s/fork", "{session: copy}");
+    client.post(sessions + "copy/fork", "{session: second}");
+    assertThat(crews().reply("reciter", "second", "Recall."))
+        .isEqualTo("Known: FACT-1 FACT-2 FACT-3 FACT-4 FACT-5 FACT-6");
+    assertThat(crews().items("agents/reciter/sessions/copy/events").findValuesAsText("type"))
+        .containsExactly("continued");
+    assertThat(client.get(sessions + "copy/export").json().findValues("appends")).hasSize(1);
+  }
+
   void earlierResultsStayUntrusted() throws Exception {
     String iban = "DE89370400440532013000";
     readTool(

@@ -99,7 +99,8 @@ final class ApiEndpoints {
                         decisions,
                         dependencies.sharedServices().pushes(),
                         streamLimiter,
-                        new McpOriginPolicy(settings.host(), settings.mcp()))
+                        new McpOriginPolicy(settings.host(), settings.mcp()),
+                        LiveExchanges.of(system))
                     .endpoints(),
                 new ConsoleSessionRoutes(
                         modules.access(), new ConsoleSessionCookie(settings.publicUrl()))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
@@ -39,6 +40,21 @@ final class AgentOutputValidator {
     record Valid(Optional<JsonNode> data) implements Verdict {}
 
     record Invalid(List<String> schemaErrors) implements Verdict {}
+  }
+
+  /**
+   * Validates a final answer. A remote agent may put its result into data parts, and its question
+   * is exempt, because it could otherwise never be answered.
+   */
+  static Verdict validateAnswer(Optional<JsonNode> schema, ModelAnswer.Text answer) {
+    if (schema.isEmpty() || ModelAnswer.isRemoteQuestion(answer.metadata())) {
+      return new Verdict.Valid(Optional.empty());
+    }
+    Verdict ofText = validate(schema, answer.content());
+    JsonNode data = answer.metadata().get(ModelAnswer.REMOTE_DATA);
+    return ofText instanceof Verdict.Invalid && data != null
+        ? validate(schema, data.toString())
+        : ofText;
   }
 
   static Verdict validate(Optional<JsonNode> schema, String reply) {

@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.agent.ContextCompaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,7 @@ record CompactedHistory(
     List<String> pinned,
     Optional<String> opening,
     Optional<Boolean> sensitive,
-    Optional<ContextCompaction.ModelLimit> modelLimit) {
+    Optional<LearnedLimit> modelLimit) {
 
   static final CompactedHistory EMPTY =
       new CompactedHistory(
@@ -51,9 +50,8 @@ record CompactedHistory(
         turns, summary, gists, leftOut, facts, opening, sensitive, modelLimit);
   }
 
-  CompactedHistory withModelLimit(ContextCompaction.ModelLimit limit) {
-    return new CompactedHistory(
-        turns, summary, gists, leftOut, pinned, opening, sensitive, Optional.of(limit));
+  CompactedHistory withModelLimit(Optional<LearnedLimit> limit) {
+    return new CompactedHistory(turns, summary, gists, leftOut, pinned, opening, sensitive, limit);
   }
 
   /** Returns the history with a summary that covers it and the given turns. */

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 /**
  * Decides how a prompt shrinks. Nothing changes until the prompt exceeds its limit. Old tool
  * results are then trimmed, and if that is not enough, old turns are removed, until about half of
- * the room is free. The prompts between two such steps only grow at their ends. This class is pure.
+ * the budget is free. The prompts between two such steps only grow at their ends. This class is
+ * pure.
  */
 record CompactionPlanner(SessionState state, AgentExchange exchange) {
   private static final int MAX_SUMMARIES = 8;
@@ -34,11 +35,11 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
     if (messageTokens() > ContextWindow.modelLimit(state, exchange).orElse(Integer.MAX_VALUE)) {
       return Optional.empty();
     }
-    int room = room(limit, ContextWindow.contextTokens(state, exchange));
+    int budget = turnBudget(limit, ContextWindow.contextTokens(state, exchange));
     int size = variableTokens();
-    return size <= room || (hasFailedSummary() && size <= room + room / 5)
+    return size <= budget || (hasFailedSummary() && size <= budget + budget / 5)
         ? Optional.empty()
-        : shrink(room, limit, Optional.empty(), Optional.empty());
+        : shrink(budget, limit, Optional.empty(), Optional.empty());
   }
 
   /** Returns the compaction after which a refused call is worth another try, if there is one. */
@@ -63,13 +64,13 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
     int lasting =
         Math.max(limit, Math.max(AgentCapabilities.Window.MIN_TOKENS, stated.orElse(0) / 4));
     return shrink(
-        room(limit, contextTokens.orElse(0)),
+        turnBudget(limit, contextTokens.orElse(0)),
         limit,
         Optional.of(modelLimit(lasting)),
         contextTokens);
   }
 
-  /** Many servers count the room for the answer as part of the limit that they state. */
+  /** Many servers count the tokens of the answer as part of the limit that they state. */
   private int limitAfter(ModelAnswer.Failed overflow, int sent) {
     int output = agent().limits().maxOutputTokens();
     return ContextOverflow.statedLimit(overflow.detail()).stream()
@@ -106,13 +107,13 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
           withSummary(rest, lower.map(ContextCompaction.ModelLimit::tokens).orElse(limit)));
     }
     // Excerpts lose more than a summary, so they wait while a later turn may still get one.
-    int room = room(limit, ContextWindow.contextTokens(state, exchange));
+    int budget = turnBudget(limit, ContextWindow.contextTokens(state, exchange));
     boolean overflowed = exchange.compactions().anyMatch(it -> it.modelLimit().isPresent());
-    return Optional.of(rest).filter(_ -> overflowed || variableTokens() > room + room / 5);
+    return Optional.of(rest).filter(_ -> overflowed || variableTokens() > budget + budget / 5);
   }
 
   private Optional<ContextCompaction> shrink(
-      int room,
+      int budget,
       int limit,
       Optional<ContextCompaction.ModelLimit> modelLimit,
       Optional<Integer> contextTokens) {
@@ -122,17 +123,18 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
     int history = IntStream.of(sizes).sum();
     int current = turn.tokens();
     int before = history + current;
-    int target = room / 2;
+    int target = budget / 2;
     int trimmed = 0;
     for (; trimmed < sizes.length - 1 && history + current > target; trimmed++) {
       history -= trim(sizes, trimmed);
     }
     var change = new ContextCompaction.CurrentTurn(0, 0, Optional.empty(), contextTokens);
     int removed = 0;
-    if (history + current > room / 3 * 2) {
+    if (history + current > budget / 3 * 2) {
       int allowed = target - Math.min(history, target / 3);
       change =
-          shrinkTurn(turn, allowed, modelLimit.isPresent() ? allowed : room / 4 * 3, contextTokens);
+          shrinkTurn(
+              turn, allowed, modelLimit.isPresent() ? allowed : budget / 4 * 3, contextTokens);
       current = turn.after(change).tokens();
       int allowance = Math.max(target - current, target / 3);
       if (history > allowance && sizes[sizes.length - 1] > allowance / 2) {
@@ -219,7 +221,7 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
   }
 
   /** Returns the size that turns may take. Long instructions and many tools leave a quarter. */
-  private int room(int limit, int contextTokens) {
+  private int turnBudget(int limit, int contextTokens) {
     return Math.max(limit / 4, limit - fixedTokens() - contextTokens);
   }
 

@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.agent.ContextCompaction;
 import java.util.Optional;
 
 /** Computes the token limits of an agent's prompts. All methods are pure. */
@@ -25,7 +24,7 @@ final class ContextWindow {
     return Math.max(MIN_VALUE_TOKENS, tokens(agent) / 4);
   }
 
-  /** Returns the window, or less if the model has reported an overflow in this session. */
+  /** Returns the window, or less if the model has recently reported an overflow in this session. */
   static int limit(SessionState state, AgentExchange exchange) {
     return Math.min(
         tokens(exchange.received().agent()), modelLimit(state, exchange).orElse(Integer.MAX_VALUE));
@@ -36,7 +35,7 @@ final class ContextWindow {
         .history()
         .modelLimit()
         .filter(it -> exchange.model().equals(Optional.of(it.model())))
-        .map(ContextCompaction.ModelLimit::tokens);
+        .map(LearnedLimit::tokens);
   }
 
   /** Returns the part of the limit that a shared or handed-off conversation may take. */

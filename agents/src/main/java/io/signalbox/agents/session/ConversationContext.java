@@ -37,6 +37,20 @@ record ConversationContext(
     }
   }
 
+  /**
+   * Returns the remarks that followed a member's last reply. It leaves out those for another member
+   * and the one that repeats the member's current message.
+   */
+  ConversationContext after(String member, String message) {
+    List<ShownMessage> newer =
+        messages.reversed().stream()
+            .takeWhile(it -> !it.remark().by().equals(member) || it.remark().session().isEmpty())
+            .filter(it -> it.remark().to().map(member::equals).orElse(true))
+            .filter(it -> !it.text().equals(message))
+            .toList();
+    return new ConversationContext(newer.reversed(), 0, handed, sensitive);
+  }
+
   /** Returns the files of the conversation and of the handoffs. */
   List<Attachment> files() {
     return Stream.concat(

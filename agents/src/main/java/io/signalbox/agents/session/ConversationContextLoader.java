@@ -70,17 +70,17 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
             .map(it -> new MessageContext.MessageRef(it.session().orElseThrow(), it.key()));
     HandedConversation handed =
         handoffs.load(exchange, chain.toList(), entries.isEmpty() ? maxTokens : maxTokens / 2);
-    int room =
+    int budget =
         maxTokens
             - PromptTokens.of(handed.work() + handed.notes())
             - handed.turns().stream().mapToInt(PlainTurn::tokens).sum();
     List<Remark> remarks = entries.stream().map(ConversationStore.Entry::remark).toList();
     Map<String, List<Attachment>> files =
-        new RemarkFileLoader(handoffs.journals(), handoffs.blobs()).load(remarks, room / 2);
-    room -=
+        new RemarkFileLoader(handoffs.journals(), handoffs.blobs()).load(remarks, budget / 2);
+    budget -=
         files.values().stream().flatMap(List::stream).distinct().mapToInt(PromptTokens::of).sum();
     List<ConversationContext.ShownMessage> shown =
-        fit(remarks, room).stream()
+        fit(remarks, budget).stream()
             .map(
                 it ->
                     new ConversationContext.ShownMessage(
@@ -92,7 +92,7 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
 
   /**
    * Returns the first message and as many of the newest as fit. The newest one may take a third of
-   * the room, and the long ones among the others share the rest equally.
+   * the tokens, and the long ones among the others share the rest equally.
    */
   static List<ConversationContext.ShownMessage> fit(List<Remark> all, int maxTokens) {
     if (all.isEmpty()) {
@@ -104,14 +104,14 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
     String newest =
         PromptTokens.shorten(
             all.getLast().text(), Math.max(Math.max(1, maxTokens / 3), maxTokens - others));
-    int room = maxTokens - PromptTokens.of(newest);
+    int budget = maxTokens - PromptTokens.of(newest);
     int needed = kept.stream().mapToInt(ConversationContextLoader::minTokens).sum();
-    while (needed > room && kept.size() > 1) {
+    while (needed > budget && kept.size() > 1) {
       needed -= minTokens(kept.remove(1));
     }
     List<String> texts =
         TokenShares.shorten(
-            kept.stream().map(Remark::text).toList(), room - kept.size() * PromptTokens.OVERHEAD);
+            kept.stream().map(Remark::text).toList(), budget - kept.size() * PromptTokens.OVERHEAD);
     return Stream.concat(
             IntStream.range(0, kept.size())
                 .mapToObj(i -> new ConversationContext.ShownMessage(kept.get(i), texts.get(i))),

@@ -26,7 +26,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
   /** The number of newest turns for which the receiver is reminded of its own earlier calls. */
   private static final int MAX_OWN_TURNS = 5;
 
-  /** The number of newest turns whose results are not trimmed to make room. */
+  /** The number of newest turns whose results are never trimmed. */
   private static final int UNTRIMMED_TURNS = 2;
 
   /** One agent's part in a chain of handoffs, and the filters of all handoffs since. */
@@ -81,7 +81,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
         newest(history.turns(), first.filter().turns().orElse(Integer.MAX_VALUE));
     boolean crowded = wanted.stream().mapToInt(RememberedTurn::tokens).sum() > left;
     List<PlainTurn> turns = new ArrayList<>();
-    // The oldest turn usually states the task, so it has a part of the room for itself.
+    // The oldest turn usually states the task, so some tokens are reserved for it.
     int reserved = crowded && wanted.size() > 1 ? left / 5 : 0;
     left -= reserved;
     for (int i = wanted.size() - 1; i >= 0; i--) {

@@ -10,6 +10,7 @@ import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
@@ -78,9 +79,17 @@ record PromptBuilder(
     state.memory().stream()
         .filter(it -> !isEarlierAttempt(it))
         .forEach(it -> prompt.add(it, hasTools));
+    // A remote task that waits for an answer already has the earlier remarks and the crew's files.
+    boolean answers =
+        exchange.inConversation()
+            && exchange.isRemote()
+            && remoteReply.filter(ModelAnswer::isRemoteQuestion).isPresent();
+    String message = exchange.received().message();
+    ConversationContext shown = answers ? context.after(state.id().agent(), message) : context;
+    TurnRecord turn = TurnRecord.of(exchange);
     prompt.addWork(
-        conversationText() + exchange.received().message() + earlierAttemptsText(),
-        TurnRecord.of(exchange).withFiles(context.files()),
+        conversationText(shown) + message + earlierAttemptsText(),
+        turn.withFiles(answers ? List.of() : turn.input().files(), shown.files()),
         true);
     if (plans) {
       prompt.addPlanRequest();
@@ -115,6 +124,7 @@ record PromptBuilder(
     ObjectNode inputs =
         Json.object()
             .put("message", exchange.received().message())
+            .put(ModelRequest.SESSION, state.id().text())
             .put("turn", state.history().turns() + 1);
     inputs.set("data", exchange.received().data());
     context.messages().forEach(it -> inputs.put("heard", it.text()));
@@ -128,7 +138,6 @@ record PromptBuilder(
                         ? ok.result()
                         : Json.tree(SessionText.describe(it.outcome()))));
     // The proxy for a remote agent continues the remote conversation with these.
-    exchange.messageContext().attachments().ifPresent(it -> inputs.set("attachments", it));
     remoteReply.ifPresent(it -> inputs.set("previous", it));
     exchange
         .settled()
@@ -146,14 +155,14 @@ record PromptBuilder(
    * Messages of other members are delimited as untrusted, because they may repeat anything that
    * those members have read.
    */
-  private String conversationText() {
+  private String conversationText(ConversationContext shown) {
     StringBuilder text = new StringBuilder();
-    if (!context.messages().isEmpty()) {
+    if (!shown.messages().isEmpty()) {
       text.append("The conversation so far")
-          .append(context.leftOut() > 0 ? ", without " + context.leftOut() + " older remarks" : "")
+          .append(shown.leftOut() > 0 ? ", without " + shown.leftOut() + " older remarks" : "")
           .append(":\n");
     }
-    for (ConversationContext.ShownMessage it : context.messages()) {
+    for (ConversationContext.ShownMessage it : shown.messages()) {
       text.append(it.remark().by())
           .append(it.remark().to().map(to -> " to " + to).orElse(""))
           .append(": ")
@@ -164,12 +173,12 @@ record PromptBuilder(
           .append("\n\n");
     }
     // A remote agent gets only this message.
-    if (!context.handed().turns().isEmpty() && !exchange.isRemote()) {
+    if (!shown.handed().turns().isEmpty() && !exchange.isRemote()) {
       text.append("Another agent has handed you the conversation above.\n");
     }
-    if (!context.handed().work().isEmpty()) {
+    if (!shown.handed().work().isEmpty()) {
       text.append("The work so far:\n")
-          .append(delimitUntrusted(context.handed().work()))
+          .append(delimitUntrusted(shown.handed().work()))
           .append("\n\n");
     }
     return text + exchange.sender().map(it -> "From " + it + ": ").orElse("");

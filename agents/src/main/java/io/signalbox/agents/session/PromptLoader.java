@@ -50,11 +50,17 @@ final class PromptLoader {
         .request(live);
   }
 
-  /** Stores the model's files as blobs, and adds the prompt's size to an overflow. */
+  /**
+   * Stores the files of the model and for a remote agent as blobs, and adds the prompt's size to an
+   * overflow.
+   */
   ModelAnswer complete(ModelRequest request, ModelAnswer answer) {
     if (answer instanceof ModelAnswer.Text it && it.attachments().isPresent()) {
       return it.withAttachments(
           Blocking.await(dependencies.blobs().externalize(request.tenant(), it.attachments())));
+    }
+    if (answer instanceof ModelAnswer.ToolCalls it && exchange.isRemote()) {
+      return Blocking.await(dependencies.blobs().externalize(request.tenant(), it));
     }
     return answer instanceof ModelAnswer.Failed it && it.overflowed()
         ? it.withPromptTokens(PromptTokens.of(request))

@@ -1,14 +1,18 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The state from which a forked or rewound session continues. */
 record SessionCheckpoint(
@@ -16,6 +20,9 @@ record SessionCheckpoint(
     CompactedHistory earlier,
     List<SessionView.Entry> transcript,
     Optional<List<String>> home) {
+  /** The size of the turns in one journal row, unless a single turn is larger. */
+  static final int MAX_PART_BYTES = 128 << 10;
+
   private static final SessionCheckpoint NONE =
       new SessionCheckpoint(List.of(), CompactedHistory.EMPTY, List.of(), Optional.empty());
 
@@ -61,5 +68,57 @@ record SessionCheckpoint(
                         it.history(),
                         SessionTranscript.limitForTransfer(it.transcript()),
                         it.home())));
+  }
+
+  /** Returns the checkpoint with the turns of its earlier parts. */
+  SessionCheckpoint after(List<RememberedTurn> older) {
+    return new SessionCheckpoint(
+        Stream.concat(older.stream(), memory.stream()).toList(), earlier, transcript, home);
+  }
+
+  /**
+   * Returns the events that continue a session from a stored checkpoint. Each part is a valid
+   * checkpoint, because an earlier version keeps only the last one.
+   */
+  static SessionEvent[] toEvents(JsonNode stored, MessageContext.MessageRef from, String by) {
+    List<List<JsonNode>> parts = divide(stored.path("memory").valueStream().toList());
+    // Readers withhold a part by its transcript if a guardrail has held one of the replies.
+    List<JsonNode> held =
+        stored
+            .path("transcript")
+            .valueStream()
+            .filter(it -> it.at("/metadata/guarded/verdict").asText().equals("held"))
+            .limit(1)
+            .toList();
+    SessionEvent[] events = new SessionEvent[parts.size()];
+    for (int i = 0; i < events.length; i++) {
+      boolean more = i < events.length - 1;
+      ObjectNode part = Json.object();
+      stored.forEachEntry(part::set);
+      part.putArray("memory").addAll(parts.get(i));
+      if (more) {
+        part.putArray("transcript").addAll(held);
+      }
+      events[i] = new SessionEvent.Continued(from.session(), from.key(), by, part, i > 0, more);
+    }
+    return events;
+  }
+
+  /** Fills the parts from the newest turn backwards, so that the last part is a full one. */
+  private static List<List<JsonNode>> divide(List<JsonNode> turns) {
+    List<List<JsonNode>> parts = new ArrayList<>();
+    int end = turns.size();
+    long size = 0;
+    for (int i = end - 1; i >= 0; i--) {
+      long turn = JsonSizeEstimator.estimate(turns.get(i), MAX_PART_BYTES);
+      if (size > 0 && size + turn > MAX_PART_BYTES) {
+        parts.add(turns.subList(i + 1, end));
+        end = i + 1;
+        size = 0;
+      }
+      size += turn;
+    }
+    parts.add(turns.subList(0, end));
+    return parts.reversed();
   }
 }

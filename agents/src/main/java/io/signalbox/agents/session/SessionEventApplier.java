@@ -1,11 +1,14 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -29,16 +32,18 @@ final class SessionEventApplier {
             .orElse(before);
     return switch (event) {
       case SessionEvent.MessageReceived it ->
-          state
+          withoutExpiredLimit(state, it.agent(), at)
               .withOpen(Stream.concat(state.open().stream(), Stream.of(AgentExchange.of(it))))
               .withOwnerNamespaces(it.origin());
-      case SessionEvent.ModelAsked it -> modelAsked(state, it);
+      case SessionEvent.ModelAsked it -> withLearnedLimit(modelAsked(state, it), it, at);
       case SessionEvent.ModelReplied it ->
           withSummary(withStep(state, it).plusUsage(it.consumedUsage()), it);
       case SessionEvent.ToolSettled it -> withPinned(withStep(state, it), it);
       case SessionEvent.Concluded _, SessionEvent.Undelivered _ -> withStep(state, event);
       case SessionEvent.Steered it -> steered(state, it);
-      case SessionEvent.Continued it -> state.withCheckpoint(SessionCheckpoint.of(it.past()));
+      case SessionEvent.Continued it ->
+          state.withCheckpoint(
+              SessionCheckpoint.of(it.past()).after(it.appends() ? state.memory() : List.of()));
       case SessionEvent.Replied it -> ended(state, it.key(), it.outcome(), it.keepsFailure());
       case SessionEvent.Abandoned it -> ended(state, it.key(), ABANDONED, it.keepsFailure());
       case SessionEvent.SessionErased it ->
@@ -67,6 +72,31 @@ final class SessionEventApplier {
                         it -> state.shownHistory().after(it, ContextWindow.limit(state, exchange))))
         .map(state::withHistory)
         .orElse(state);
+  }
+
+  private static SessionState withLearnedLimit(
+      SessionState state, SessionEvent.ModelAsked asked, Instant at) {
+    Optional<Integer> window =
+        state.open(asked.key()).map(it -> ContextWindow.tokens(it.received().agent()));
+    return asked
+        .compaction()
+        .flatMap(ContextCompaction::modelLimit)
+        .filter(_ -> window.isPresent())
+        .map(it -> new LearnedLimit(it.model(), it.tokens(), Optional.of(at), window))
+        .map(it -> withLimit(state, Optional.of(it)))
+        .orElse(state);
+  }
+
+  private static SessionState withoutExpiredLimit(
+      SessionState state, AgentDefinition agent, Instant at) {
+    return state.history().modelLimit().filter(it -> !it.holds(agent, at)).isPresent()
+        ? withLimit(state, Optional.empty())
+        : state;
+  }
+
+  private static SessionState withLimit(SessionState state, Optional<LearnedLimit> limit) {
+    return state.withHistory(
+        new SessionHistory(state.memory(), state.history().withModelLimit(limit)));
   }
 
   private static SessionState withSummary(SessionState state, SessionEvent.ModelReplied replied) {

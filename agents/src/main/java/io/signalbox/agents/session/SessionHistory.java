@@ -42,7 +42,7 @@ record SessionHistory(List<RememberedTurn> turns, CompactedHistory earlier) {
                             ? turns.get(i).trim()
                             : turns.get(i))
                 .toList(),
-            compaction.modelLimit().map(earlier::withModelLimit).orElse(earlier));
+            earlier);
     return compaction.summarisedTurns() > 0 || firstKept <= 0
         ? trimmed
         : trimmed.keeping(

@@ -210,18 +210,15 @@ final class SessionInputHandler {
       SessionState state, SeedLoaded it, Instant now) {
     MessageContext.MessageRef from =
         it.message().brief().flatMap(MessageContext::seed).orElseThrow();
-    var event =
-        new SessionEvent.Continued(
-            from.session(),
-            from.key(),
-            "run:" + it.message().run().id(),
-            it.checkpoint().orElseGet(Json::object));
+    SessionEvent[] events =
+        SessionCheckpoint.toEvents(
+            it.checkpoint().orElseGet(Json::object), from, "run:" + it.message().run().id());
     return writer
         .decisionEffect(
             state,
             state.earlier().isPresent()
                 ? SessionDecider.Decision.NOTHING
-                : SessionDecider.advance(state, now, event),
+                : SessionDecider.advance(state, now, events),
             now)
         .thenReply(context.getSelf(), _ -> it.message());
   }
@@ -238,8 +235,7 @@ final class SessionInputHandler {
             SessionDecider.advance(
                 state,
                 now,
-                new SessionEvent.Continued(
-                    from.session(), from.key(), it.command().by(), it.checkpoint().orElseThrow())),
+                SessionCheckpoint.toEvents(it.checkpoint().orElseThrow(), from, it.command().by())),
         it.command().replyTo(),
         now);
   }

@@ -2,12 +2,15 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -36,23 +39,13 @@ record SessionJournalWriter(
     for (var event : decision.events()) {
       after = after.after(event, now);
     }
-    var blobReferences =
-        BlobExternalizer.findReferences(decision.events()).stream()
-            .map(BlobReference::digest)
-            .sorted()
-            .toList();
-    var row =
-        cipher.encrypt(
-            new SessionEventBatch(
-                now,
-                state.digest(),
-                decision.events(),
-                after.active().isPresent(),
-                blobReferences.isEmpty() ? Optional.empty() : Optional.of(blobReferences),
-                after.haltReason()),
-            state.digest().isEmpty());
+    List<JournalRow<SessionEventBatch>> rows = new ArrayList<>();
+    for (List<SessionEvent> events : byRow(decision.events())) {
+      String previous = rows.isEmpty() ? state.digest() : rows.getLast().digest();
+      rows.add(cipher.encrypt(batch(events, previous, after, now), previous.isEmpty()));
+    }
     return effects
-        .persist(row)
+        .persist(rows)
         .thenRun(stored -> decision.effects().forEach(effect -> executor.execute(stored, effect)));
   }
 
@@ -65,5 +58,33 @@ record SessionJournalWriter(
     return decisionEffect(
             state, refusal.isPresent() ? SessionDecider.Decision.NOTHING : decision.get(), now)
         .thenReply(replyTo, _ -> new SessionCommand.Heeded(refusal));
+  }
+
+  /** A decision takes one row, except that each part of a checkpoint has its own. */
+  private static List<List<SessionEvent>> byRow(List<SessionEvent> events) {
+    List<List<SessionEvent>> rows = new ArrayList<>();
+    for (SessionEvent event : events) {
+      if (rows.isEmpty() || (event instanceof SessionEvent.Continued it && it.appends())) {
+        rows.add(new ArrayList<>());
+      }
+      rows.getLast().add(event);
+    }
+    return rows;
+  }
+
+  private static SessionEventBatch batch(
+      List<SessionEvent> events, String previous, SessionState after, Instant now) {
+    List<String> blobs =
+        BlobExternalizer.findReferences(events).stream()
+            .map(BlobReference::digest)
+            .sorted()
+            .toList();
+    return new SessionEventBatch(
+        now,
+        previous,
+        events,
+        after.active().isPresent(),
+        Optional.of(blobs).filter(it -> !it.isEmpty()),
+        after.haltReason());
   }
 }

@@ -197,7 +197,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
           failed("validation", 422, SessionGuardrails.describeRefusal(text))
               .withCode(ErrorCode.MODEL_REFUSED));
     }
-    return switch (AgentOutputValidator.validate(agent().outputSchema(), text.content())) {
+    return switch (AgentOutputValidator.validateAnswer(agent().outputSchema(), text)) {
       case Verdict.Valid valid -> {
         String message =
             valid.data().isPresent()

@@ -52,7 +52,9 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
             ? value
             : TextNode.valueOf(PromptTokens.shorten(text, maxTokens)),
         attached.fileText
-            + (omitted == 0 ? "" : "\n[" + omitted + " files are left out for lack of room.]"),
+            + (omitted == 0
+                ? ""
+                : "\n[" + omitted + " files are left out, because they do not fit.]"),
         attached.media);
   }
 

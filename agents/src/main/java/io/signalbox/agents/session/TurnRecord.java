@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * The input and the model's work of one turn. The turn in progress and earlier turns are rendered
  * from this same form, so that a prompt begins with the one before it.
  *
- * @param omitted the tools of the calls whose rounds were removed to make room
+ * @param omitted the tools of the calls whose rounds were removed by a compaction
  * @param sensitive whether the agent called a tool that returns sensitive data
  * @param handedTo the agent that was handed the turn
  * @param replyFiles the images and files that the model made
@@ -140,10 +140,10 @@ record TurnRecord(
     return new TurnRecord(key, input.limitedTo(limit), kept, gone, sensitive, handedTo, replyFiles);
   }
 
-  /** Returns the turn in progress with handed-off files. */
-  TurnRecord withFiles(List<Attachment> handedFiles) {
+  /** Returns the turn in progress with these files of its own and of other agents. */
+  TurnRecord withFiles(List<Attachment> ownFiles, List<Attachment> handedFiles) {
     List<Attachment> files =
-        Stream.concat(input.files().stream(), handedFiles.stream()).distinct().toList();
+        Stream.concat(ownFiles.stream(), handedFiles.stream()).distinct().toList();
     TurnInput extended =
         new TurnInput(
             input.sender(),

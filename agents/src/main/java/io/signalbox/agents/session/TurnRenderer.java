@@ -87,7 +87,7 @@ final class TurnRenderer {
   private static String omittedCalls(TurnRecord turn) {
     return turn.omitted().isEmpty()
         ? ""
-        : "\n\nYour first tool calls for this message are left out for lack of room. Do not repeat them. Their numbers by tool: "
+        : "\n\nYour first tool calls for this message are left out, because they do not fit. Do not repeat them. Their numbers by tool: "
             + turn.omitted().stream()
                 .collect(Collectors.groupingBy(it -> it, TreeMap::new, Collectors.counting()));
   }

@@ -3,7 +3,12 @@ package io.signalbox.agents.session;
 import static io.signalbox.agents.session.SessionFixtures.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.run.Usage;
 import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,5 +44,22 @@ class AgentOutputValidatorTest {
       })
   void aValueThatIsNotClearlyTheAnswerIsNotTaken(String reply) {
     assertThat(validate(reply)).isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
+  }
+
+  @Test
+  void aRemoteAgentsQuestionIsExemptAndItsDataMayBeTheResult() {
+    Optional<JsonNode> schema = Optional.of(SessionFixtures.json("{'required':['n']}"));
+    Function<String, AgentOutputValidator.Verdict> verdict =
+        metadata ->
+            AgentOutputValidator.validateAnswer(
+                schema, new ModelAnswer.Text("Hm.", SessionFixtures.json(metadata), Usage.NONE));
+
+    assertThat(verdict.apply("{'state':'input-required'}"))
+        .isEqualTo(new AgentOutputValidator.Verdict.Valid(Optional.empty()));
+    assertThat(verdict.apply("{'state':'completed','remoteData':{'n':1}}"))
+        .isEqualTo(
+            new AgentOutputValidator.Verdict.Valid(Optional.of(SessionFixtures.json("{'n':1}"))));
+    assertThat(verdict.apply("{'state':'completed','remoteData':{'m':1}}"))
+        .isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
   }
 }

@@ -9,19 +9,25 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -210,7 +216,7 @@ class CompactionPlannerTest {
   }
 
   @Test
-  void theLongRemarksOfAConversationShareItsRoom() {
+  void theLongRemarksOfAConversationShareItsTokens() {
     List<Remark> remarks =
         IntStream.range(0, 6)
             .mapToObj(i -> Remark.say("k" + i, "a", Optional.empty(), "x".repeat(60_000), ""))
@@ -235,5 +241,57 @@ class CompactionPlannerTest {
     assertThat(result.attachments())
         .extracting(Attachment::data)
         .containsExactly(Optional.of(image));
+  }
+
+  @Test
+  void aLearnedLimitEndsWithTimeAnotherModelOrAnotherWindow() {
+    turns(30, false);
+    session.converse(converse("k", AGENT));
+    answer(overflow("prompt is too long: 20000 tokens > 8000 maximum"));
+    reply(text("Done."));
+    Instant soon = SessionFixtures.NOW.plusSeconds(60);
+    ObjectNode wider = Json.MAPPER.valueToTree(AGENT);
+    wider.set("window", json("{'exchanges':1000,'summarise':true,'pin':false,'tokens':200000}"));
+
+    assertThat(nextLimit(AGENT, soon)).isLessThan(8_000);
+    assertThat(nextLimit(AGENT, soon.plus(LearnedLimit.LIFETIME))).isEqualTo(100_000);
+    assertThat(nextLimit(AGENT.with("openai/large", Optional.empty()), soon)).isEqualTo(100_000);
+    assertThat(nextLimit(Json.MAPPER.convertValue(wider, AgentDefinition.class), soon))
+        .isEqualTo(200_000);
+  }
+
+  private int nextLimit(AgentDefinition agent, Instant at) {
+    SessionState state = session.state();
+    for (SessionEvent it :
+        new SessionDecider(1).converse(state, converse("next", agent), at).events()) {
+      state = state.after(it, at);
+    }
+    return ContextWindow.limit(state, state.active().orElseThrow());
+  }
+
+  @Test
+  void aLongCheckpointIsDividedIntoPartsThatRestoreItInOrder() {
+    turns(30, true);
+    SessionState source = session.state();
+    JsonNode held = json("{'guarded':{'verdict':'held'}}");
+    var transcript =
+        List.of(new SessionView.Entry(SessionFixtures.NOW, "agent", "x", Optional.empty(), held));
+    SessionEvent[] parts =
+        SessionCheckpoint.toEvents(
+            Json.tree(
+                new SessionCheckpoint(
+                    source.memory(), source.history(), transcript, source.home())),
+            new MessageContext.MessageRef(source.id(), ""),
+            "user:ada");
+
+    assertThat(parts).hasSizeGreaterThan(2);
+    SessionState rewound = source;
+    for (SessionEvent part : parts) {
+      assertThat(Json.tree(part).toString())
+          .contains("held")
+          .hasSizeLessThan(SessionCheckpoint.MAX_PART_BYTES + 2_000);
+      rewound = rewound.after(part, SessionFixtures.NOW);
+    }
+    assertThat(rewound.shownHistory()).isEqualTo(source.shownHistory());
   }
 }

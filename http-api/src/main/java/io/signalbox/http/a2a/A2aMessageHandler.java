@@ -25,7 +25,8 @@ record A2aMessageHandler(
     A2aTasks tasks,
     RunStarter starter,
     ApprovalDecisionService decisions,
-    A2aPushConfigs pushConfigs) {
+    A2aPushConfigs pushConfigs,
+    boolean relaysQuestions) {
   private static final int MAX_CONTEXT_ID_LENGTH = 200;
   private static final int MAX_ANSWER_LENGTH = 16_000;
 
@@ -81,7 +82,8 @@ record A2aMessageHandler(
                 A2aTasks.CONTEXT,
                 context,
                 A2aTasks.SKILL,
-                skill.id()));
+                skill.id()),
+            relaysQuestions);
     RunStarter.StartRequest request =
         message.path("role").asText().equals("ROLE_USER") ? planned : planned.withUntrustedInput();
     return Blocking.await(
@@ -105,6 +107,10 @@ record A2aMessageHandler(
     if (message.path("parts").valueStream().anyMatch(A2aFiles::isFile)) {
       throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
           "An answer to a question or an approval may have text and data, but no files.");
+    }
+    if (A2aQuestions.isRelayed(approval.details())
+        && !message.path("role").asText().equals("ROLE_USER")) {
+      throw A2aException.invalid("The answer to an agent's question must have ROLE_USER.");
     }
     ObjectNode data = A2a.data(message.path("parts"));
     String text = A2a.text(message.path("parts"));

@@ -13,6 +13,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.agent.A2aFiles;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  */
 record A2aSkill(CatalogResource resource) {
   private static final String WORKFLOW_PREFIX = "workflow.";
+  private static final String INTERACTIVE_VERSION = "1.0.0-interactive";
 
   /** The field of a run's input that holds the initial message. */
   static final String MESSAGE = "a2a";
@@ -130,9 +132,15 @@ record A2aSkill(CatalogResource resource) {
   /**
    * Builds the request that starts a run for the message. A workflow with an input schema receives
    * only the message's data.
+   *
+   * @param relaysQuestions whether the run may wait for the answer to a remote agent's question
    */
   RunStarter.StartRequest toStartRequest(
-      ApiCall call, JsonNode message, String context, Map<String, String> labels) {
+      ApiCall call,
+      JsonNode message,
+      String context,
+      Map<String, String> labels,
+      boolean relaysQuestions) {
     JsonNode parts = message.path("parts");
     if (!acceptsFiles() && parts.valueStream().anyMatch(A2aFiles::isFile)) {
       throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
@@ -163,7 +171,8 @@ record A2aSkill(CatalogResource resource) {
       return new RunStarter.StartRequest(
           MessageOrigin.SYSTEM_NAMESPACE,
           "ask-agent",
-          Optional.empty(),
+          Optional.of(INTERACTIVE_VERSION)
+              .filter(_ -> relaysQuestions && AgentDefinition.mayRelayQuestions(resource.body())),
           input,
           labels,
           Optional.empty(),

@@ -120,7 +120,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
     approval
         .map(
             it ->
-                A2a.message("AGENT", it.id(), it.title())
+                toQuestion(it.id(), it.title(), it.details())
                     .<ObjectNode>set("metadata", Json.object().put("approvalId", it.id())))
         .or(
             () ->
@@ -130,19 +130,31 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
                             A2a.message(
                                 "AGENT", run.id() + "-error", it.detail().orElse(it.title()))))
         .ifPresent(it -> status.set("message", withTaskIds(run, it)));
-    run.output()
-        .ifPresent(
-            it ->
-                task.putArray("artifacts")
-                    .addObject()
-                    .put("artifactId", "result")
-                    .set("parts", toParts(it)));
+    run.output().ifPresent(it -> task.putArray("artifacts").add(toArtifact(it)));
     if (max > 0) {
       List<ObjectNode> history = history(run);
       task.putArray("history")
           .addAll(history.subList(Math.max(0, history.size() - max), history.size()));
     }
     return task;
+  }
+
+  private ObjectNode toQuestion(String id, String title, JsonNode details) {
+    return A2aQuestions.toMessage(
+        id,
+        title,
+        A2aQuestions.isRelayed(details)
+            ? Blocking.await(modules.blobInliner().blobs().resolve(call.tenant(), details))
+            : details);
+  }
+
+  /** A crew's result is not sent as a whole, so the artifact names what is missing from it. */
+  private static ObjectNode toArtifact(JsonNode output) {
+    ObjectNode artifact = Json.object().put("artifactId", "result").set("parts", toParts(output));
+    Stream.of("omittedAttachments", "unanswered")
+        .filter(it -> output.has("ended") && output.has(it))
+        .forEach(it -> artifact.withObjectProperty("metadata").set(it, output.get(it)));
+    return artifact;
   }
 
   private static ObjectNode withTaskIds(RunView run, ObjectNode message) {
@@ -202,7 +214,8 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
             .items()) {
       String approval = it.data().path("approvalId").asText();
       if (it.type().equals("approval.requested")) {
-        messages.add(A2a.message("AGENT", approval, it.data().path("title").asText()));
+        messages.add(
+            toQuestion(approval, it.data().path("title").asText(), it.data().path("details")));
       } else if (it.data().at("/vote/via").asText().equals(A2aSkill.MESSAGE)) {
         messages.add(
             A2a.message("USER", approval + "-answer", it.data().at("/vote/reason").asText()));

@@ -452,8 +452,7 @@ final class McpCallHandler {
     Map<String, String> labels = McpTasks.labels(call, name, false);
     if (name.startsWith(McpCatalog.AGENT_PREFIX)) {
       String agent = name.substring(McpCatalog.AGENT_PREFIX.length());
-      ObjectNode input = Json.object().put("agent", agent);
-      input.put("message", arguments.path("message").asText());
+      ObjectNode input = McpAgentArguments.message(arguments).put("agent", agent);
       input.put(
           "session",
           NamespaceScopeGuard.sessionName(call, agent, arguments.path("session").asText(run)));

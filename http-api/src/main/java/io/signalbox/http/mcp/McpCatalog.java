@@ -14,6 +14,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -242,14 +243,7 @@ final class McpCatalog {
     String summary = (body.path("role").asText() + ": " + body.path("goal").asText()).strip();
     ObjectNode tool = Json.object().put("name", AGENT_PREFIX + it.name());
     tool.put("description", "Asks the agent " + it.name() + ". " + summary);
-    ObjectNode schema = tool.putObject("inputSchema").put("type", "object");
-    ObjectNode properties = schema.putObject("properties");
-    properties.putObject("message").put("type", "string");
-    properties
-        .putObject("session")
-        .put("type", "string")
-        .put("description", "Goes on with an earlier conversation of this name");
-    schema.putArray("required").add("message");
+    tool.set("inputSchema", McpAgentArguments.schema());
     return tool;
   }
 
@@ -261,7 +255,12 @@ final class McpCatalog {
         document
             .path("summary")
             .asText(document.path("title").asText("Runs the workflow " + it.name())));
-    tool.set("inputSchema", objectSchema(it.body().at("/input/schema/document")));
+    JsonNode schema = objectSchema(it.body().at("/input/schema/document"));
+    tool.set(
+        "inputSchema",
+        it.namespace().equals(InternalTools.CREWS)
+            ? McpAgentArguments.withAttachments(schema)
+            : schema);
     return tool;
   }
 

@@ -3,9 +3,11 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.tool.InternalTools;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,7 +32,7 @@ final class McpResults {
     JsonNode arguments = rawArguments.isObject() ? rawArguments : Json.object();
     boolean sameArguments =
         tool.startsWith(McpCatalog.AGENT_PREFIX)
-            ? run.input().path("message").asText().equals(arguments.path("message").asText())
+            ? McpAgentArguments.matches(run.input(), arguments)
             : tool.startsWith(McpCatalog.WORKFLOW_PREFIX)
                 ? run.input().equals(arguments)
                 : run.input().path("arguments").equals(arguments);
@@ -48,17 +50,34 @@ final class McpResults {
   static JsonNode structured(RunView view) {
     JsonNode output = view.output().orElseGet(Json::object);
     return McpTasks.toolName(view).startsWith(McpCatalog.AGENT_PREFIX)
+            || view.workflow().namespace().equals(InternalTools.CREWS)
         ? ofAgentReply(output)
-        : toToolResult(output);
+        : ofToolOutput(output);
   }
 
-  /** Converts a reply. Its files become content, and its JSON keeps only their descriptions. */
+  /** Converts any other output. Its files become content, and its structured form stays whole. */
+  static JsonNode ofToolOutput(JsonNode output) {
+    return Attachment.listOf(output.path(Attachment.FIELD)).isEmpty()
+        ? toToolResult(output)
+        : ((ObjectNode) ofAgentReply(output)).set("structuredContent", output);
+  }
+
+  /**
+   * Converts a reply or a crew's result. Its files become content, and its JSON keeps only their
+   * descriptions.
+   */
   static JsonNode ofAgentReply(JsonNode reply) {
     List<Attachment> files = Attachment.listOf(reply.path(Attachment.FIELD));
     JsonNode described = reply.deepCopy();
     for (JsonNode entry : described.path(Attachment.FIELD)) {
       if (Attachment.of(entry).isPresent()) {
         ((ObjectNode) entry).remove("data");
+      }
+    }
+    // The result of an A2A tool repeats the bytes in its list of parts.
+    for (JsonNode part : described.path("files")) {
+      if (part.has("raw") && A2aFiles.toAttachment(part).filter(files::contains).isPresent()) {
+        ((ObjectNode) part).remove("raw");
       }
     }
     JsonNode result = toToolResult(described);

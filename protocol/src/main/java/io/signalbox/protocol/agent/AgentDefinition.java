@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.GlobPattern;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Defines an agent: its identity, its model and the tools that it may call.
@@ -65,6 +66,14 @@ public record AgentDefinition(
   /** Returns whether one of the agent's tool names or patterns matches the tool. */
   public boolean allowsTool(String tool) {
     return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));
+  }
+
+  /** Returns whether a reply of the agent with this stored definition can be a remote question. */
+  public static boolean mayRelayQuestions(JsonNode definition) {
+    return !definition.path("handoffs").isEmpty()
+        || Stream.concat(
+                Stream.of(definition.path("model")), definition.path("fallbacks").valueStream())
+            .anyMatch(it -> it.asText().startsWith("a2a/"));
   }
 
   /** Returns a copy with other instructions. */

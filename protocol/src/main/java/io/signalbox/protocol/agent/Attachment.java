@@ -143,6 +143,20 @@ public record Attachment(
     return Optional.empty();
   }
 
+  /** Like {@link #findError}, and also refuses a text file that no model could be shown. */
+  public static Optional<String> findMessageError(JsonNode list) {
+    return findError(list)
+        .or(
+            () ->
+                listOf(list).stream()
+                    .filter(Attachment::hasUnknownEncoding)
+                    .findFirst()
+                    .map(
+                        it ->
+                            "has %s, which cannot be read: %s. Convert it to UTF-8, or use a mediaType such as text/csv; charset=windows-1252"
+                                .formatted(it.label(), UNKNOWN_ENCODING)));
+  }
+
   private static Optional<String> findEntryError(JsonNode value) {
     if (!value.isObject()
         || !value

@@ -25,6 +25,12 @@ public sealed interface ModelAnswer extends Sent {
   /** The field of a text's metadata with a remote agent's data, which becomes the reply's data. */
   String REMOTE_DATA = "remoteData";
 
+  /** Returns whether a reply's metadata shows that a remote agent's task waits for an answer. */
+  static boolean isRemoteQuestion(JsonNode metadata) {
+    String state = metadata.path("state").asText();
+    return state.equals("input-required") || state.equals("auth-required");
+  }
+
   /** Returns the usage that the provider reported. */
   Usage usage();
 

@@ -189,10 +189,27 @@ public sealed interface SessionEvent {
 
   /**
    * The session took over the state that a session, possibly itself, had after the message {@code
-   * through}.
+   * through}. A long history takes several events, which are written together.
+   *
+   * @param appends whether the turns in {@code past} follow those of the previous event
+   * @param more whether another part follows
    */
-  record Continued(SessionId from, String through, String by, JsonNode past)
+  record Continued(
+      SessionId from,
+      String through,
+      String by,
+      JsonNode past,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean appends,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean more)
       implements SessionEvent {
+    @JsonCreator
+    public Continued {}
+
+    /** Creates the event for a history that needs only one. */
+    public Continued(SessionId from, String through, String by, JsonNode past) {
+      this(from, through, by, past, false, false);
+    }
+
     @Override
     public String key() {
       return "";

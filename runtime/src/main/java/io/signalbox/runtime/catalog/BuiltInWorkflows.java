@@ -18,7 +18,12 @@ import java.util.Optional;
 record BuiltInWorkflows(List<Entry> entries) {
   static final String NAMESPACE = MessageOrigin.SYSTEM_NAMESPACE;
   private static final List<String> FILES =
-      List.of("ask-agent.json", "ask-model.json", "call-tool.json", "job.json");
+      List.of(
+          "ask-agent.json",
+          "ask-agent-interactive.json",
+          "ask-model.json",
+          "call-tool.json",
+          "job.json");
 
   BuiltInWorkflows {
     entries = List.copyOf(entries);
@@ -30,8 +35,12 @@ record BuiltInWorkflows(List<Entry> entries) {
     return new BuiltInWorkflows(FILES.stream().map(file -> entry(reader, file)).toList());
   }
 
-  Optional<Entry> find(String name) {
-    return entries.stream().filter(it -> it.resource().name().equals(name)).findFirst();
+  /** Finds a workflow. Without a version, it is the first one of that name. */
+  Optional<CatalogResource> find(String name, Optional<String> version) {
+    return entries.stream()
+        .map(Entry::resource)
+        .filter(it -> it.name().equals(name) && version.map(it.version()::equals).orElse(true))
+        .findFirst();
   }
 
   Optional<WorkflowDefinition> byDigest(String digest) {

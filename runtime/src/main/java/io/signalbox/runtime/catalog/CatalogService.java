@@ -222,11 +222,7 @@ record CatalogService(
   private CompletionStage<CatalogReply> get(CatalogCommand.GetWorkflow it) {
     String requested = it.namespace() + "/" + it.name() + it.version().map(v -> " " + v).orElse("");
     if (it.namespace().equals(BuiltInWorkflows.NAMESPACE)) {
-      Optional<CatalogResource> resource =
-          builtIn
-              .find(it.name())
-              .map(BuiltInWorkflows.Entry::resource)
-              .filter(r -> it.version().map(r.version()::equals).orElse(true));
+      Optional<CatalogResource> resource = builtIn.find(it.name(), it.version());
       return lookup
           .version(it.tenant())
           .thenApply(revision -> found(new WorkflowLookup.Result(revision, resource), requested));
@@ -256,7 +252,13 @@ record CatalogService(
       List<CatalogResource> all =
           builtIn.entries().stream()
               .map(BuiltInWorkflows.Entry::resource)
-              .filter(r -> it.name().map(r.name()::equals).orElse(true))
+              .filter(
+                  r ->
+                      it.name()
+                          .map(r.name()::equals)
+                          .orElseGet(
+                              () ->
+                                  builtIn.find(r.name(), Optional.empty()).equals(Optional.of(r))))
               .toList();
       return completed(new Page(all, Optional.empty()));
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand.DeployWorkflow;
 import io.signalbox.protocol.catalog.CatalogCommand.PutCrew;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -73,18 +74,28 @@ record CrewDeployer(
         missing.add(dependency);
       }
     }
-    describeNestedCrews(connection, command.tenant(), crew);
+    describeMembers(connection, command.tenant(), crew);
     return new Lookup(findWorkflow(connection, command.tenant(), command.name()), missing);
   }
 
-  static void describeNestedCrews(Connection connection, String tenant, CrewCompiler crew)
+  /** Tells the compiler what the stored definitions of the members imply for the workflow. */
+  static void describeMembers(Connection connection, String tenant, CrewCompiler crew)
       throws SQLException {
+    boolean hasRemoteMember = false;
     for (CrewDependency dependency : crew.dependencies()) {
       if (dependency.kind().equals("crew")) {
         findWorkflow(connection, tenant, dependency.name())
             .map(it -> it.body().at(PutCrew.DEFINITION_POINTER).path("description").asText())
             .ifPresent(it -> crew.describeNestedCrew(dependency.name(), it));
+      } else if (dependency.kind().equals("agent") && !hasRemoteMember) {
+        hasRemoteMember =
+            ResourceRepository.findLatest(connection, tenant, "agent", "", dependency.name())
+                .filter(it -> AgentDefinition.mayRelayQuestions(it.body()))
+                .isPresent();
       }
+    }
+    if (hasRemoteMember) {
+      crew.awaitAnswers();
     }
   }
 

@@ -88,7 +88,7 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
       return false;
     }
     CrewCompiler crew = new CrewCompiler(name, definition);
-    CrewDeployer.describeNestedCrews(connection, tenant, crew);
+    CrewDeployer.describeMembers(connection, tenant, crew);
     String version = nextVersion(connection, tenant, name);
     String text = CrewDeployer.toYaml(crew.compile(version));
     if (!(reader.read(text) instanceof DefinitionReadResult.Valid(WorkflowDefinition compiled))) {

@@ -77,9 +77,7 @@ public final class DefinitionCache {
     if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
       return CompletableFuture.completedStage(
           builtIn
-              .find(name)
-              .map(BuiltInWorkflows.Entry::resource)
-              .filter(it -> latest || it.version().equals(version))
+              .find(name, Optional.of(version).filter(_ -> !latest))
               .map(DefinitionCache::resolve));
     }
     return database

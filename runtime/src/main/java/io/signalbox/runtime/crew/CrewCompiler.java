@@ -77,6 +77,7 @@ public final class CrewCompiler {
         .put("agents", roster.names("agent"))
         .expression("results", "$context.work // []")
         .expression("spent", SPENT_EXPRESSION)
+        .expression("asks", ".metadata.state | . == \"input-required\" or . == \"auth-required\"")
         .expression("next", Json.tree(roster.names()) + " | .[$turn % length]");
     fields.object("until").ifPresent(_ -> termination.addUntil(fields.nestedObject("until")));
     template.put(
@@ -98,6 +99,16 @@ public final class CrewCompiler {
   public void describeNestedCrew(String name, String description) {
     if (!description.isBlank()) {
       template.put("nested", nestedDescriptions.put(name, description));
+    }
+  }
+
+  /**
+   * Has a person answer the questions of remote members. In the other processes, the manager or the
+   * other members answer them.
+   */
+  public void awaitAnswers() {
+    if (List.of("sequential", "parallel", "graph").contains(process)) {
+      template.put("speak", renderMemberTurn()).put("turn", template.render("answering"));
     }
   }
 
@@ -293,9 +304,11 @@ public final class CrewCompiler {
                 .distinct()
                 .toList())
         .put("agent", template.render("agent"));
-    template.put(
-        "turn",
-        template.render(
-            roster.names("agent").size() == roster.members.size() ? "agent" : "anybody"));
+    template.put("turn", renderMemberTurn());
+  }
+
+  private JsonNode renderMemberTurn() {
+    return template.render(
+        roster.names("agent").size() == roster.members.size() ? "agent" : "anybody");
   }
 }

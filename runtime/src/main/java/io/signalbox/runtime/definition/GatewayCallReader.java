@@ -152,7 +152,8 @@ final class GatewayCallReader {
     String subject = "a call of " + function;
     compilation.validator.readTemplate(with, variables);
     if (function.equals("crew")) {
-      compilation.validator.allowOnly(with, subject, Set.of("crew", "topic", "data"));
+      compilation.validator.allowOnly(
+          with, subject, Set.of("crew", "topic", "data", "attachments"));
       checkName(with, "crew", subject);
       compilation.validator.requiredText(with, "topic", subject);
       ObjectNode input = with.node().deepCopy();

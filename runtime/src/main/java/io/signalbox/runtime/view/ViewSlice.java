@@ -157,7 +157,9 @@ final class ViewSlice {
     if (erasures.add(row, batch)
         || batch.facts().stream()
             .anyMatch(
-                it -> it instanceof SessionEvent.Steered || it instanceof SessionEvent.Continued)) {
+                it ->
+                    it instanceof SessionEvent.Steered
+                        || (it instanceof SessionEvent.Continued part && !part.more()))) {
       entries.addOtherRow(
           row.persistenceId(), row.sequenceNumber(), ChainLink.of(row.payload()).batch());
     }

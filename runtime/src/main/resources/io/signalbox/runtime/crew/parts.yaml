@@ -20,7 +20,7 @@ workflow:
           topic: {type: string, title: Topic, description: What the crew is to do}
           data: {type: object, title: Data}
   use:
-    functions: {turn: ^turn}
+    functions: {turn: ^turn, speak: ^speak}
   do:
     - begin:
         call: say
@@ -46,7 +46,7 @@ workflow:
             else {by: "crew", message: (map("## \(.task // .by)\n\n\(.message)") | join("\n\n"))}
             + (map(select(.task and has("data")) | {(.task): .data}) | if . == [] then {} else {data: add} end) end
             | . + {ended: ([«ends»] | if . == [] then ["done"] else . end)}
-            + ($context | {messages, tokens, money, tasks, vote, attachments, omittedAttachments} | del(.[] | nulls))
+            + ($context | {messages, tokens, money, tasks, vote, unanswered, attachments, omittedAttachments} | del(.[] | nulls))
             | reduce ($parts[] | select(.task)) as $it (.; .tasks[$it.task].message = $it.message) }
 
 # A turn takes {member, message, reply, hears, through, internal}. An internal turn, such as a plan or a vote, cannot say an end word.
@@ -68,6 +68,8 @@ agent:
   export: &counted
     as: >-
       ${ $context + «spent» + {messages: ($context.messages + 1), mentions: ($context.mentions + .mentions | unique), last: ({by, position, data, handoff, finished, stalled} | del(.[] | nulls))}
+      + (if .unanswered or («asks») then {unanswered: (($context.unanswered // []) - [.by] + [.by])}
+      elif $context.unanswered then {unanswered: ($context.unanswered - [.by] | if . == [] then null else . end)} else {} end)
       + (if .attachments or .omittedAttachments then (.attachments // []) as $new
       | (($context.attachments // []) - $new + $new) as $all
       | (reduce ($all | reverse | .[]) as $file ({kept: [], left: 2097152}; ($file.data // "" | length) as $size
@@ -106,15 +108,57 @@ anybody:
           crew: '${ .member }'
           topic: '${ [.message, "The topic: \($workflow.input.topic)", (.transcript[] | "\(.by): \(.message)")] | join("\n\n") }'
           data: '${ $workflow.input.data // {} }'
-        output: {as: '${ ($input | {member, internal}) + {message, data, attachments, omittedAttachments, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
+        output: {as: '${ ($input | {member, internal}) + {message, data, unanswered, attachments, omittedAttachments, usage: {inputTokens: .tokens, costMicros: (.money * 1000000)}} }'}
     - answer:
         call: say
         with: {conversation: main, by: '${ .member }', text: '${ .message }', mentions: '${ if .internal then [] else «endWords» end }'}
-        output: {as: '${ . + ($input | {data, usage, attachments, omittedAttachments}) }'}
+        output: {as: '${ . + ($input | {data, usage, unanswered, attachments, omittedAttachments}) }'}
         export: *counted
         then: exit
     - agent: ^agent
 
+# The turn of a crew in which no member could answer a remote agent's question, so a person is asked.
+answering:
+  do:
+    - reply:
+        call: speak
+        with: {member: '${ .member }', message: '${ .message }', reply: '${ .reply }', hears: '${ .hears }'}
+        output: {as: '${ . + {schema: $input.reply} }'}
+    - questions:
+        for: {each: round, in: '${ [range(10)] }'}
+        while: '${ «asks» }'
+        do:
+          - read:
+              call: tool
+              with: {tool: conversation.read, arguments: {conversation: main, position: '${ .position }'}}
+              output: {as: '${ . + ($input | {schema}) }'}
+          - question:
+              call: approval
+              with:
+                question: true
+                title: '${ "A question of \(.by) in the crew \(«name»)" }'
+                details: {question: '${ .message }', data: '${ .data }', topic: '${ $workflow.input.topic }', relayed: true}
+                approvers: '${ [$workflow.startedBy // empty, "role:admin"] }'
+              output: {as: '${ ($input | {by, position, schema}) + {decision, reason} }'}
+          - declined:
+              if: '${ .decision != "approve" }'
+              raise: &unanswered
+                error:
+                  type: https://serverlessworkflow.io/spec/1.0.0/errors/validation
+                  status: 422
+                  title: Not answered
+                  detail: '${ "The task of \(.by) still waits for an answer, because its question was rejected or it has asked more than ten." }'
+          - record:
+              call: say
+              with: {conversation: main, by: user, to: '${ .by }', text: '${ .reason }'}
+              output: {as: '${ $input }'}
+          - answer:
+              call: speak
+              with: {member: '${ .by }', message: '${ .reason }', reply: '${ .schema }', hears: '${ [.position] }'}
+              output: {as: '${ . + ($input | {schema}) }'}
+    - giveUp:
+        if: '${ «asks» }'
+        raise: *unanswered
 # Checks the result of a turn and returns {accepted, why}.
 check:
   do:

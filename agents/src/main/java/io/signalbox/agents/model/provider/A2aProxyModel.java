@@ -9,7 +9,6 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +23,6 @@ final class A2aProxyModel implements ModelClient {
   private static final Usage NO_TOKENS = new Usage(1, 0, 0, 0);
   private static final String COMPLETED = "completed";
   private static final String AUTH_REQUIRED = "auth-required";
-  private static final Set<String> WAITING = Set.of("input-required", AUTH_REQUIRED);
   private static final String TASK = "taskId";
   private static final String CONTEXT = "contextId";
 
@@ -32,7 +30,7 @@ final class A2aProxyModel implements ModelClient {
   public ModelAnswer generate(ModelRequest request) {
     JsonNode result = request.scriptInputs().path("result");
     if (result.isMissingNode()) {
-      return send(request, WAITING.contains(previous(request).path("state").asText()));
+      return send(request, ModelAnswer.isRemoteQuestion(previous(request)));
     }
     JsonNode sent = lastArguments(request);
     boolean onlyFetched = sent.equals(fetchArguments(request));
@@ -54,7 +52,7 @@ final class A2aProxyModel implements ModelClient {
       return new ModelAnswer.Failed(422, "The remote agent gave no answer: " + result.asText());
     }
     String state = result.path("state").asText();
-    if (state.equals(COMPLETED) || WAITING.contains(state)) {
+    if (state.equals(COMPLETED) || ModelAnswer.isRemoteQuestion(result)) {
       return reply(request, result, !sent.has(TASK));
     }
     return onlyFetched
@@ -90,7 +88,14 @@ final class A2aProxyModel implements ModelClient {
             .flatMap(it -> it instanceof PromptMessage.User user ? Stream.of(user) : Stream.empty())
             .findFirst()
             .orElseThrow();
-    ObjectNode arguments = Json.object().put("message", message.text());
+    List<Attachment> files = message.attachments();
+    int omitted = Math.max(0, files.size() - Attachment.MAX_COUNT);
+    ObjectNode arguments =
+        Json.object()
+            .put(
+                "message",
+                message.text()
+                    + (omitted == 0 ? "" : "\n[The first " + omitted + " files are left out.]"));
     (continuesTask ? Stream.of(CONTEXT, TASK) : Stream.of(CONTEXT))
         .filter(it -> previous(request).has(it) && accepts(request, it))
         .forEach(it -> arguments.set(it, previous(request).get(it)));
@@ -101,8 +106,8 @@ final class A2aProxyModel implements ModelClient {
     }
     // Files are sent even if the schema forbids them, so that the call fails instead of losing
     // them.
-    if (!request.scriptInputs().path(Attachment.FIELD).isEmpty()) {
-      arguments.set(Attachment.FIELD, request.scriptInputs().get(Attachment.FIELD));
+    if (!files.isEmpty()) {
+      arguments.set(Attachment.FIELD, Attachment.toJson(files.subList(omitted, files.size())));
     }
     return call(request, arguments);
   }
@@ -132,7 +137,7 @@ final class A2aProxyModel implements ModelClient {
         .forEach(it -> metadata.set(it, result.get(it)));
     JsonNode previous = previous(request);
     Optional.ofNullable(previous.get(CONTEXT)).ifPresent(it -> metadata.putIfAbsent(CONTEXT, it));
-    if (isNewTask && WAITING.contains(previous.path("state").asText())) {
+    if (isNewTask && ModelAnswer.isRemoteQuestion(previous)) {
       metadata.set("closedTaskId", previous.get(TASK));
     }
     String text = result.path("message").asText();

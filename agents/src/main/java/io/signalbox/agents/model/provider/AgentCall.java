@@ -31,16 +31,25 @@ import java.util.stream.Collectors;
 final class AgentCall implements ProviderRequester {
   /** What an API cannot carry of a session's history, which an agent's author cannot change. */
   private static final Set<String> EXPECTED_LOSSES =
-      Set.of("is_error", "reasoning", "reasoning.signature", "tool_choice.none");
+      Set.of(
+          "filename",
+          "input.reasoning",
+          "is_error",
+          "reasoning",
+          "reasoning.signature",
+          "tool_choice.none");
 
   private final ProviderEndpoint provider;
   private final ModelRequest request;
   private final ToolNameMapping names;
+  private final RefusedFileCache refusedFiles;
   private TranslationLosses losses = new TranslationLosses();
-  private AgentPromptFeatures features = AgentPromptFeatures.ALL;
+  private AgentPromptFeatures features;
   private long requestBytes;
 
-  AgentCall(ProviderEndpoint provider, ModelRequest request) {
+  AgentCall(ProviderEndpoint provider, ModelRequest request, RefusedFileCache refusedFiles) {
+    this.refusedFiles = refusedFiles;
+    this.features = AgentPromptFeatures.without(refusedFiles.find(request));
     this.provider = provider;
     this.request = request;
     this.names = ToolNameMapping.of(request.tools().stream().map(ToolDefinition::name).toList());
@@ -60,9 +69,13 @@ final class AgentCall implements ProviderRequester {
                 api, Optional.of(request.agent().limits().maxOutputTokens()));
     while (true) {
       try {
-        return toAnswer(
+        ReceivedResponse response =
             new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
-                .execute(ProviderOperation.generate(api, request.model(), streams)));
+                .execute(ProviderOperation.generate(api, request.model(), streams));
+        if (features.files() != AgentPromptFeatures.FileKinds.ALL) {
+          refusedFiles.put(request, features.leftOut(request));
+        }
+        return toAnswer(response);
       } catch (ProviderCallException e) {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("The model call was cancelled.");
@@ -98,7 +111,7 @@ final class AgentCall implements ProviderRequester {
   @Override
   public RawJson body(ProviderOperation operation) {
     losses = new TranslationLosses();
-    if (!request.attachments().allMatch(features.files().select(request)::contains)) {
+    if (!features.leftOut(request).isEmpty()) {
       losses.report(Attachment.FIELD);
     }
     boolean schemaAllowsTools =

@@ -15,9 +15,11 @@ import java.util.stream.Stream;
  *
  * @param schema whether the provider is asked to enforce the output schema
  * @param reasoning whether earlier reasoning and its signatures are sent back
+ * @param refused the files that are left out because of an earlier call
  */
-record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
-  static final AgentPromptFeatures ALL = new AgentPromptFeatures(true, true, FileKinds.ALL);
+record AgentPromptFeatures(
+    boolean schema, boolean reasoning, FileKinds files, Set<Attachment> refused) {
+  static final AgentPromptFeatures ALL = without(Set.of());
 
   /** OpenRouter answers 404 and llama.cpp 500 if a model takes no images. */
   private static final Set<Integer> REJECTIONS = Set.of(400, 404, 415, 422, 500);
@@ -40,45 +42,47 @@ record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
    */
   enum FileKinds {
     ALL,
+    /** Some providers take no links, and others cannot download one. */
+    INLINE,
     IMAGES_AND_PDF,
     IMAGES,
     NEWEST,
     NEWEST_IMAGES,
     NONE;
 
-    Set<Attachment> select(ModelRequest request) {
+    /** Selects from the files of each message. */
+    Set<Attachment> select(List<List<Attachment>> byMessage) {
+      Stream<Attachment> all = byMessage.stream().flatMap(List::stream);
       Stream<Attachment> files =
           switch (this) {
-            case ALL -> request.attachments();
+            case ALL -> all;
+            case INLINE -> all.filter(it -> it.data().isPresent());
             case IMAGES_AND_PDF ->
-                request
-                    .attachments()
-                    .filter(it -> isImage(it) || it.mediaType().equals("application/pdf"));
-            case IMAGES -> request.attachments().filter(FileKinds::isImage);
-            case NEWEST -> newest(request);
-            case NEWEST_IMAGES -> newest(request).filter(FileKinds::isImage);
+                all.filter(it -> isImage(it) || it.mediaType().equals("application/pdf"));
+            case IMAGES -> all.filter(FileKinds::isImage);
+            case NEWEST -> newest(byMessage);
+            case NEWEST_IMAGES -> newest(byMessage).filter(FileKinds::isImage);
             case NONE -> Stream.empty();
           };
       return files.collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the next choice that sends other files than every choice so far. */
-    Optional<FileKinds> next(ModelRequest request) {
+    Optional<FileKinds> next(List<List<Attachment>> byMessage) {
       List<Set<Attachment>> tried =
           Stream.of(values())
               .filter(it -> it.compareTo(this) <= 0)
-              .map(it -> it.select(request))
-              .filter(it -> !it.isEmpty() || it.equals(select(request)))
+              .map(it -> it.select(byMessage))
+              .filter(it -> !it.isEmpty() || it.equals(select(byMessage)))
               .toList();
       return Stream.of(values())
-          .filter(it -> it.compareTo(this) > 0 && !tried.contains(it.select(request)))
-          .filter(it -> it == NONE || !it.select(request).isEmpty())
+          .filter(it -> it.compareTo(this) > 0 && !tried.contains(it.select(byMessage)))
+          .filter(it -> it == NONE || !it.select(byMessage).isEmpty())
           .findFirst();
     }
 
-    private static Stream<Attachment> newest(ModelRequest request) {
-      return request.messages().reversed().stream()
-          .map(PromptMessage::attachments)
+    private static Stream<Attachment> newest(List<List<Attachment>> byMessage) {
+      return byMessage.reversed().stream()
           .filter(it -> !it.isEmpty())
           .limit(1)
           .flatMap(List::stream);
@@ -89,6 +93,29 @@ record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
     }
   }
 
+  /** Returns all features except these files. */
+  static AgentPromptFeatures without(Set<Attachment> refused) {
+    return new AgentPromptFeatures(true, true, FileKinds.ALL, refused);
+  }
+
+  Set<Attachment> sentFiles(ModelRequest request) {
+    return files.select(candidates(request));
+  }
+
+  Set<Attachment> leftOut(ModelRequest request) {
+    Set<Attachment> sent = sentFiles(request);
+    return request
+        .attachments()
+        .filter(it -> !sent.contains(it))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private List<List<Attachment>> candidates(ModelRequest request) {
+    return request.messages().stream()
+        .map(it -> it.attachments().stream().filter(file -> !refused.contains(file)).toList())
+        .toList();
+  }
+
   /** Returns the features without the one that the provider has rejected, if there is one. */
   Optional<AgentPromptFeatures> after(ProviderCallException error, ModelRequest request) {
     if (error.tokens().isPresent() || !REJECTIONS.contains(error.failure().status())) {
@@ -96,17 +123,17 @@ record AgentPromptFeatures(boolean schema, boolean reasoning, FileKinds files) {
     }
     String text = error.errorText();
     if (schema && request.agent().outputSchema().isPresent() && ABOUT_SCHEMA.matcher(text).find()) {
-      return Optional.of(new AgentPromptFeatures(false, reasoning, files));
+      return Optional.of(new AgentPromptFeatures(false, reasoning, files, refused));
     }
     if (reasoning
         && ABOUT_REASONING.matcher(text).find()
         && request.messages().stream()
             .anyMatch(it -> it instanceof PromptMessage.Agent own && own.attached().isPresent())) {
-      return Optional.of(new AgentPromptFeatures(schema, false, files));
+      return Optional.of(new AgentPromptFeatures(schema, false, files, refused));
     }
     return files
-        .next(request)
+        .next(candidates(request))
         .filter(_ -> ABOUT_FILES.matcher(text).find())
-        .map(it -> new AgentPromptFeatures(schema, reasoning, it));
+        .map(it -> new AgentPromptFeatures(schema, reasoning, it, refused));
   }
 }

@@ -39,7 +39,7 @@ record AgentPrompts(
     Optional<CacheMarker> cache =
         Optional.of(CacheMarker.STANDARD)
             .filter(_ -> cachesOnRequest && options.promptCaching().orElse(true));
-    Set<Attachment> files = features.files().select(request);
+    Set<Attachment> files = features.sentFiles(request);
     return new Prompt(
         // The system prompt has its own marker, because all sessions of the agent share it.
         List.of(new ContentBlock.Text(request.system(), cache)),

@@ -27,6 +27,7 @@ public final class ModelDispatcher implements ModelClient {
   private final ProviderResolver providers;
   private final ModelPriceTable prices;
   private final ModelCallLimiter limiter;
+  private final RefusedFileCache refusedFiles = new RefusedFileCache();
 
   /**
    * Creates the dispatcher.
@@ -172,7 +173,9 @@ public final class ModelDispatcher implements ModelClient {
       return e.failure();
     }
     ModelClient client =
-        provider == null ? builtIn.get(providerName) : it -> new AgentCall(provider, it).execute();
+        provider == null
+            ? builtIn.get(providerName)
+            : it -> new AgentCall(provider, it, refusedFiles).execute();
     if (client == null) {
       return new ModelAnswer.Failed(
               422,

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * @param tenant the calling tenant
  * @param call the number of this model call within the message, starting at 1
  * @param scriptInputs the content of {@code messages} as structured data for scripts, under the
- *     keys message, data, turn, heard and result, and for {@link A2aProxyModel} also attachments,
- *     previous and code
+ *     keys message, data, turn, heard and result, for {@link A2aProxyModel} also previous and code,
+ *     and {@link #SESSION}
  * @param live receives the response as it is streamed
  */
 public record ModelRequest(
@@ -30,6 +30,9 @@ public record ModelRequest(
     Optional<StreamedOutput> live,
     ModelTimeouts timeouts,
     ToolUse toolUse) {
+
+  /** The key of the script inputs that identifies the session. */
+  public static final String SESSION = "sessionId";
 
   /** Whether the model may call the request's tools. */
   public enum ToolUse {

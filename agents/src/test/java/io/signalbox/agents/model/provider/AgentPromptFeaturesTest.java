@@ -3,8 +3,6 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.model.provider.AgentPromptFeatures.FileKinds;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import java.util.List;
 import java.util.Optional;
@@ -20,31 +18,10 @@ class AgentPromptFeaturesTest {
       Attachment.inline(Optional.empty(), "application/pdf", "CCCC");
 
   private static List<Set<Attachment>> attempts(Attachment... onePerMessage) {
-    var request =
-        new ModelRequest(
-            "default",
-            new AgentDefinition(
-                "a",
-                "",
-                "",
-                "",
-                "openai/m",
-                List.of(),
-                Optional.empty(),
-                new AgentDefinition.Limits(1, 100),
-                Optional.empty()),
-            List.of(),
-            "",
-            Stream.of(onePerMessage)
-                .<PromptMessage>map(it -> new PromptMessage.User("Look.", List.of(it)))
-                .toList(),
-            1,
-            Json.object(),
-            Optional.empty(),
-            ModelTimeouts.NONE);
+    List<List<Attachment>> files = Stream.of(onePerMessage).map(List::of).toList();
     return Stream.iterate(
-            Optional.of(FileKinds.ALL), Optional::isPresent, it -> it.orElseThrow().next(request))
-        .map(it -> it.orElseThrow().select(request))
+            Optional.of(FileKinds.ALL), Optional::isPresent, it -> it.orElseThrow().next(files))
+        .map(it -> it.orElseThrow().select(files))
         .toList();
   }
 
@@ -63,5 +40,11 @@ class AgentPromptFeaturesTest {
         .hasSize(4)
         .last()
         .isEqualTo(Set.of());
+  }
+
+  @Test
+  void aRefusedLinkDoesNotKeepOtherFilesFromTheModel() {
+    Attachment link = Attachment.linked(Optional.empty(), "image/png", "https://example.com/a.png");
+    assertThat(attempts(OLD, link)).startsWith(Set.of(OLD, link), Set.of(OLD));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -157,5 +158,20 @@ class AnthropicModelTest extends HttpProviderContract {
     assertThat(messages).hasSize(3);
     assertThat(messages.at("/1/content/1/input").isObject()).isTrue();
     assertThat(messages.at("/2/content")).hasSize(2);
+  }
+
+  @Test
+  void aFileThatTheApiCannotCarryIsNamedAndTheOthersAreSent() throws InterruptedException {
+    server.willAnswer(200, textBody());
+    List<Attachment> files =
+        List.of(
+            Attachment.inline(Optional.of("a.png"), "image/png", "iVBORw0KGgoA"),
+            Attachment.inline(Optional.of("b.wav"), "audio/wav", "UklGRgAA"));
+    ask(
+        Duration.ofSeconds(10),
+        ModelRequestFixtures.request(
+            request().agent(), 1, List.of(new PromptMessage.User("Look.", files))));
+    assertThat(server.got).hasSize(1);
+    assertThat(server.got.take().text()).contains("iVBORw0KGgoA", "accept them: b.wav");
   }
 }

@@ -3,6 +3,8 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.llm.ModelApi;
@@ -15,6 +17,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -269,5 +272,39 @@ abstract class HttpProviderContract extends ModelContract {
                 .at("/choices/0/finish_reason")
                 .asText())
         .isEqualTo("length");
+  }
+
+  private static ModelRequest withFiles(ModelRequest base, String session, Attachment... files) {
+    return new ModelRequest(
+        base.tenant(),
+        base.agent(),
+        base.tools(),
+        base.system(),
+        List.of(
+            new PromptMessage.User("Look.", List.of(files)),
+            new PromptMessage.Agent("Seen.", List.of()),
+            new PromptMessage.User("Go on.")),
+        1,
+        Json.object().put(ModelRequest.SESSION, session),
+        Optional.empty(),
+        base.timeouts());
+  }
+
+  @Test
+  void aRefusedImageIsNotSentAgainInItsSession() {
+    Attachment image = Attachment.inline(Optional.of("a.png"), "image/png", "iVBORw0KGgoA");
+    ModelDispatcher models = models(Duration.ofSeconds(10));
+    server.willAnswer(415, "{\"error\":{\"message\":\"The image is damaged.\"}}");
+    Stream.of("s", "s", "other").forEach(_ -> server.willAnswer(200, textBody()));
+
+    List<String> dropped =
+        Stream.of("s", "s", "other")
+            .map(it -> (ModelAnswer.Text) models.generate(withFiles(request(), it, image)))
+            .map(it -> it.metadata().path("dropped").asText())
+            .toList();
+
+    assertThat(dropped).containsExactly("attachments", "attachments", "");
+    assertThat(server.got.stream().map(it -> it.text().contains("iVBORw0KGgoA")))
+        .containsExactly(true, false, false, true);
   }
 }

@@ -65,8 +65,8 @@ final class AgentExchanges {
   }
 
   /**
-   * A client repeats its whole conversation, so older files make room and are only named. The last
-   * message keeps all of its own, and is refused if they are too many.
+   * A client repeats its whole conversation, so older files are only named. The last message keeps
+   * all of its own, and is refused if they are too many.
    */
   static List<Attachment> newestFiles(List<JsonNode> messages) {
     return messages.stream().flatMap(AgentExchanges::files).toList().reversed().stream()

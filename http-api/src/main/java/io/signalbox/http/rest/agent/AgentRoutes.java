@@ -285,17 +285,9 @@ public final class AgentRoutes {
     Optional<JsonNode> data = fields.any("data");
     Optional<JsonNode> attachments = fields.any(Attachment.FIELD);
     attachments
-        .flatMap(Attachment::findError)
+        .flatMap(Attachment::findMessageError)
         .ifPresent(it -> fields.addError(Attachment.FIELD, it));
     List<Attachment> files = attachments.map(Attachment::listOf).orElse(List.of());
-    files.stream()
-        .filter(Attachment::hasUnknownEncoding)
-        .forEach(
-            it ->
-                fields.addError(
-                    Attachment.FIELD,
-                    "has %s, which cannot be read: %s. Convert it to UTF-8, or use a mediaType such as text/csv; charset=windows-1252"
-                        .formatted(it.label(), Attachment.UNKNOWN_ENCODING)));
     String content =
         files.isEmpty() ? fields.requiredText("content") : fields.text("content").orElse("");
     fields.validate();

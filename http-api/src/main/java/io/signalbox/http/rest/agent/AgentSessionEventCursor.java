@@ -131,7 +131,11 @@ final class AgentSessionEventCursor {
           add("reply", data.setAll((ObjectNode) Json.tree(it.outcome())));
       case SessionEvent.Undelivered it -> add("undelivered", data.put("why", it.why()));
       case SessionEvent.Abandoned _ -> add("abandoned", data);
-      case SessionEvent.Continued it -> add("continued", data.put("key", it.through()));
+      case SessionEvent.Continued it -> {
+        if (!it.more()) {
+          add("continued", data.put("key", it.through()));
+        }
+      }
       case SessionEvent.Concluded _, SessionEvent.Steered _, SessionEvent.SessionErased _ -> {}
     }
   }

@@ -101,7 +101,8 @@ final class HeldReplyFilter {
     }
     if (event instanceof SessionEvent.Continued it && hasHeldReply(it.past())) {
       // The checkpoint repeats replies in its history and summary, where they cannot be told apart.
-      return new SessionEvent.Continued(it.from(), it.through(), it.by(), Json.object());
+      return new SessionEvent.Continued(
+          it.from(), it.through(), it.by(), Json.object(), it.appends(), it.more());
     }
     return event;
   }

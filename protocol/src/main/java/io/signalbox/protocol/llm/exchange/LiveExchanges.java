@@ -39,9 +39,12 @@ public final class LiveExchanges implements Extension {
   /** The cluster role of every node that keeps a replay from acting for real. */
   public static final String REPLAY_ROLE = "replays";
 
+  /** The cluster role of every node that has the interactive version of {@code ask-agent}. */
+  public static final String QUESTIONS_ROLE = "relayed-questions";
+
   /** The roles that only tell the nodes of this version from earlier ones. */
   public static final List<String> VERSION_ROLES =
-      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE);
+      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE, QUESTIONS_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -103,6 +106,11 @@ public final class LiveExchanges implements Extension {
   /** Returns whether no node would execute a replay's calls for real. */
   public boolean allNodesConfineReplays() {
     return members().allMatch(it -> it.hasRole(REPLAY_ROLE) || isSelf(it));
+  }
+
+  /** Returns whether every node can run a message that waits for answers to a remote agent. */
+  public boolean allNodesRelayQuestions() {
+    return members().allMatch(it -> it.hasRole(QUESTIONS_ROLE) || isSelf(it));
   }
 
   /** Returns whether every node reports, decides and rewrites local tool calls. */

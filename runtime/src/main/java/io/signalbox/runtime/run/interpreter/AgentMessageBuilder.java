@@ -115,6 +115,17 @@ public final class AgentMessageBuilder {
         : with;
   }
 
+  /** Returns the arguments of a child run. A crew passes its input's files to a nested crew. */
+  static JsonNode withCrewAttachments(RunStartInfo startInfo, JsonNode with) {
+    return startInfo.workflow().namespace().equals(InternalTools.CREWS)
+            && with.path("namespace").asText().equals(InternalTools.CREWS)
+            && with.has("input")
+        ? Json.object()
+            .<ObjectNode>setAll((ObjectNode) with)
+            .set("input", withInputAttachments(startInfo, with.get("input")))
+        : with;
+  }
+
   /** Rejects the start of a crew whose members could not be given the input's attachments. */
   static void validateCrewInput(String namespace, JsonNode input) {
     if (namespace.equals(InternalTools.CREWS) && input.hasNonNull(Attachment.FIELD)) {

@@ -70,7 +70,9 @@ public final class ChildRunHandler {
                 with.path("namespace").asText(),
                 with.path("name").asText(),
                 with.path("version").asText()),
-        with,
+        execution.asked().isPresent()
+            ? with
+            : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }

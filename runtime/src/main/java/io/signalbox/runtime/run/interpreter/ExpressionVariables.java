@@ -195,7 +195,7 @@ public final class ExpressionVariables {
   private static JsonNode workflow(RunId run, WorkflowDefinition definition, RunState state) {
     return state
         .begun()
-        .map(startInfo -> workflow(run, definition, startInfo.input(), startInfo.at()))
+        .map(it -> workflow(run, definition, it.input(), it.at()).put("startedBy", it.startedBy()))
         .orElseGet(() -> Json.object().put("id", run.id()).set("definition", definition.source()));
   }
 

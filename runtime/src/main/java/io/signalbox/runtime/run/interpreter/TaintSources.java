@@ -257,7 +257,15 @@ final class TaintSources {
         .state()
         .begun()
         .filter(TaintSources::startedByPerson)
-        .ifPresent(startInfo -> collectTexts(startInfo.input(), trustedTexts));
+        .ifPresent(
+            startInfo -> {
+              collectTexts(startInfo.input(), trustedTexts);
+              // In a built-in workflow, only the person who started the run answers a question.
+              if (startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+                  && caller.asked().isEmpty()) {
+                collectTexts(caller.input().path("reason"), trustedTexts);
+              }
+            });
     return TrustedTextSplit.split(message, trustedTexts);
   }
 
