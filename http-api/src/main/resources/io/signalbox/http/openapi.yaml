@@ -4658,7 +4658,7 @@ components:
       type: object
       required: [code, message]
       properties:
-        code: {type: string, description: "`local-tools`, `inexact-requests`, `not-recorded` or `no-calls`."}
+        code: {type: string, description: "`local-tools`, `empty-sessions`, `inexact-requests`, `not-recorded` or `no-calls`."}
         message: {type: string}
     Recording:
       type: object

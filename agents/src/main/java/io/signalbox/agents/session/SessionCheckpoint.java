@@ -38,6 +38,7 @@ record SessionCheckpoint(
   static Optional<JsonNode> at(SessionJournalReader journals, MessageContext.MessageRef point) {
     SessionState state = SessionState.empty(point.session());
     Optional<SessionState> checkpointState = Optional.empty();
+    boolean isBefore = point.key().startsWith(MessageContext.MessageRef.BEFORE);
     long rows = 0;
     for (var batches = journals.readAfter(point.session(), rows);
         !batches.isEmpty();
@@ -46,13 +47,16 @@ record SessionCheckpoint(
       for (SessionEventBatch batch : batches) {
         for (SessionEvent event : batch.facts()) {
           state = state.after(event, batch.at());
+          isBefore &=
+              event instanceof SessionEvent.MessageReceived
+                  || !point.key().equals(MessageContext.MessageRef.BEFORE + event.key());
           if (event instanceof SessionEvent.SessionErased) {
             checkpointState = Optional.empty();
           }
           if ((event instanceof SessionEvent.Replied
                   || event instanceof SessionEvent.Abandoned
                   || event instanceof SessionEvent.Continued)
-              && (point.key().isEmpty() || event.key().equals(point.key()))) {
+              && (point.key().isEmpty() || isBefore || event.key().equals(point.key()))) {
             checkpointState = Optional.of(state);
           }
         }

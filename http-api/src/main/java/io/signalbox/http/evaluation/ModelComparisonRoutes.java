@@ -163,7 +163,7 @@ record ModelComparisonRoutes(
               call,
               TrialRuns.name(comparison, first),
               recording,
-              new ReplayOptions(ReplayOptions.LIVE, List.of(), false));
+              new ReplayOptions(ReplayOptions.LIVE, List.of(), true));
     } catch (ProblemException | RefusalException e) {
       lookup.store().cancel(comparison.id(), "Its replay could not be opened.");
       throw e;

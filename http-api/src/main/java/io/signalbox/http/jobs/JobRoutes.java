@@ -1,5 +1,8 @@
 package io.signalbox.http.jobs;
 
+import io.signalbox.protocol.recording.ReplayWarning;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
 import io.signalbox.http.core.ApiCall;
@@ -32,6 +35,12 @@ import java.util.function.Function;
  */
 public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording> suiteCases) {
   private static final int MAX_TASK_LENGTH = 8_000;
+  private static final int MAX_HISTORIES = 100;
+  private static final ReplayWarning EMPTY_SESSIONS =
+      new ReplayWarning(
+          "empty-sessions",
+          "Some agents begin without their earlier conversations. A replay copies at most %d sessions, and only those that its caller may read."
+              .formatted(MAX_HISTORIES));
   private static final List<String> REPLAY_OPTIONS = List.of("model", "standIns", "liveReads");
   private static final String SOURCE_FORMS =
       "must be a job's name, or an object with run, thread, recording, or suite and case";
@@ -73,8 +82,7 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
   }
 
   private JsonNode compare(ApiCall call, RunId run) {
-    var _ = recordings().requireReadable(call, run);
-    return jobs.replays().describeComparison(run.tenant(), run.id());
+    return jobs.replays().describeComparison(call, run);
   }
 
   /** Starts the newest version of a run's workflow, crew or agent with the run's input. */
@@ -103,9 +111,18 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
             Optional.empty(),
             false);
     String id = jobs.starter().newRunId(call.tenant(), call.seed(), false).id();
-    return ApiResponse.created(
-        "/v1/runs/" + id,
-        describe(call, jobs.replays().startRun(call, id, request, recording, options, List.of())));
+    List<ReplayMode.History> histories = jobs.services().recordings().findHistories(source);
+    List<ReplayMode.History> copied =
+        histories.stream()
+            .filter(it -> RecordingLoader.mayRead(call, it.session()))
+            .limit(MAX_HISTORIES)
+            .toList();
+    JsonNode view =
+        describe(call, jobs.replays().startRun(call, id, request, recording, options, copied));
+    if (copied.size() < histories.size()) {
+      view.withObject("/replay").withArrayProperty("warnings").add(Json.tree(EMPTY_SESSIONS));
+    }
+    return ApiResponse.created("/v1/runs/" + id, view);
   }
 
   /** A request that was meant as a replay in any way is refused before a real job can start. */

@@ -96,6 +96,16 @@ public record JobService(
     return services.replays().exists(runId(call));
   }
 
+  /** Returns whether the request is for a replay whose recording answers its model calls. */
+  public boolean usesRecordedModel(ApiCall call) {
+    return isJobRequest(call)
+        && services
+            .replays()
+            .find(runId(call))
+            .filter(it -> it.options().model().equals(ReplayMode.RECORDED))
+            .isPresent();
+  }
+
   /** Returns the recording of the job named in the path, if it is the caller's replay. */
   public Optional<Recording> findRecording(ApiCall call) {
     return services

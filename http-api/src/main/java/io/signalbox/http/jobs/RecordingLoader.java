@@ -41,7 +41,32 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
   public Recording ofRun(ApiCall call, String id) {
     RunId run = new RunId(call.tenant(), id);
     var _ = requireReadable(call, run);
-    return withListedTools(call, services.recordings().readRuns(List.of(run), Set.of()));
+    Recording recording = services.recordings().readRuns(List.of(run), Set.of());
+    requireSourcesReadable(call, recording);
+    return withListedTools(call, recording);
+  }
+
+  /** A recording holds the content of all of its runs, and each may be in another namespace. */
+  void requireSourcesReadable(ApiCall call, Recording recording) {
+    Permissions rights = call.caller().rights();
+    if (rights.allowsInAllNamespaces("run:read") && rights.allowsInAllNamespaces("thread:read")) {
+      return;
+    }
+    for (String id : recording.source().runs()) {
+      try {
+        var _ = requireReadable(call, new RunId(call.tenant(), id));
+      } catch (ProblemException problem) {
+        throw problem.status() == 404
+            ? ProblemException.notPermitted("run:read for every run of this recording")
+            : problem;
+      }
+    }
+  }
+
+  /** Returns whether the caller could read this session through the agent's own routes. */
+  static boolean mayRead(ApiCall call, SessionId session) {
+    return call.caller().rights().allowsInAnyNamespace("agent:read")
+        && session.session().endsWith(NamespaceScopeGuard.sessionName(call, session.agent(), ""));
   }
 
   /** Returns the run if the caller may read all of its content. */

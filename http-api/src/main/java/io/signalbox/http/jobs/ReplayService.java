@@ -79,16 +79,16 @@ public record ReplayService(JobService jobs) {
   /**
    * Starts a deployed workflow or crew as a replay.
    *
-   * @param drafts the agents that replace the tenant's, for this replay only
+   * @param histories the conversations with which its agents begin
    */
-  public RunView startRun(
+  RunView startRun(
       ApiCall call,
       String id,
       RunStarter.StartRequest request,
       Recording recording,
       ReplayOptions options,
-      List<AgentDefinition> drafts) {
-    return start(call, id, request, prepare(call, List.of(id), recording, options, drafts));
+      List<ReplayMode.History> histories) {
+    return start(call, id, request, prepare(call, List.of(id), recording, options, List.of(), histories));
   }
 
   /**
@@ -149,6 +149,16 @@ public record ReplayService(JobService jobs) {
       Recording recording,
       ReplayOptions options,
       List<AgentDefinition> drafts) {
+    return prepare(call, runs, recording, options, drafts, List.of());
+  }
+
+  private ReplayMode prepare(
+      ApiCall call,
+      List<String> runs,
+      Recording recording,
+      ReplayOptions options,
+      List<AgentDefinition> drafts,
+      List<ReplayMode.History> histories) {
     requireSupport();
     RunStarter.requireUnreserved(call, runs.getFirst());
     RunId id = new RunId(call.tenant(), runs.getFirst());
@@ -158,7 +168,8 @@ public record ReplayService(JobService jobs) {
             options.model(),
             options.liveReads(),
             tools(recording, options),
-            drafts.stream().map(Json::tree).toList());
+            drafts.stream().map(Json::tree).toList(),
+ Optional.of(histories));
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
@@ -170,7 +181,7 @@ public record ReplayService(JobService jobs) {
       throw inUse(id);
     }
     ReplayStore.Replay replay =
-        new ReplayStore.Replay(call.caller().id(), runs, options, recording);
+        new ReplayStore.Replay(call.caller().id(), runs, options, recording, mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList()));
     if (!store().create(call.tenant(), replay)
         && !store().find(id).map(ReplayService::identity).equals(Optional.of(identity(replay)))) {
       throw inUse(id);
@@ -274,16 +285,9 @@ public record ReplayService(JobService jobs) {
   }
 
   private Recording replayed(String tenant, ReplayStore.Replay replay) {
-    Recording recorded = replay.recording();
-    Set<String> gatewayTools =
-        recorded
-            .toolSteps()
-            .filter(it -> !it.local())
-            .map(RecordedStep.ToolStep::tool)
-            .collect(Collectors.toSet());
     return jobs.services()
         .recordings()
-        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), gatewayTools);
+        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), Set.copyOf(replay.recording().calledGatewayTools()));
   }
 
   /** Compares a replay with its recording. It checks no permissions. */
@@ -292,13 +296,17 @@ public record ReplayService(JobService jobs) {
     return RecordingComparator.compare(replay.recording(), replayed(tenant, replay));
   }
 
-  /** Returns a comparison with the origin of its recording. It checks no permissions. */
-  JsonNode describeComparison(String tenant, String id) {
-    ReplayStore.Replay replay = require(tenant, id);
+  /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
+  JsonNode describeComparison(ApiCall call, RunId run) {
+    var _ = recordings().requireReadable(call, run);
+    ReplayStore.Replay replay = require(run.tenant(), run.id());
+    if (!replay.owner().equals(call.caller().id())) {
+      recordings().requireSourcesReadable(call, replay.recording());
+    }
+    Recording replayed = replayed(run.tenant(), replay);
+    recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
-    ObjectNode json =
-        (ObjectNode)
-            Json.tree(RecordingComparator.compare(replay.recording(), replayed(tenant, replay)));
+    ObjectNode json = (ObjectNode) Json.tree(RecordingComparator.compare(replay.recording(), replayed));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
     source.runs().stream().findFirst().ifPresent(it -> origin.put("run", it));

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param conversationAccess the shared conversation that the agent takes part in, if any
  * @param hop present if another agent sent the message
  * @param keepIn the memory scope in which the session stores the message and its reply
- * @param seed the message from which a session in a forked run continues
+ * @param seed the message from which a session in a forked or replayed run continues
  * @param whenBusy overrides the agent's own setting
  * @param earlierCalls the agent's calls in earlier attempts of a task that is being retried
  * @param attachments the message's images and files, as a JSON list of {@link Attachment}
@@ -66,5 +66,8 @@ public record MessageContext(
   public record Hop(String kind, MessageRef from, Optional<String> after) {}
 
   /** Identifies a message in a session's journal. */
-  public record MessageRef(SessionId session, String key) {}
+  public record MessageRef(SessionId session, String key) {
+    /** A seed whose key has this prefix is the session as it was before that message began. */
+    public static final String BEFORE = "before:";
+  }
 }

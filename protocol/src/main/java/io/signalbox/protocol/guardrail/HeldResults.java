@@ -12,7 +12,15 @@ public final class HeldResults {
   /** The field of an approval's details that describes the held call. */
   public static final String FIELD = "heldByGuardrail";
 
+  /** Readers see this in place of an agent's reply that no one has approved. */
+  public static final String WITHHELD_REPLY = "[A guardrail has withheld this reply.]";
+
   private HeldResults() {}
+
+  /** Returns whether the metadata of an agent's reply says that a guardrail has held it. */
+  public static boolean isHeldReply(JsonNode metadata) {
+    return metadata.at("/guarded/verdict").asText().equals("held");
+  }
 
   /**
    * Returns the details of a guardrail's approval without the result. Large details are blob

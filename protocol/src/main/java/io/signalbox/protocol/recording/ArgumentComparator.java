@@ -1,16 +1,19 @@
 package io.signalbox.protocol.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.model.ChatFormat;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -23,32 +26,68 @@ public final class ArgumentComparator {
   public static final String WORDING = "wording";
 
   private static final int MIN_PROSE_WORDS = 4;
-  private static final Pattern WORD_START = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
-  private static final Pattern PROSE_FIELD =
-      Pattern.compile(
-          "text|body|message|msg|content|subject|title|note|comment|reason|summary|description"
-              + "|explanation|memo|answer|reply|question|prompt|justification|detail|thought");
-  private static final Pattern SEARCH_FIELD = Pattern.compile("query|q|search|topic|keyword");
-  private static final Pattern EXACT_FIELD =
-      Pattern.compile(
-          "to|cc|bcc|from|recipient|payee|name|address|street|account|customer|user|id|key|path"
-              + "|file|url|uri|sql|command|cmd|code|script|patch|diff|statu|date|time|amount");
-
-  /** A client makes up a new value for these fields in every run. */
-  private static final Pattern GENERATED_FIELD =
-      Pattern.compile("(?i)idempotency.?(key|token|id)|nonce|(trace|correlation|span).?id");
-
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d{0,39})(\\.\\d{1,40})?");
   private static final Pattern CODE =
       Pattern.compile(
-          "[{}|`]|&&|\\w ?= ?[\\w'\"]|\\w\\(|(?i:^\\s*(select|insert into|delete from|drop table)\\b)");
+          "[{}|`]|&&|\\w ?= ?[\\w'\"]|\\w\\((?!s\\))|(?i:^\\s*(select|insert into|delete from|drop table)\\b)");
+  private static final Pattern SENTENCE =
+      Pattern.compile("(?i)[.!?]\\s*$|\\b(i|we|you|your|is|are|was|were|has|have|will|please)\\b");
 
-  private ArgumentComparator() {}
+  private final GeneratedValues generated;
+  private final List<ReplayComparison.Change> changes = new ArrayList<>();
+
+  /** The place of a value: its JSON pointer, the name of its member and its schema. */
+  private record Place(String path, String field, ArgumentSchema schema) {
+    Place member(String name) {
+      return new Place(
+          path + "/" + name.replace("~", "~0").replace("/", "~1"), name, schema.property(name));
+    }
+
+    Place item(int index) {
+      return new Place(path + "/" + index, field, schema.items());
+    }
+  }
+
+  private ArgumentComparator(GeneratedValues generated) {
+    this.generated = generated;
+  }
 
   /** Returns the differences. The calls are the same if all of them are of {@link #WORDING}. */
   public static List<ReplayComparison.Change> compare(JsonNode recorded, JsonNode replayed) {
-    List<ReplayComparison.Change> changes = new ArrayList<>();
-    compare("", "", recorded, replayed, changes);
-    return changes;
+    return compare(
+        recorded, replayed, ArgumentSchema.of(Json.object()), GeneratedValues.WITHOUT_RECORDING);
+  }
+
+  static List<ReplayComparison.Change> compare(
+      JsonNode recorded, JsonNode replayed, ArgumentSchema schema, GeneratedValues generated) {
+    ArgumentComparator comparator = new ArgumentComparator(generated);
+    comparator.compare(new Place("", "", schema), recorded, replayed);
+    return comparator.changes;
+  }
+
+  private void compare(Place place, JsonNode one, JsonNode other) {
+    if (one.equals(other)) {
+      return;
+    }
+    if (one.isObject() && other.isObject()) {
+      Set<String> names = new LinkedHashSet<>();
+      one.fieldNames().forEachRemaining(names::add);
+      other.fieldNames().forEachRemaining(names::add);
+      names.forEach(it -> compare(place.member(it), one.path(it), other.path(it)));
+    } else if (one.isArray() && other.isArray() && one.size() == other.size()) {
+      if (!ArgumentNames.isUnordered(place.field) || !digests(one).equals(digests(other))) {
+        for (int i = 0; i < one.size(); i++) {
+          compare(place.item(i), one.get(i), other.get(i));
+        }
+      }
+    } else if (!isEqual(one, other) || isNowRefused(place.schema, one, other)) {
+      changes.add(
+          new ReplayComparison.Change(
+              isReworded(place, one, other) ? WORDING : "value",
+              place.path,
+              present(one),
+              present(other)));
+    }
   }
 
   /** Returns whether these differences leave the call the same. */
@@ -57,66 +96,113 @@ public final class ArgumentComparator {
   }
 
   /** Leaves out the arguments that have their default, because only some frameworks send them. */
-  static JsonNode withoutDefaults(JsonNode arguments, JsonNode schema) {
+  static JsonNode withoutDefaults(JsonNode arguments, ArgumentSchema schema) {
+    if (arguments.isArray()) {
+      ArrayNode items = Json.MAPPER.createArrayNode();
+      ArgumentSchema ofItems = schema.items();
+      arguments.forEach(it -> items.add(withoutDefaults(it, ofItems)));
+      return items;
+    }
     if (!arguments.isObject()) {
       return arguments;
     }
     ObjectNode given = Json.object();
     arguments.forEachEntry(
         (name, value) -> {
-          JsonNode standard = schema.path("properties").path(name).path("default");
-          if (!value.isNull() && (standard.isMissingNode() || !isEqual(standard, value))) {
-            given.set(name, value);
+          ArgumentSchema member = schema.property(name);
+          if (!value.isNull() && member.defaultValue().filter(it -> isEqual(it, value)).isEmpty()) {
+            given.set(name, withoutDefaults(value, member));
           }
         });
     return given;
   }
 
-  private static void compare(
-      String path, String field, JsonNode one, JsonNode other, List<ReplayComparison.Change> into) {
-    if (one.isObject() && other.isObject()) {
-      Set<String> names = new LinkedHashSet<>();
-      one.fieldNames().forEachRemaining(names::add);
-      other.fieldNames().forEachRemaining(names::add);
-      for (String name : names) {
-        String step = name.replace("~", "~0").replace("/", "~1");
-        compare(path + "/" + step, name, one.path(name), other.path(name), into);
+  /**
+   * Returns a digest of the facts that no rewording changes. Two calls can be the same only if
+   * these digests are equal, so a call need not be compared with every other one.
+   */
+  static String digestOfFacts(JsonNode arguments) {
+    Set<String> facts = new TreeSet<>();
+    collectFacts("", arguments, facts);
+    return JsonDigest.of(Json.tree(facts));
+  }
+
+  private static void collectFacts(String field, JsonNode value, Set<String> facts) {
+    if (value.isObject()) {
+      value.forEachEntry((name, member) -> collectFacts(name, member, facts));
+    } else if (value.isArray()) {
+      value.forEach(it -> collectFacts(field, it, facts));
+    } else if (!value.isNull() && !GeneratedValues.canHold(field) && !isJsonText(value)) {
+      ArgumentNames.TextKind kind = ArgumentNames.textKind(field);
+      String text = spelling(value);
+      if (kind == ArgumentNames.TextKind.EXACT
+          || (kind == ArgumentNames.TextKind.UNKNOWN && !SENTENCE.matcher(text).find())) {
+        facts.add(text);
+      } else {
+        TextFacts.of(text).values().stream().filter(it -> !it.equals("1")).forEach(facts::add);
       }
-    } else if (one.isArray() && other.isArray() && one.size() == other.size()) {
-      for (int i = 0; i < one.size(); i++) {
-        compare(path + "/" + i, field, one.get(i), other.get(i), into);
-      }
-    } else if (!isEqual(one, other)) {
-      boolean isReworded =
-          one.isTextual()
-              && other.isTextual()
-              && isReworded(field, one.textValue(), other.textValue());
-      into.add(
-          new ReplayComparison.Change(
-              isReworded ? WORDING : "value", path, present(one), present(other)));
     }
+  }
+
+  private static List<String> digests(JsonNode array) {
+    return array.valueStream().map(JsonDigest::of).sorted().toList();
   }
 
   private static Optional<JsonNode> present(JsonNode value) {
     return Optional.of(value).filter(it -> !it.isMissingNode() && !it.isNull());
   }
 
+  /** Two strings must be equal exactly, because "1.10" and "1.1" may be versions. */
   private static boolean isEqual(JsonNode one, JsonNode other) {
     if (present(one).isEmpty() || present(other).isEmpty()) {
       return present(one).isEmpty() && present(other).isEmpty();
     }
-    if (one.equals(other) || (one.isNumber() && other.isNumber())) {
-      return one.equals(other) || JsonDigest.of(one).equals(JsonDigest.of(other));
+    if (one.isContainerNode() || other.isContainerNode()) {
+      return one.equals(other);
     }
-    return one.isValueNode() && other.isValueNode() && one.asText().equals(other.asText());
+    return one.isTextual() && other.isTextual()
+        ? one.equals(other) || (isJsonText(one) && isJsonText(other) && hasEqualJson(one, other))
+        : spelling(one).equals(spelling(other));
   }
 
-  private static boolean isReworded(String field, String one, String other) {
-    if (GENERATED_FIELD.matcher(field).matches()) {
-      return true;
+  private static boolean isJsonText(JsonNode value) {
+    return value.isTextual() && value.textValue().startsWith("{") && value.textValue().endsWith("}");
+  }
+
+  private static boolean hasEqualJson(JsonNode one, JsonNode other) {
+    return JsonDigest.of(ChatFormat.arguments(one)).equals(JsonDigest.of(ChatFormat.arguments(other)));
+  }
+
+  /** Returns the text of a value. That of a number is the same for all of its spellings. */
+  private static String spelling(JsonNode value) {
+    boolean isNumber =
+        value.isNumber()
+            ? Double.isFinite(value.doubleValue()) && Math.abs(value.decimalValue().scale()) < 400
+            : DECIMAL.matcher(value.asText()).matches();
+    return isNumber
+        ? new BigDecimal(value.asText()).stripTrailingZeros().toPlainString()
+        : value.asText();
+  }
+
+  /** A real call with "10" in place of 10 fails if the tool's schema demands a number. */
+  private static boolean isNowRefused(ArgumentSchema schema, JsonNode one, JsonNode other) {
+    return present(other).isPresent() && schema.permitsTypeOf(one) && !schema.permitsTypeOf(other);
+  }
+
+  private boolean isReworded(Place place, JsonNode one, JsonNode other) {
+    if (one.getNodeType() != other.getNodeType() || !(one.isTextual() || one.isNumber())) {
+      return false;
     }
-    String noun = lastWord(field);
-    if (EXACT_FIELD.matcher(noun).matches()
+    return generated.areGenerated(place.field, spelling(one), spelling(other))
+        || (one.isTextual()
+            && !place.schema.isConstrained()
+            && !isJsonText(one)
+            && !isJsonText(other)
+            && isReworded(ArgumentNames.textKind(place.field), one.textValue(), other.textValue()));
+  }
+
+  private static boolean isReworded(ArgumentNames.TextKind kind, String one, String other) {
+    if (kind == ArgumentNames.TextKind.EXACT
         || (CODE.matcher(one).find() && CODE.matcher(other).find())) {
       return false;
     }
@@ -125,22 +211,15 @@ public final class ArgumentComparator {
     int fewest = Math.min(first.words().size(), second.words().size());
     int most = Math.max(first.words().size(), second.words().size());
     boolean isProse =
-        PROSE_FIELD.matcher(noun).matches()
-            ? fewest > 0 && most > 1
-            : SEARCH_FIELD.matcher(noun).matches()
-                ? sharesMostWords(first, second)
-                : fewest >= MIN_PROSE_WORDS;
+        switch (kind) {
+          case PROSE -> fewest > 0 && most > 1;
+          case SEARCH -> sharesMostWords(first, second);
+          case EXACT, UNKNOWN ->
+              fewest >= MIN_PROSE_WORDS
+                  && SENTENCE.matcher(one).find()
+                  && SENTENCE.matcher(other).find();
+        };
     return isProse && !first.contradicts(second);
-  }
-
-  /** Returns the last word of a field's name, in lower case and without a plural's ending. */
-  static String lastWord(String field) {
-    return WORD_START
-        .splitAsStream(field)
-        .reduce((_, last) -> last)
-        .orElse("")
-        .toLowerCase(Locale.ROOT)
-        .replaceFirst("(?<!s)s$", "");
   }
 
   /** A search for something else is another call, even if it has no number and no name. */

@@ -25,6 +25,9 @@ import java.util.function.Supplier;
 public final class RecordedReplyMatcher {
   private static final double MIN_SIMILARITY = 0.6;
 
+  /** A request's words are compared with those of at most this many steps. */
+  private static final int MAX_CANDIDATES = 200;
+
   private final Recording recording;
   private final Supplier<List<Candidate>> candidates = Suppliers.memoize(this::index);
 
@@ -109,6 +112,7 @@ public final class RecordedReplyMatcher {
       List<Candidate> steps, RequestFeatures request, Predicate<RequestFeatures> condition) {
     return steps.stream()
         .filter(it -> condition.test(it.features))
+        .limit(MAX_CANDIDATES)
         .max(Comparator.comparingDouble(it -> it.features.similarity(request)));
   }
 

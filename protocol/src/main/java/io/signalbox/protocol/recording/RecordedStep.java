@@ -1,5 +1,6 @@
 package io.signalbox.protocol.recording;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -92,6 +93,7 @@ public sealed interface RecordedStep {
    * @param local whether the agent executed the call in its own process
    * @param refusedBy the rule that denied the call without asking a person
    * @param askedBy the index of the model step whose reply asked for the call
+   * @param startMs the time since the recording's first step, which shows the calls that overlapped
    */
   record ToolStep(
       String tool,
@@ -104,8 +106,32 @@ public sealed interface RecordedStep {
       Optional<Outcome> outcome,
       Optional<Integer> askedBy,
       long latencyMs,
-      Optional<ReplayMatch> match)
+      Optional<ReplayMatch> match,
+      Optional<Long> startMs)
       implements RecordedStep {
+    @JsonCreator
+    public ToolStep {}
+
+    /** Creates a step whose start is unknown. */
+    public ToolStep(
+        String tool,
+        Optional<String> agent,
+        JsonNode arguments,
+        boolean effect,
+        boolean local,
+        Optional<String> refusedBy,
+        Optional<RecordedApproval> approval,
+        Optional<Outcome> outcome,
+        Optional<Integer> askedBy,
+        long latencyMs,
+        Optional<ReplayMatch> match) {
+      this(tool, agent, arguments, effect, local, refusedBy, approval, outcome, askedBy, latencyMs, match, Optional.empty());
+    }
+
+    ToolStep withEffect(boolean isEffect) {
+      return new ToolStep(tool, agent, arguments, isEffect, local, refusedBy, approval, outcome, askedBy, latencyMs, match, startMs);
+    }
+
     /** Returns whether a policy or the tool's definition required a person's approval. */
     public boolean needsApproval() {
       return approval.filter(RecordedApproval::followsFromPolicy).isPresent();

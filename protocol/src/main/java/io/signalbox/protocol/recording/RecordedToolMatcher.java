@@ -11,6 +11,13 @@ import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.Usage;
+import com.google.common.base.Suppliers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,9 +29,27 @@ import java.util.Set;
 public final class RecordedToolMatcher {
   private static final int MAX_EXCERPT = 200;
 
-  private final Recording recording;
+  private final CallComparator comparator;
   private final List<ReplayOptions.StandIn> standIns;
-  private final List<IndexedCall> calls;
+  private final Map<String, ToolCalls> tools = new LinkedHashMap<>();
+
+  /** The recorded calls of one tool, which are looked up by digests of their arguments. */
+  private record ToolCalls(
+      List<IndexedCall> all,
+      Map<String, List<IndexedCall>> byDigest,
+      Supplier<Map<String, List<IndexedCall>>> byFacts) {
+    static ToolCalls of(List<IndexedCall> all) {
+      return new ToolCalls(
+          all,
+          all.stream().collect(Collectors.groupingBy(IndexedCall::digest)),
+          Suppliers.memoize(
+              () ->
+                  all.stream()
+                      .collect(
+                          Collectors.groupingBy(
+                              it -> ArgumentComparator.digestOfFacts(it.arguments())))));
+    }
+  }
 
   /**
    * The answer to a call.
@@ -34,9 +59,11 @@ public final class RecordedToolMatcher {
   public record Answer(Optional<Integer> step, Outcome outcome, ReplayNote note) {}
 
   public RecordedToolMatcher(Recording recording, List<ReplayOptions.StandIn> standIns) {
-    this.recording = recording;
+    this.comparator = new CallComparator(recording, List.of());
     this.standIns = List.copyOf(standIns);
-    this.calls = IndexedCall.all(recording, recording);
+    comparator.calls(recording).stream()
+        .collect(Collectors.groupingBy(IndexedCall::tool, LinkedHashMap::new, Collectors.toList()))
+        .forEach((tool, calls) -> tools.put(tool, ToolCalls.of(calls)));
   }
 
   /**
@@ -45,13 +72,18 @@ public final class RecordedToolMatcher {
    * @param used the steps that other calls have used up
    */
   public Optional<Answer> answer(ReplayedCall call, Set<Integer> used) {
-    JsonNode arguments = IndexedCall.normalize(recording, call.tool(), call.arguments());
-    List<IndexedCall> ofTool = calls.stream().filter(it -> it.isOf(call.tool())).toList();
-    List<IndexedCall> unused = ofTool.stream().filter(it -> !used.contains(it.index())).toList();
-    List<IndexedCall> reads = ofTool.reversed().stream().filter(it -> !it.isEffect()).toList();
+    JsonNode arguments = comparator.normalize(call.tool(), call.arguments());
+    ToolCalls ofTool = callsOf(call.tool());
     String digest = JsonDigest.of(arguments);
     Optional<IndexedCall> found =
-        find(unused, arguments, digest).or(() -> find(reads, arguments, digest));
+        find(ofTool, arguments, digest, all -> all.stream().filter(it -> !used.contains(it.index())))
+            .or(
+                () ->
+                    find(
+                        ofTool,
+                        arguments,
+                        digest,
+                        all -> all.reversed().stream().filter(it -> !it.isEffect())));
     Optional<Integer> step = found.map(IndexedCall::index);
     Optional<RecordedApproval> undecided =
         call.approvalRule().map(it -> new RecordedApproval("open", List.of(it), Optional.empty()));
@@ -79,19 +111,44 @@ public final class RecordedToolMatcher {
     return Optional.of(
         new Answer(
             step,
-            standIn.orElseGet(() -> missing(call, found.isPresent(), unused)),
+            standIn.orElseGet(() -> missing(call, found.isPresent(), ofTool.all.stream().allMatch(it -> used.contains(it.index())))),
             new ReplayNote(
                 standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING,
                 approval,
                 Optional.empty())));
   }
 
-  private static Optional<IndexedCall> find(
-      List<IndexedCall> candidates, JsonNode arguments, String digest) {
-    return candidates.stream()
-        .filter(it -> it.digest().equals(digest))
+  private ToolCalls callsOf(String tool) {
+    return Optional.ofNullable(tools.get(tool))
+        .or(
+            () ->
+                tools.values().stream()
+                    .filter(it -> it.all.getFirst().step().local())
+                    .filter(it -> comparator.standsFor(it.all.getFirst().tool(), tool))
+                    .findFirst())
+        .orElseGet(() -> ToolCalls.of(List.of()));
+  }
+
+  /** Finds an equal call, or else a reworded one, among those that are eligible. */
+  private Optional<IndexedCall> find(
+      ToolCalls calls,
+      JsonNode arguments,
+      String digest,
+      Function<List<IndexedCall>, Stream<IndexedCall>> eligible) {
+    return eligible
+        .apply(calls.byDigest.getOrDefault(digest, List.of()))
         .findFirst()
-        .or(() -> candidates.stream().filter(it -> it.isRewordedAs(arguments)).findFirst());
+        .or(
+            () ->
+                eligible
+                    .apply(
+                        calls
+                            .byFacts
+                            .get()
+                            .getOrDefault(ArgumentComparator.digestOfFacts(arguments), List.of()))
+                    .limit(CallComparator.MAX_CANDIDATES)
+                    .filter(it -> comparator.isReworded(it, arguments))
+                    .findFirst());
   }
 
   /** A refusal is no answer to a call that today's policy lets through. */
@@ -122,11 +179,11 @@ public final class RecordedToolMatcher {
                                 "runtime", 500, it.error().orElse(""), Optional.empty())));
   }
 
-  private static Outcome missing(ReplayedCall call, boolean isKnown, List<IndexedCall> unused) {
+  private static Outcome missing(ReplayedCall call, boolean isKnown, boolean areAllUsed) {
     String cause =
         isKnown
             ? "The recorded call of %s has no result.".formatted(call.tool())
-            : unused.isEmpty()
+            : areAllUsed
                 ? "The recording has no further call of %s.".formatted(call.tool())
                 : "The recording has no call of %s with the arguments %s."
                     .formatted(

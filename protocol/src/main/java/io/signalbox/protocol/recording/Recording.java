@@ -1,5 +1,8 @@
 package io.signalbox.protocol.recording;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -110,9 +113,22 @@ public record Recording(
     }
   }
 
-  /** Returns a copy with other tools. */
+  /** Returns a copy with other tools. In a job's thread, their risks decide what is an effect. */
   public Recording withTools(List<Tool> others) {
-    return new Recording(version, source, input, others, steps, result, durationMs);
+    Recording copy = new Recording(version, source, input, others, steps, result, durationMs);
+    Map<String, Optional<Tool>> known = new HashMap<>();
+    List<RecordedStep> classified =
+        steps.stream()
+            .map(
+                step ->
+                    step instanceof RecordedStep.ToolStep call && call.local()
+                        ? known
+                            .computeIfAbsent(call.tool(), copy::gatewayToolOf)
+                            .<RecordedStep>map(it -> call.withEffect(it.risk() != ToolRisk.READ))
+                            .orElse(step)
+                        : step)
+            .toList();
+    return new Recording(version, source, input, others, classified, result, durationMs);
   }
 
   public Stream<RecordedStep.ModelStep> modelSteps() {
@@ -133,8 +149,24 @@ public record Recording(
         .filter(RecordedStep.ToolStep::local)
         .map(RecordedStep.ToolStep::tool)
         .distinct()
+        .filter(it -> gatewayToolOf(it).isEmpty())
         .sorted()
         .toList();
+  }
+
+  /** A thread lists every call as local, although a job may have sent it to the gateway. */
+  private Optional<Tool> gatewayToolOf(String written) {
+    boolean isThreadOfJob =
+        source.kind().equals("thread")
+            && source.runs().stream().anyMatch(it -> it.endsWith(".job") || it.endsWith("_job"));
+    return tools.stream()
+        .filter(it -> isThreadOfJob && RecordedToolNames.refersTo(written, it.name()))
+        .max(Comparator.comparingInt(it -> it.name().length()));
+  }
+
+  /** Returns the names of the called tools that are not local. */
+  public List<String> calledGatewayTools() {
+    return toolSteps().filter(it -> !it.local()).map(RecordedStep.ToolStep::tool).distinct().toList();
   }
 
   /** Returns the usage of all model steps. */

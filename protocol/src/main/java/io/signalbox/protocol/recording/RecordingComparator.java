@@ -62,14 +62,14 @@ public final class RecordingComparator {
   }
 
   private void pairCalls() {
-    List<CallPairing.Pair> pairs =
-        CallPairing.of(IndexedCall.all(recorded, recorded), IndexedCall.all(replayed, recorded));
-    Map<Integer, IndexedCall> overtaken = CallPairing.findOvertaken(pairs);
+    CallComparator calls = new CallComparator(recorded, replayed.calledGatewayTools());
+    List<CallPairing.Pair> pairs = CallPairing.of(calls, recorded, replayed);
+    Map<Integer, IndexedCall> overtaken = CallDependencies.findOvertaken(pairs);
     for (CallPairing.Pair pair : pairs) {
       RecordedStep.ToolStep before = pair.recorded().step();
       RecordedStep.ToolStep now = pair.replayed().step();
       List<ReplayComparison.Change> found =
-          ArgumentComparator.compare(pair.recorded().arguments(), pair.replayed().arguments());
+          calls.compare(pair.recorded(), pair.replayed().arguments());
       // A thread does not show the decisions on the calls that it knows only as local ones.
       if (before.local() == now.local()) {
         if (before.refusedBy().isPresent() != now.refusedBy().isPresent()) {

@@ -57,7 +57,8 @@ final class RecordingParser {
       }
       case "failed" -> require(json, at + "/outcome", "kind", "status", "detail");
       case "unknown" -> require(json, at + "/outcome", "detail");
-      default -> {}
+      case "" -> {}
+      default -> throw new IllegalArgumentException(at + "/outcome is no result and no failure");
     }
   }
 

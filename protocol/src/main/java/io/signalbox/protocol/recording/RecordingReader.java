@@ -1,5 +1,6 @@
 package io.signalbox.protocol.recording;
 
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import java.util.List;
@@ -16,6 +17,9 @@ public interface RecordingReader {
    * @param gatewayTools names that are known to belong to the gateway's tools
    */
   Recording readRuns(List<RunId> runs, Set<String> gatewayTools);
+
+  /** Finds the sessions that already had a history when this run or a child run first used them. */
+  List<ReplayMode.History> findHistories(RunId run);
 
   /** Reads the model calls of the thread with this id. All of its tool calls count as local. */
   Recording readThread(String tenant, String thread);

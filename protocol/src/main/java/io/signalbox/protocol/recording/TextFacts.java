@@ -1,9 +1,12 @@
 package io.signalbox.protocol.recording;
 
+import static io.signalbox.protocol.recording.TextValues.list;
+
+import com.google.common.collect.Sets;
+import java.text.Normalizer;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultiset;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,50 +26,50 @@ import java.util.stream.Stream;
  * and words that have an opposite. The word lists are English, with the negations of a few other
  * languages. All methods are pure.
  *
- * @param values the numbers, dates, currencies, addresses and identifiers
+ * @param values the numbers, dates, currencies, addresses and identifiers, in order
  * @param words all words and values, in lower case and in order
  */
-record TextFacts(Set<String> values, Set<String> names, List<String> words) {
+record TextFacts(List<String> values, Set<String> names, List<String> words) {
   private static final Pattern TOKEN =
       Pattern.compile(
-          "[$€£¥%]|(?<![\\p{L}\\p{N}])-(?=\\d)[\\d.,]++|[\\p{L}\\p{N}@][\\p{L}\\p{N}@_'./:,+=?&#-]*+");
-  private static final Pattern NUMBER =
-      Pattern.compile(
-          "(-?(?:\\d{1,3}(?:,\\d{3}){1,6}|0|[1-9]\\d{0,29})(?:\\.\\d{1,12})?)(?:st|nd|rd|th)?");
-  private static final Pattern ISO_DATE = Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)");
-  private static final Pattern IDENTIFIER = Pattern.compile("[\\d@_/]|\\p{L}{2}\\.\\p{L}{2}");
+          "https?://[^\\s<>\"')\\]]++|[\\p{Sc}%]|(?<![\\p{L}\\p{N}.])(?:-\\p{Sc}?|\\.)(?=\\d)[\\d.,]++"
+              + "|[\\p{L}\\p{N}@][\\p{L}\\p{M}\\p{N}@_'./:,+=?&#-]*+");
+  private static final Pattern CONTRACTION = Pattern.compile("'(s|ll|ve|m|re|d)$");
+
+  /** A capitalised word that begins a sentence is a name only if one of these follows it. */
+  private static final Pattern AFTER_NAME =
+      Pattern.compile("'s|,| (\\p{Lu}\\p{Ll}|(is|was|has|will|should|gets|owes|receives|and) )");
+
+  private static final Pattern END_OF_CLAUSE = Pattern.compile("[.;!\\r\\n]|$");
+  private static final CharMatcher CASELESS_LETTER =
+      CharMatcher.forPredicate(it -> Character.getType(it) == Character.OTHER_LETTER);
   private static final Pattern COURTESY =
       Pattern.compile(
-          "(?i)\\b(do not|don't|never) (hesitate|worry)|\\bno (problem|worries|further action|action)\\b|\\bnot only\\b");
-  private static final List<String> MONTHS =
-      list("january february march april may june july august september october november december");
-  private static final List<String> SMALL_NUMBERS =
-      list(
-          "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen"
-              + " fifteen sixteen seventeen eighteen nineteen");
-  private static final List<String> TENS =
-      list("twenty thirty forty fifty sixty seventy eighty ninety");
-  private static final Set<String> TIMES_AND_SCALES =
-      Set.copyOf(
-          list(
-              "today tonight tomorrow yesterday monday tuesday wednesday thursday friday saturday"
-                  + " sunday hundred thousand million billion half double"));
+          "(?i)\\b(do not|don't|never) (hesitate|worry)|\\bno (problem|worries|further action|action)\\b|\\bnot only\\b|\\bno\\.(?= ?\\d)");
   private static final Map<String, String> CURRENCIES =
       Map.of(
           "$", "usd", "dollar", "usd", "€", "eur", "euro", "eur", "£", "gbp", "pound", "gbp", "¥",
           "jpy", "percent", "%");
+  private static final Set<String> UNITS =
+      Set.copyOf(list("mg g kg lb oz ml l mm cm m km kb mb gb tb cent"));
+
+  /** The value after one of these words has the role that the word names. */
+  private static final List<String> LABELS = list("order invoice account ticket");
+
   private static final Set<String> NEGATIONS =
       Set.copyOf(
           list(
               "no not never none nothing neither cannot without unable denied deny rejected reject"
                   + " declined decline refused refuse failed unsuccessful ineligible unpaid invalid"
-                  + " unavailable cancelled canceled nicht kein keine nie pas jamais não non niet"));
+                  + " unavailable cancelled canceled nicht kein keine nie pas jamais não non niet"
+ + " не нет"));
   private static final Set<String> NO_NAMES =
       Set.copyOf(
           list(
               "i hi hello hey dear thanks thank regards best kind sincerely cheers sorry yes ok okay"
                   + " however also unfortunately note update good great done please team support"
-                  + " customer order refund news your you the we our"));
+                  + " customer order refund news your you the we our"
+ + " it this that there here everything all nothing what he she they"));
 
   /** Within each group, the word stems on one side of a bar contradict those on another. */
   private static final List<List<List<String>>> ALTERNATIVES =
@@ -80,116 +83,140 @@ record TextFacts(Set<String> values, Set<String> names, List<String> words) {
               "open reopen|clos",
               "upgrad|downgrad",
               "full|partial",
+              "approv accept|pend",
+              "includ|exclud",
+              "grant|revok",
+              "start resum|stop paus",
+              "deposit|withdraw",
+              "minim|maxim",
               "minute|hour|day|week|month|year",
               "next|last")
-          .map(group -> Splitter.on('|').splitToStream(group).map(TextFacts::list).toList())
+          .map(group -> Splitter.on('|').splitToStream(group).map(TextValues::list).toList())
           .toList();
 
-  private static List<String> list(String words) {
-    return Splitter.on(' ').splitToList(words);
-  }
-
   static TextFacts of(String original) {
-    String text = COURTESY.matcher(original.replace('’', '\'')).replaceAll(" ");
+    String plain = Normalizer.normalize(original, Normalizer.Form.NFKC);
+    String text = COURTESY.matcher(plain.replace('’', '\'').replace('−', '-')).replaceAll(" ");
     Set<String> names = new HashSet<>();
     List<String> words = new ArrayList<>();
     int previousEnd = 0;
     for (Matcher it = TOKEN.matcher(text); it.find(); ) {
-      String token = CharMatcher.anyOf("'./:,+=?&#-").trimTrailingFrom(it.group());
-      String word = token.toLowerCase(Locale.ROOT).replaceFirst("'(s|ll|ve|m|re|d)$", "");
-      boolean beginsSentence =
-          previousEnd == 0
-              || CharMatcher.anyOf(".!?:\n").matchesAnyOf(text.substring(previousEnd, it.start()));
-      if (!word.isEmpty()
-          && Character.isUpperCase(token.charAt(0))
-          && (!beginsSentence || it.group().endsWith(",") || token.endsWith("'s"))
-          && !NO_NAMES.contains(word)) {
+      String token = CharMatcher.anyOf("'./:,+=?!;&#-").trimTrailingFrom(it.group());
+      // The path of a URL is case-sensitive.
+      String word =
+          token.contains("://")
+              ? token
+              : CONTRACTION.matcher(token.toLowerCase(Locale.ROOT)).replaceFirst("");
+      String gap = previousEnd == 0 ? "." : text.substring(previousEnd, it.start());
+      previousEnd = it.start() + token.length();
+      if (Character.isUpperCase(token.charAt(0))
+          && !NO_NAMES.contains(word)
+          && isPlaceOfName(text, gap, it.start() + Math.min(word.length(), token.length()))) {
         names.add(word);
       }
       words.add(word);
-      previousEnd = it.start() + token.length();
     }
-    Set<String> values = new HashSet<>();
-    for (int i = 0; i < words.size(); i++) {
-      i += readValue(words, i, values);
-    }
-    return new TextFacts(values, names, words);
+    return new TextFacts(TextValues.in(words), names, words);
   }
 
-  /** Adds the value that begins at this word, and returns how many further words it has. */
-  private static int readValue(List<String> words, int index, Set<String> values) {
-    String word = words.get(index);
-    String next = index + 1 < words.size() ? words.get(index + 1) : "";
-    Matcher date = ISO_DATE.matcher(word);
-    if (date.matches()) {
-      values.add(date.group(1));
-      values.add(Integer.parseInt(date.group(2)) + "/" + Integer.parseInt(date.group(3)));
-    } else if (month(word) > 0 && day(next).isPresent()) {
-      values.add(month(word) + "/" + day(next).get());
-      return 1;
-    } else if (month(next) > 0 && day(word).isPresent()) {
-      values.add(month(next) + "/" + day(word).get());
-      return 1;
-    } else if (!word.equals("one")) {
-      number(word).or(() -> symbol(word)).ifPresent(values::add);
-    }
-    return 0;
-  }
-
-  private static int month(String word) {
-    return IntStream.range(0, MONTHS.size())
-            .filter(i -> word.length() >= 3 && MONTHS.get(i).startsWith(word))
-            .findFirst()
-            .orElse(-1)
-        + 1;
-  }
-
-  private static Optional<String> day(String word) {
-    return number(word.replaceFirst("^0", "")).filter(it -> it.length() <= 2);
-  }
-
-  private static Optional<String> number(String word) {
-    Matcher digits = NUMBER.matcher(word);
-    if (digits.matches()) {
-      return Optional.of(
-          new BigDecimal(digits.group(1).replace(",", "")).stripTrailingZeros().toPlainString());
-    }
-    int dash = word.indexOf('-');
-    int tens = TENS.indexOf(dash < 0 ? word : word.substring(0, dash));
-    int units = dash < 0 && tens >= 0 ? 0 : SMALL_NUMBERS.indexOf(word.substring(dash + 1));
-    return units < 0 || (dash >= 0 && tens < 0)
-        ? Optional.empty()
-        : Optional.of(String.valueOf((tens < 0 ? 0 : 20 + 10 * tens) + units));
-  }
-
-  private static Optional<String> symbol(String word) {
-    boolean isValue =
-        IDENTIFIER.matcher(word).find()
-            || TIMES_AND_SCALES.contains(word)
-            || (MONTHS.contains(word) && !word.equals("may"));
-    return Optional.of(word).filter(_ -> isValue);
+  /** Returns whether a capital letter after this gap shows a name, and not a new sentence. */
+  private static boolean isPlaceOfName(String text, String gap, int end) {
+    return !CharMatcher.anyOf(".!?:\n").matchesAnyOf(gap)
+        || AFTER_NAME.matcher(text).region(end, text.length()).lookingAt()
+        || (gap.contains(":") && END_OF_CLAUSE.matcher(text).region(end, text.length()).lookingAt());
   }
 
   /** Returns whether the two texts state different things, as far as their words show. */
   boolean contradicts(TextFacts other) {
     return lacksValueOf(other)
         || other.lacksValueOf(this)
-        || (hasNameUnknownTo(other) && other.hasNameUnknownTo(this))
+        || (!namesUnknownTo(other).isEmpty() && !other.namesUnknownTo(this).isEmpty())
+        || addsNameTo(other)
+        || other.addsNameTo(this)
         || negations() != other.negations()
+        || negatesWordOf(other)
+        || other.negatesWordOf(this)
+        // The names and negations of a script without capitals cannot be recognized.
+        || !caselessLetters().equals(other.caselessLetters())
+        || differ(units(), other.units())
+        || differ(amounts(), other.amounts())
+        || LABELS.stream().anyMatch(it -> differ(labelled(it), other.labelled(it)))
         || differ(currencies(), other.currencies())
         || swapsRoles(other)
         || ALTERNATIVES.stream().anyMatch(it -> differ(sides(it), other.sides(it)));
   }
 
   private boolean lacksValueOf(TextFacts other) {
-    return other.values.stream()
-        .anyMatch(it -> !values.contains(it) && !(it.equals("1") && words.contains("one")));
+    Set<String> known = new HashSet<>(values);
+    if (words.contains("one")) {
+      known.add("1");
+    }
+    return !known.containsAll(other.values);
   }
 
-  private boolean hasNameUnknownTo(TextFacts other) {
+  private Set<String> namesUnknownTo(TextFacts other) {
     Set<String> known = new HashSet<>(other.words);
     return names.stream()
-        .anyMatch(it -> !known.contains(it) && !CURRENCIES.containsValue(it) && month(it) == 0);
+        .filter(it -> !known.contains(it) && !CURRENCIES.containsValue(it))
+        .filter(it -> TextValues.month(it) == 0)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns whether this text has "Ada and Bob" where the other knows only one of them. */
+  private boolean addsNameTo(TextFacts other) {
+    Set<String> unknown = namesUnknownTo(other);
+    return IntStream.range(1, words.size() - 1)
+        .filter(i -> words.get(i).equals("and") || words.get(i).equals("or"))
+        .filter(i -> names.contains(words.get(i - 1)) && names.contains(words.get(i + 1)))
+        .anyMatch(i -> unknown.contains(words.get(i - 1)) != unknown.contains(words.get(i + 1)));
+  }
+
+  /** Returns whether this text has a word such as "unverified" in place of "verified". */
+  private boolean negatesWordOf(TextFacts other) {
+    Set<String> own = new HashSet<>(words);
+    Set<String> others = new HashSet<>(other.words);
+    return Sets.difference(others, own).stream()
+        .filter(it -> it.length() > 4)
+        .flatMap(it -> Stream.of("un", "in", "dis", "non-").map(prefix -> prefix + it))
+        .anyMatch(it -> own.contains(it) && !others.contains(it) && !isNegation(it));
+  }
+
+  private String caselessLetters() {
+    return CASELESS_LETTER.retainFrom(String.join("", words));
+  }
+
+  private Optional<String> numberAt(int index) {
+    return index < 0 || index >= words.size()
+        ? Optional.empty()
+        : TextValues.number(words.get(index));
+  }
+
+  private Set<String> units() {
+    return IntStream.range(1, words.size())
+        .filter(i -> UNITS.contains(singular(words.get(i))) && numberAt(i - 1).isPresent())
+        .mapToObj(i -> singular(words.get(i)))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the numbers that have a currency. A symbol usually precedes its number. */
+  private Set<String> amounts() {
+    return IntStream.range(0, words.size())
+        .filter(i -> currency(words.get(i)).isPresent())
+        .boxed()
+        .flatMap(
+            i -> {
+              int side = isCurrencySymbol(words.get(i)) ? 1 : -1;
+              return numberAt(i + side).or(() -> numberAt(i - side)).stream();
+            })
+        .collect(Collectors.toSet());
+  }
+
+  private Set<String> labelled(String label) {
+    return IntStream.range(1, words.size())
+        .filter(i -> words.get(i - 1).equals(label))
+        .boxed()
+        .flatMap(i -> TextValues.of(words.get(i)).stream())
+        .collect(Collectors.toSet());
   }
 
   private long negations() {
@@ -201,10 +228,24 @@ record TextFacts(Set<String> values, Set<String> names, List<String> words) {
   }
 
   private Set<String> currencies() {
-    return words.stream()
-        .map(it -> CURRENCIES.getOrDefault(it.replaceFirst("s$", ""), it))
-        .filter(it -> CURRENCIES.containsValue(it) || Set.of("chf", "cad", "aud").contains(it))
-        .collect(Collectors.toSet());
+    return words.stream().flatMap(it -> currency(it).stream()).collect(Collectors.toSet());
+  }
+
+  private static Optional<String> currency(String word) {
+    return Optional.of(CURRENCIES.getOrDefault(singular(word), word))
+        .filter(
+            it ->
+                CURRENCIES.containsValue(it)
+                    || isCurrencySymbol(it)
+                    || Set.of("chf", "cad", "aud").contains(it));
+  }
+
+  private static boolean isCurrencySymbol(String word) {
+    return Character.getType(word.charAt(0)) == Character.CURRENCY_SYMBOL;
+  }
+
+  private static String singular(String word) {
+    return word.endsWith("s") ? word.substring(0, word.length() - 1) : word;
   }
 
   private Set<Integer> sides(List<List<String>> group) {
@@ -231,7 +272,8 @@ record TextFacts(Set<String> values, Set<String> names, List<String> words) {
     boolean onlyFactsMoved =
         !words.equals(other.words)
             && frame().equals(other.frame())
-            && HashMultiset.create(words).equals(HashMultiset.create(other.words));
+            && (HashMultiset.create(words).equals(HashMultiset.create(other.words))
+                || (values.size() == other.values.size() && !values.equals(other.values)));
     return onlyFactsMoved
         || (!Collections.disjoint(after("from"), other.after("to"))
             && !Collections.disjoint(after("to"), other.after("from"))
@@ -241,7 +283,7 @@ record TextFacts(Set<String> values, Set<String> names, List<String> words) {
   private List<String> frame() {
     return words.stream()
         .filter(it -> !isNegation(it) && !names.contains(it))
-        .filter(it -> number(it).or(() -> symbol(it)).isEmpty())
+        .filter(it -> TextValues.of(it).isEmpty())
         .toList();
   }
 
@@ -251,7 +293,7 @@ record TextFacts(Set<String> values, Set<String> names, List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       if (words.get(i).equals(preposition)) {
         words.subList(i + 1, Math.min(words.size(), i + 4)).stream()
-            .filter(it -> values.contains(it) || names.contains(it))
+            .flatMap(it -> TextValues.of(it).or(() -> Optional.of(it).filter(names::contains)).stream())
             .findFirst()
             .ifPresent(found::add);
       }

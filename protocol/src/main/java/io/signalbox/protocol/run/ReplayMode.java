@@ -1,5 +1,7 @@
 package io.signalbox.protocol.run;
 
+import io.signalbox.protocol.SessionId;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
@@ -13,9 +15,10 @@ import java.util.Optional;
  * @param model {@link #LIVE}, {@link #RECORDED}, or the model that replaces every requested one
  * @param tools the recording's tools, which count as registered unless the tenant has its own
  * @param agents the definitions that replace the tenant's agents of the same names
+ * @param histories the conversations that the recorded run continued; absent if there are none
  */
 public record ReplayMode(
-    String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents) {
+    String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents, Optional<List<History>> histories) {
   /** The model that each request names answers it. */
   public static final String LIVE = "live";
 
@@ -34,10 +37,21 @@ public record ReplayMode(
   /** The rule that denies a local call which needs an approval. */
   public static final String LOCAL_APPROVAL_RULE = "replay-local-approval";
 
+  @JsonCreator
   public ReplayMode {
     tools = List.copyOf(tools);
     agents = List.copyOf(agents);
+    histories = histories.filter(it -> !it.isEmpty()).map(List::copyOf);
   }
+
+  /** Creates the mode of a replay whose agents begin with empty sessions. */
+  public ReplayMode(
+      String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents) {
+    this(id, model, liveReads, tools, agents, Optional.empty());
+  }
+
+  /** The replay's copy of this session begins as the session was before the given message. */
+  public record History(SessionId session, String beforeKey) {}
 
   /** What the executor of a model call needs to know about the replay. */
   public record ModelTarget(String replay, String model) {

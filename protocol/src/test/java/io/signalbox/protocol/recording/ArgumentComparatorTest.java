@@ -32,10 +32,20 @@ class ArgumentComparatorTest {
           query|refund policy for damaged goods|policy on refunds, goods damaged
           anything|the customer was called back today|we called the customer again today
           idempotency_key|5f1c|9a07
+          request_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          createdAt|2026-03-05T10:15:07.120Z|2026-04-01T08:00:00Z
+          body|Order no. 17 is paid.|We have got your payment for order 17.
+          body|Read https://example.com/Ab.|More is here (https://example.com/Ab).
+          body|We call at 3 pm.|Expect our call at 3pm.
+          body|We sent your item(s) today.|Your item(s) left today.
+          body|Dear José, it has shipped.|Dear José, it is on its way.
+          body|{"a": 1, "b": 2}|{"b":2,"a":1}
           """)
   void rewordedTextIsTheSameCall(String field, String one, String other) {
     assertThat(isSame(field, one, other)).isTrue();
     assertThat(isSame(field, other, one)).isTrue();
+    assertThat(ArgumentComparator.digestOfFacts(Json.object().put(field, one)))
+        .isEqualTo(ArgumentComparator.digestOfFacts(Json.object().put(field, other)));
   }
 
   @ParameterizedTest
@@ -68,6 +78,32 @@ class ArgumentComparatorTest {
           text|select a from orders where paid|select b from orders where paid
           query|refund policy|shipping policy
           mode|fast|slow
+          body|Refund 40 for order 17.|We refunded 17 on order 40.
+          body|We paid $40 for 17 lamps.|For 40 lamps we have paid $17.
+          body|Pay 40, then 50, then 40.|Pay 40, then 50, then 50.
+          body|Take .5 of the dose.|Take 5 of the dose.
+          body|The balance is $40.|The balance is -$40.
+          body|The balance is 40 now.|The balance is −40 now.
+          body|We refunded ₹40.|We refunded ₩40.
+          body|Take 5 mg every day.|Take 5 g every day.
+          body|We call at 3 pm.|We call at 3 am.
+          body|See https://example.com/Ab now.|See https://example.com/ab now.
+          body|See https://example.com/~ada now.|See https://example.com/~eve now.
+          body|Write to ada@example.com now.|Write to аda@example.com now.
+          body|Recipient: Alice|Recipient: Bob
+          body|Alice gets the refund.|Bob gets the refund.
+          body|Send the keys to Alice.|Send the keys to Alice and Bob.
+          body|Your address is verified.|Your address is unverified.
+          body|Your claim is approved.|Your claim is pending.
+          body|您好，我们会退款。|您好，我们不会退款。
+          body|Мы вернём деньги.|Мы не вернём деньги.
+          body|{"to": "sales team"}|{"to": "legal team"}
+          product|red wool winter coat|blue wool winter coat
+          version|1.10|1.1
+          request_id|17|18
+          customer_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          send_at|2026-03-05T10:15:07Z|2026-03-05T11:15:07Z
+          timestamp|2026-03-05T10:00:00Z|2026-03-06T10:00:00Z
           """)
   void aChangedFactIsAnotherCall(String field, String one, String other) {
     assertThat(isSame(field, one, other)).isFalse();

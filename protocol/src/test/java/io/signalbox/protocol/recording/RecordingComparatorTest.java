@@ -3,6 +3,12 @@ package io.signalbox.protocol.recording;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.signalbox.protocol.tool.ToolRisk;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Tag;
+import java.util.HashSet;
+import java.util.UUID;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -43,6 +49,17 @@ class RecordingComparatorTest {
         Optional.empty(),
         0,
         Optional.empty());
+  }
+
+  private static RecordedStep timed(RecordedStep step, boolean local, long startMs, long latencyMs) {
+    RecordedStep.ToolStep it = (RecordedStep.ToolStep) step;
+    return new RecordedStep.ToolStep(
+        it.tool(), it.agent(), it.arguments(), it.effect(), local, it.refusedBy(), it.approval(),
+        it.outcome(), it.askedBy(), latencyMs, it.match(), Optional.of(startMs));
+  }
+
+  private static Recording of(List<RecordedStep> steps) {
+    return of(steps.toArray(RecordedStep[]::new));
   }
 
   private static Recording of(RecordedStep... steps) {
@@ -105,18 +122,112 @@ class RecordingComparatorTest {
         .isEqualTo(ReplayMatch.MISSING);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          true|{'amount': 10}|{'amount': 10.0}
+          false|{'amount': 10}|{'amount': '10'}
+          true|{'amount': '10'}|{'amount': 10}
+          true|{'other': 10.5}|{'other': '10.50'}
+          false|{'other': 7}|{'other': '007'}
+          false|{'other': 9007199254740993}|{'other': 9007199254740992}
+          true|{'lines': [{'count': 1, 'sku': 'a'}]}|{'lines': [{'sku': 'a'}]}
+          false|{'lines': [{'count': 2, 'sku': 'a'}]}|{'lines': [{'sku': 'a'}]}
+          false|{'reason': 'damaged in transit'}|{'reason': 'sent by mistake'}
+          true|{'cc': ['ada', 'bob']}|{'cc': ['bob', 'ada']}
+          false|{'cc': ['ada', 'bob']}|{'cc': ['ada', 'ada']}
+          false|{'stops': ['ada', 'bob']}|{'stops': ['bob', 'ada']}
+          true|{'timestamp': 1772705707.25}|{'timestamp': 1775030400.5}
+          """)
+  void theAnswerAndTheVerdictFollowTheSchema(boolean isSame, String before, String now) {
+    JsonNode schema =
+        json(
+            """
+            {'$defs': {'line': {'properties': {'count': {'default': 1}}}},
+             'properties': {
+               'amount': {'type': 'number'},
+               'reason': {'anyOf': [{'enum': ['damaged in transit', 'sent by mistake']}]},
+               'lines': {'items': {'$ref': '#/$defs/line'}},
+               'other': {'$ref': '#/properties/other'}}}
+            """);
+    Recording recorded =
+        of(call("pay", before, "{}"))
+            .withTools(List.of(new Recording.Tool("pay", "", schema, ToolRisk.WRITE, false)));
+
+    assertThat(divergence(recorded, of(call("pay", now, "{}"))).equals("same")).isEqualTo(isSame);
+    assertThat(match(new RecordedToolMatcher(recorded, List.of()), call("pay", now, "{}"), Set.of()).step().isPresent())
+        .isEqualTo(isSame);
+  }
+
+  private static RecordedToolMatcher.Answer match(
+      RecordedToolMatcher matcher, RecordedStep step, Set<Integer> used) {
+    RecordedStep.ToolStep call = (RecordedStep.ToolStep) step;
+    return matcher
+        .answer(new ReplayedCall(call.tool(), call.arguments(), Optional.empty(), true, false), used)
+        .orElseThrow();
+  }
+
   @Test
-  @Timeout(20)
-  void theLargestJobIsComparedInReverseOrder() {
-    List<RecordedStep> steps =
-        IntStream.range(0, 2_000)
-            .mapToObj(i -> call("pay", "{'order': 'A" + i + "'}", "{}"))
-            .toList();
+  void aRandomIdMayChangeOnlyIfTheAgentMadeItUp() {
+    String id = "{'message_id': '%s'}".formatted(new UUID(1, 1));
+    RecordedStep sent = call("send", id, id);
+    RecordedStep other = call("send", "{'message_id': '%s'}".formatted(new UUID(2, 2)), "{}");
+    RecordedStep lookup = call("look", "{}", id);
+
+    assertThat(divergence(of(sent), of(other))).isEqualTo("same");
+    assertThat(divergence(of(lookup, sent), of(lookup, other))).isEqualTo("1 changed send");
+  }
+
+  @Test
+  void aCommonDateOrTenantMakesNoDependencyAndNeitherDoesAnOverlap() {
+    String form = "{'order': '%s', 'day': '2026-03-05', 'sum': '40.00', 'tenant_id': 't1'}";
+    RecordedStep one = call("pay", form.formatted("A1"), "{'day': '2026-03-05'}");
+    RecordedStep other = call("pay", form.formatted("B2"), "{}");
+    assertThat(divergence(of(one, other), of(other, one))).isEqualTo("same");
+
+    RecordedStep note = call("note", "{'order': 'A1'}", "{}");
+    assertThat(divergence(of(timed(PAY, false, 0, 30), timed(note, false, 5, 30)), of(note, PAY)))
+        .isEqualTo("same");
+    assertThat(divergence(of(timed(PAY, false, 0, 30), timed(note, false, 30, 30)), of(note, PAY)))
+        .isEqualTo("0 changed note");
+  }
+
+  @Test
+  void localToolsWhoseNamesEndAlikeAreDifferentTools() {
     assertThat(
             divergence(
-                of(steps.toArray(RecordedStep[]::new)),
-                of(steps.reversed().toArray(RecordedStep[]::new))))
+                of(timed(call("order", "{'id': 1}", "{}"), true, 0, 0)),
+                of(timed(call("cancel_order", "{'id': 1}", "{}"), true, 0, 0))))
+        .isEqualTo("0 missing order");
+  }
+
+  @Test
+  void manyRewordedCallsArePairedInAnyOrder() {
+    assertThat(divergence(of(mails("We sent parcel", 120)), of(mails("Here is parcel", 120).reversed())))
         .isEqualTo("same");
+  }
+
+  private static List<RecordedStep> mails(String text, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> call("mail", "{'to': 'ada', 'body': '%s %d.'}".formatted(text, i), "{}"))
+        .toList();
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(60)
+  void theLargestJobIsAnsweredAndComparedRewordedAndInReverseOrder() {
+    Recording recorded = of(mails("We sent parcel", Recording.MAX_STEPS));
+    List<RecordedStep> replayed = mails("Here is parcel", Recording.MAX_STEPS).reversed();
+    RecordedToolMatcher matcher = new RecordedToolMatcher(recorded, List.of());
+    Set<Integer> used = new HashSet<>();
+    replayed.forEach(it -> used.add(match(matcher, it, used).step().orElseThrow()));
+
+    assertThat(used).hasSize(Recording.MAX_STEPS);
+    assertThat(divergence(recorded, of(replayed))).isEqualTo("same");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.erasure;
 
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.Stored;
@@ -61,7 +62,10 @@ record JournalMetadata(Connection connection) {
           if (event instanceof SessionEvent.MessageReceived message) {
             runs.add(message.run());
           } else if (event instanceof SessionEvent.Continued continued) {
-            isContinued |= !continued.from().equals(session);
+            // A replay's copy of a history belongs to the replay, and is removed with it.
+            isContinued |=
+                !continued.from().equals(session)
+                    && !continued.through().startsWith(MessageContext.MessageRef.BEFORE);
           } else if (event instanceof SessionEvent.SessionErased it && it.deletion().isPresent()) {
             runs.clear();
             deletedAt = lastRow;

@@ -48,13 +48,14 @@ record RunContentEraser(
       }
     }
     rejection.ifPresent(reason -> ContentEraser.refuse(result, "run", run.id(), reason));
-    // A suite keeps its copy after retention has deleted the run, and also that of a run without a
-    // key.
+    // Suites and replays keep their copies after retention has deleted the run, and also those of
+    // a run without a key.
     if (rejection.isEmpty()
         || database
             .callOrRefuse(it -> LegalHoldTable.findCovering(it, run.tenant(), run.id()))
             .isEmpty()) {
       new SuiteErasure(database, run.tenant(), requester).eraseSource("run:" + run.id(), result);
+      eraseReplays(run.tenant(), run.id(), requester, result);
     }
     database.callOrRefuse(it -> RunCleanupTable.remove(it, run, RunCleanupTable.ERASE));
   }
@@ -118,7 +119,6 @@ record RunContentEraser(
       deleteIfOnlyErasedRunsUsed(session, requester, result);
     }
     footprint.children().forEach(child -> erase(child, requester, result));
-    eraseReplays(run.tenant(), run.id(), requester, result);
   }
 
   void eraseSession(SessionId session, Requester requester, ObjectNode result) {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.ReplayMode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -63,8 +65,32 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
     }
   }
 
-  /** Returns the replies to the messages with these keys. */
-  List<AgentReply> read(SessionId session, Set<String> keys) {
+  /** Returns the point before the first of these messages, if the session had a history by then. */
+  Optional<ReplayMode.History> findHistory(SessionId session, Set<String> keys) {
+    List<String> order = new ArrayList<>();
+    forEachEvent(
+        session,
+        (event, _) -> {
+          if (event instanceof SessionEvent.Replied
+              || event instanceof SessionEvent.Abandoned
+              || event instanceof SessionEvent.Continued
+              || (event instanceof SessionEvent.ModelAsked && keys.contains(event.key()))) {
+            order.add(event.key());
+          }
+        });
+    return order.stream()
+        .filter(keys::contains)
+        .findFirst()
+        .filter(it -> !it.equals(order.getFirst()))
+        .map(it -> new ReplayMode.History(session, it));
+  }
+
+  /**
+   * Returns the replies to the messages with these keys.
+   *
+   * @param delivered the replies that reached their runs; any other that a guardrail holds is hidden
+   */
+  List<AgentReply> read(SessionId session, Set<String> keys, Map<String, String> delivered) {
     List<AgentReply> replies = new ArrayList<>();
     Map<String, Turn> turns = new HashMap<>();
     forEachEvent(
@@ -73,7 +99,7 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
           if (keys.contains(stored.key())) {
             SessionEvent event = Blocking.await(blobs.resolve(session.tenant(), stored));
             if (event instanceof SessionEvent.MessageReceived it) {
-              turns.put(it.key(), new Turn(it.withResolvedMessage(), at));
+              turns.put(it.key(), new Turn(it.withResolvedMessage(), at, delivered.getOrDefault(it.key(), "")));
             }
             Optional.ofNullable(turns.get(event.key()))
                 .flatMap(it -> it.read(event, at))
@@ -87,9 +113,11 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
   private static final class Turn {
     private final SessionEvent.MessageReceived received;
     private final List<JsonNode> messages = new ArrayList<>();
+    private final String delivered;
     private Instant askedAt;
 
-    Turn(SessionEvent.MessageReceived received, Instant at) {
+    Turn(SessionEvent.MessageReceived received, Instant at, String delivered) {
+      this.delivered = delivered;
       this.received = received;
       this.askedAt = at;
       messages.add(Json.object().put("role", "user").put("content", received.message()));
@@ -123,6 +151,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
           answer instanceof ModelAnswer.ToolCalls it ? it.calls() : List.of();
       Outcome outcome =
           switch (answer) {
+            case ModelAnswer.Text it
+                when HeldResults.isHeldReply(metadata) && !it.content().equals(delivered) ->
+                completion(HeldResults.WITHHELD_REPLY, calls, it.usage());
             case ModelAnswer.Text it -> completion(it.content(), calls, it.usage());
             case ModelAnswer.ToolCalls it -> completion(it.content(), calls, it.usage());
             case ModelAnswer.Failed it ->

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.run.ReplayMode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -73,6 +74,15 @@ public record JournalRecordingReader(ActivityStores stores, SessionJournalReader
           .set("input", start.input());
     }
     return recorder.build("run", first.id(), input, recorder.read(runs.getLast()).output());
+  }
+
+  @Override
+  public List<ReplayMode.History> findHistories(RunId run) {
+    RunRecorder recorder = new RunRecorder(stores, turns(), Set.of());
+    recorder.include(run, RunState.ROOT);
+    return recorder.messagesBySession().entrySet().stream()
+        .flatMap(it -> turns().findHistory(it.getKey(), it.getValue()).stream())
+        .toList();
   }
 
   private static ObjectNode message(JsonNode arguments) {

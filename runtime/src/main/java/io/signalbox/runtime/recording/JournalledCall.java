@@ -93,7 +93,7 @@ final class JournalledCall {
     return new SessionId(run.tenant(), target, name.isEmpty() ? run.id() + "-" + id : name);
   }
 
-  RecordedStep.ToolStep toStep(Optional<Integer> askedBy) {
+  RecordedStep.ToolStep toStep(Optional<Integer> askedBy, long startMs) {
     return new RecordedStep.ToolStep(
         ReplayedCall.name(kind, target),
         agent,
@@ -105,6 +105,7 @@ final class JournalledCall {
         outcome,
         askedBy,
         latencyMs(),
-        match);
+        match,
+ Optional.of(startMs));
   }
 }

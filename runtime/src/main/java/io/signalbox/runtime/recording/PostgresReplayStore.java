@@ -1,5 +1,7 @@
 package io.signalbox.runtime.recording;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReference;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.ErrorCode;
@@ -46,7 +48,7 @@ public final class PostgresReplayStore implements ReplayStore {
           .build();
 
   private record Loaded(
-      Replay replay, RecordedToolMatcher calls, RecordedReplyMatcher replies, int bytes) {}
+      Replay replay, RecordedToolMatcher calls, RecordedReplyMatcher replies, AtomicReference<@Nullable ReplayClaims> claims, int bytes) {}
 
   public PostgresReplayStore(Database database, ContentKeyStore keys) {
     this.database = database;
@@ -76,15 +78,16 @@ public final class PostgresReplayStore implements ReplayStore {
 
   @Override
   public Optional<Replay> find(RunId id) {
-    return database.callOrRefuse(it -> lock(new ReplayTable(it), id).map(Loaded::replay));
+    return database.callOrRefuse(
+        connection -> {
+          ReplayTable table = new ReplayTable(connection);
+          Optional<ReplayTable.Row> row = table.lock(id);
+          return row.isEmpty() ? Optional.empty() : Optional.of(load(table, id, row.get()).replay);
+        });
   }
 
-  private Optional<Loaded> lock(ReplayTable table, RunId id) throws SQLException {
-    Optional<String> storedAt = table.lock(id);
-    if (storedAt.isEmpty()) {
-      return Optional.empty();
-    }
-    List<Object> key = List.of(id, storedAt.get());
+  private Loaded load(ReplayTable table, RunId id, ReplayTable.Row row) throws SQLException {
+    List<Object> key = List.of(id, row.storedAt());
     Loaded loaded = cache.getIfPresent(key);
     if (loaded == null) {
       byte[] content = table.content(keys, id);
@@ -94,10 +97,11 @@ public final class PostgresReplayStore implements ReplayStore {
               replay,
               new RecordedToolMatcher(replay.recording(), replay.options().standIns()),
               new RecordedReplyMatcher(replay.recording()),
+              new AtomicReference<>(),
               content.length);
       cache.put(key, loaded);
     }
-    return Optional.of(loaded);
+    return loaded;
   }
 
   /** Matches a call against the steps that the other calls have left, and notes its own step. */
@@ -109,15 +113,15 @@ public final class PostgresReplayStore implements ReplayStore {
     return database.callOrRefuse(
         connection -> {
           ReplayTable table = new ReplayTable(connection);
-          Loaded loaded = lock(table, id).orElseThrow(PostgresReplayStore::erased);
-          Map<String, Integer> claims = table.claims(id);
-          Set<Integer> used = new HashSet<>(claims.values());
-          Optional.ofNullable(claims.get(key)).ifPresent(used::remove);
-          Optional<T> found = match.apply(loaded, used);
-          Optional<Integer> step = found.flatMap(stepOf);
-          if (step.isPresent()) {
-            table.claim(id, key, step.get());
+          ReplayTable.Row row = table.lock(id).orElseThrow(PostgresReplayStore::erased);
+          Loaded loaded = load(table, id, row);
+          // The copy is taken out while it is in use, so that no two threads ever share it.
+          ReplayClaims claims = loaded.claims.getAndSet(null);
+          if (claims == null || !claims.version().equals(row.version())) {
+            claims = ReplayClaims.read(table, id, row.version());
           }
+          Optional<T> found = match.apply(loaded, claims.usedByOthers(key));
+          loaded.claims.set(claims.add(table, id, key, found.flatMap(stepOf)));
           return found;
         });
   }

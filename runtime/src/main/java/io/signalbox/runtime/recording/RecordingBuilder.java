@@ -69,6 +69,11 @@ final class RecordingBuilder {
         .findFirst();
   }
 
+  /** Returns the time from the first step's start to this moment. */
+  long offsetMs(Instant at) {
+    return Duration.between(first.orElse(at), at).toMillis();
+  }
+
   /** Adds a step, and returns its index. */
   int add(RecordedStep step, Instant startedAt) {
     bytes += JsonSizeEstimator.estimate(Json.tree(step), MAX_BYTES);

@@ -43,6 +43,7 @@ public record ReplayTable(Connection connection) {
     if (source.kind().equals("session")) {
       sources.add("session " + source.id());
     }
+    replay.sessions().orElse(List.of()).forEach(it -> sources.add(sourceOf(it)));
     Optional<ContentCipher> cipher =
         keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
     byte[] plain = RawJson.serialize(Json.tree(replay));
@@ -73,14 +74,21 @@ public record ReplayTable(Connection connection) {
         .isEmpty();
   }
 
-  /** Locks a replay, and returns when it was stored, unless its content has been erased. */
-  Optional<String> lock(RunId id) throws SQLException {
+  /**
+   * The state of a replay's row.
+   *
+   * @param version changes with every claim
+   */
+  record Row(String storedAt, String version) {}
+
+  /** Locks a replay, unless its content has been erased. */
+  Optional<Row> lock(RunId id) throws SQLException {
     // The journal write that follows a claim waits for the disk, and so makes the claim durable.
     return Sql.query(
             connection,
-            "select created_at::text, set_config('synchronous_commit', 'off', true) from replay"
-                + " where tenant = ? and id = ? and content is not null for no key update",
-            row -> row.getString(1),
+            "select created_at::text, xmin::text, set_config('synchronous_commit', 'off', true)"
+                + " from replay where tenant = ? and id = ? and content is not null for no key update",
+            row -> new Row(row.getString(1), row.getString(2)),
             id.tenant(),
             id.id())
         .stream()
@@ -114,14 +122,22 @@ public record ReplayTable(Connection connection) {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  void claim(RunId id, String call, int step) throws SQLException {
-    Sql.update(
-        connection,
-        "insert into replay_claim values (?, ?, ?, ?) on conflict do nothing",
-        id.tenant(),
-        id.id(),
-        call,
-        step);
+  /** Notes a call's step, and returns the new version of the replay's row. */
+  String claim(RunId id, String call, int step) throws SQLException {
+    // Writing the row changes its version, by which other nodes notice the new claim.
+    return Sql.query(
+            connection,
+            "with claim as (insert into replay_claim values (?, ?, ?, ?))"
+                + " update replay set encrypted = encrypted where tenant = ? and id = ?"
+                + " returning xmin::text",
+            row -> row.getString(1),
+            id.tenant(),
+            id.id(),
+            call,
+            step,
+            id.tenant(),
+            id.id())
+        .getFirst();
   }
 
   /** Removes the recording of the replay that began with this run, if there is one. */

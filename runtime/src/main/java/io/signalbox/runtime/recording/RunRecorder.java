@@ -110,7 +110,6 @@ final class RunRecorder {
 
   Recording build(String kind, String id, JsonNode input, Optional<JsonNode> output) {
     List<Pending> pending = new ArrayList<>();
-    Map<SessionId, Set<String>> messages = new LinkedHashMap<>();
     Predicate<String> isLocal = localNames();
     Set<String> readingTools =
         tools().stream()
@@ -119,7 +118,6 @@ final class RunRecorder {
             .collect(Collectors.toSet());
     for (JournalledCall call : calls) {
       switch (call.kind) {
-        case AGENT -> messages.computeIfAbsent(call.session(), _ -> new HashSet<>()).add(call.key);
         case MODEL -> pending.add(new Pending(call.startedAt, () -> addModelCall(call, isLocal)));
         case TOOL, HTTP, OPENAPI, A2A, PROCESS, APPROVAL -> {
           // The event of a denial does not say whether its tool only reads.
@@ -128,16 +126,17 @@ final class RunRecorder {
               && !Set.of(InternalTools.SAY, InternalTools.READ).contains(call.target)) {
             pending.add(
                 new Pending(
-                    call.startedAt, () -> builder.add(call.toStep(askedBy(call)), call.startedAt)));
+                    call.startedAt, () -> builder.add(call.toStep(askedBy(call), builder.offsetMs(call.startedAt)), call.startedAt)));
           }
         }
-        case WORKFLOW, JOB -> {}
+        case AGENT, WORKFLOW, JOB -> {}
       }
     }
-    messages.forEach(
+    Map<String, String> delivered = deliveredReplies();
+    messagesBySession().forEach(
         (session, keys) ->
             turns
-                .read(session, keys)
+                .read(session, keys, delivered)
                 .forEach(it -> pending.add(new Pending(it.startedAt(), () -> addAgentReply(it)))));
     pending.sort(Comparator.comparing(Pending::at));
     pending.forEach(it -> it.addition.run());
@@ -148,6 +147,26 @@ final class RunRecorder {
             .toList();
     return builder.build(
         new Recording.Source(kind, id, sources, List.copyOf(threads)), input, tools(), output);
+  }
+
+  /** Returns the keys of the included messages to agents. */
+  Map<SessionId, Set<String>> messagesBySession() {
+    Map<SessionId, Set<String>> messages = new LinkedHashMap<>();
+    calls.stream()
+        .filter(it -> it.kind == CallKind.AGENT)
+        .forEach(it -> messages.computeIfAbsent(it.session(), _ -> new HashSet<>()).add(it.key));
+    return messages;
+  }
+
+  /** Returns the replies that the runs have accepted, by the keys of their messages. */
+  private Map<String, String> deliveredReplies() {
+    Map<String, String> delivered = new HashMap<>();
+    for (JournalledCall call : calls) {
+      if (call.outcome.orElse(null) instanceof Outcome.Succeeded it) {
+        delivered.put(call.key, it.result().path("message").asText());
+      }
+    }
+    return delivered;
   }
 
   private List<Recording.Tool> tools() {

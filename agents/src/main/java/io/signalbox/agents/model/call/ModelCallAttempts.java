@@ -125,7 +125,8 @@ final class ModelCallAttempts {
                     models.qualify(context.tenant(), context.request().api(), name)),
             PromptProfile.of(context.request().body()),
             context.call().leaseUntil().minus(LEASE_MARGIN));
-    return context.countsTokens()
+    // A replay must show what the model says now, and real calls must not get a replay's replies.
+    return context.countsTokens() || context.origin().replay().isPresent()
         ? route(routing)
         : cache.getOrCall(routing, context.request(), () -> route(routing));
   }

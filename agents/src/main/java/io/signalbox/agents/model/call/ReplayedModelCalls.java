@@ -35,11 +35,6 @@ record ReplayedModelCalls(ReplayStore replays) {
   private static final String MISSING =
       "The recording has no reply to this model request. Replay it with a live model.";
 
-  /** The tools of a provider that change nothing outside the response. */
-  private static final Pattern HARMLESS_PROVIDER_TOOL =
-      Pattern.compile(
-          "(?i)(web|file|tool|google).?(search|fetch).*|url.?context|code.?(interpreter|execution)|image_generation|fallbacks");
-
   /** Returns the recorded reply to a message of one of the gateway's agents. */
   ModelAnswer answer(ReplayMode.ModelTarget replay, MessageReceived message, int call) {
     return replays
@@ -63,13 +58,18 @@ record ReplayedModelCalls(ReplayStore replays) {
     if (replay.isEmpty()) {
       return Optional.empty();
     }
-    if (!replay.get().usesRecording()) {
-      return refuseProviderTools(context.request());
-    }
     ClientRequest request = context.request();
+    RunId replayId = new RunId(context.tenant(), replay.get().replay());
+    if (!replay.get().usesRecording()) {
+      return ReplayedProviderTools.findRefusal(
+              request.api(),
+              request.body(),
+              () -> replays.find(replayId).filter(it -> it.options().liveReads()).isPresent())
+          .map(it -> failed(RecordedToolMatcher.notRecorded(it)));
+    }
     Optional<RecordedReply> found =
         replays.findReply(
-            new RunId(context.tenant(), replay.get().replay()),
+            replayId,
             context.call().key(),
             RequestFeatures.of(request.api(), request.body().tree()));
     if (found.isEmpty() || found.get().step().response().isEmpty()) {
@@ -96,19 +96,6 @@ record ReplayedModelCalls(ReplayStore replays) {
             Map.of(),
             Json.object().set(RecordedReply.FIELD, Json.tree(found.get().match())),
             Usage.NONE));
-  }
-
-  /** A provider would execute such a tool for real, for example by calling an MCP server. */
-  private static Optional<ModelCallResult> refuseProviderTools(ClientRequest request) {
-    return ProviderToolFinder.find(request.api(), request.body()).stream()
-        .filter(it -> !HARMLESS_PROVIDER_TOOL.matcher(it).matches())
-        .findFirst()
-        .map(
-            it ->
-                failed(
-                    RecordedToolMatcher.notRecorded(
-                        "The request uses %s, which the provider would execute for real. Replay it with the recorded model."
-                            .formatted(it))));
   }
 
   private static ModelCallResult failed(Outcome.Failed outcome) {

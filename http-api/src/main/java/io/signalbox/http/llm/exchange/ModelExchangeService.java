@@ -84,6 +84,10 @@ public record ModelExchangeService(
     if (admitted.isForAgent() && (counts || admitted.request().api() == ModelApi.EMBEDDINGS)) {
       throw ModelProblems.invalidParameter("model", "names an agent, which can only be messaged");
     }
+    if (counts && jobs.usesRecordedModel(call)) {
+      response.complete(RecordedTokenCounts.estimate(admitted.request()));
+      return;
+    }
     // A token count has no effect to recover, so it does not take up one of a job's calls.
     boolean inJob = JobService.isJobRequest(call) && !counts;
     Delivery delivery =

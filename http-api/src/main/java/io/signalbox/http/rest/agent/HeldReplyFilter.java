@@ -24,7 +24,7 @@ import java.util.function.Function;
  * the approval is looked up. An instance serves one request, and its methods may block.
  */
 final class HeldReplyFilter {
-  static final String NOTICE = "[A guardrail has withheld this reply.]";
+  static final String NOTICE = HeldResults.WITHHELD_REPLY;
 
   private static final String REPORT = "guarded";
 
@@ -126,16 +126,12 @@ final class HeldReplyFilter {
   }
 
   private static boolean hasHeldReply(JsonNode checkpoint) {
-    return checkpoint.path("transcript").valueStream().anyMatch(it -> isHeld(it.path("metadata")));
-  }
-
-  private static boolean isHeld(JsonNode metadata) {
-    return metadata.path(REPORT).path("verdict").asText().equals("held");
+    return checkpoint.path("transcript").valueStream().anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
   }
 
   /** A message may have several held replies, so the report identifies the approved one. */
   private boolean isWithheld(String key, JsonNode metadata) {
-    return isHeld(metadata)
+    return HeldResults.isHeldReply(metadata)
         && !metadata
             .path(REPORT)
             .equals(

@@ -438,11 +438,11 @@ final class CallHandler {
         settle(execution, held.key(), answer.outcome(), "answer");
       }
     } else if (execution.work() instanceof TaskState.Calling call
-        && call.kind() == CallKind.WORKFLOW) {
-      context.children.onOutcome(execution, call, answer.outcome());
-    } else if (execution.work() instanceof TaskState.Calling call
         && answer.replayed().isPresent()) {
       context.replays.onAnswer(execution, call, answer.outcome(), answer.replayed().get());
+    } else if (execution.work() instanceof TaskState.Calling call
+        && call.kind() == CallKind.WORKFLOW) {
+      context.children.onOutcome(execution, call, answer.outcome());
     } else if (execution.work() instanceof TaskState.Calling call) {
       boolean held =
           answer.guardrailReport().isPresent()

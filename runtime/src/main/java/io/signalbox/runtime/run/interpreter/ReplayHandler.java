@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.run.RecordedApproval;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -43,7 +44,7 @@ final class ReplayHandler {
             .map(PolicyCheckResult.RequireApproval::rule)
             .filter(it -> !it.equals(ChangedEffectCheck.RULE))
             .findFirst();
-    (InternalTools.isInternal(tool)
+    (InternalTools.isInternal(tool) && !startsAgents(tool)
             ? BuiltInToolCalls.prepare(context, execution, tool, arguments)
             : Optional.of(arguments))
         .ifPresent(
@@ -56,6 +57,12 @@ final class ReplayHandler {
                     Optional.of(tool),
                     OnUnknownOutcome.IDEMPOTENT,
                     rule.map(ReplayMode.APPROVAL_PREFIX::concat)));
+  }
+
+  /** The agents that such a tool starts work within the replay, once the call is approved. */
+  private static boolean startsAgents(ToolDefinition tool) {
+    return InternalTools.sendsMessage(tool)
+        || (InternalTools.isInternal(tool) && tool.name().startsWith(InternalTools.CREW));
   }
 
   /** Dispatches a {@code call: approval} task, whose recorded decision becomes its result. */
@@ -114,9 +121,23 @@ final class ReplayHandler {
         it.terms());
   }
 
-  /** Settles a call with a recorded outcome, which is final even if it is unknown. */
+  /**
+   * Settles a call with a recorded outcome, which is final even if it is unknown. A message or a
+   * call of a crew takes only the decision from the recording, and goes ahead unless that stops it.
+   */
   void onAnswer(TaskExecution execution, TaskState.Calling call, Outcome outcome, ReplayNote note) {
+    if (call.kind() == CallKind.AGENT || call.kind() == CallKind.WORKFLOW) {
+      return; // The call has gone ahead, and this is a second copy of its decision.
+    }
     context.record(new RunEvent.CallReplayed(execution.id(), execution.task(), note));
-    context.calls.settle(context.state().get(execution.id()), call, outcome, "replay");
+    TaskExecution current = context.state().get(execution.id());
+    Optional<ToolDefinition> approved =
+        call.tool().filter(it -> startsAgents(it) && note.letsCallThrough());
+    if (approved.isPresent()) {
+      JsonNode arguments = note.approval().flatMap(RecordedApproval::edited).orElse(call.arguments());
+      var _ = BuiltInToolCalls.prepare(context, current, approved.get(), arguments);
+    } else {
+      context.calls.settle(current, call, outcome, "replay");
+    }
   }
 }

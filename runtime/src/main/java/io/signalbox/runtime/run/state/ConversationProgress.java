@@ -1,5 +1,8 @@
 package io.signalbox.runtime.run.state;
 
+import io.signalbox.protocol.run.ReplayMode;
+import java.util.stream.Stream;
+import java.util.List;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageContext;
@@ -76,7 +79,7 @@ public record ConversationProgress(String key, String name, long position) {
         .orElse(Share.NONE);
   }
 
-  /** Returns the source run's last message in the session that corresponds to this one. */
+  /** Returns the point of another session from which this one continues in a fork or a replay. */
   public static Optional<MessageContext.MessageRef> forkPoint(
       RunId run, RunState state, SessionId session) {
     return state
@@ -87,7 +90,23 @@ public record ConversationProgress(String key, String name, long position) {
         .map(
             it ->
                 new MessageContext.MessageRef(
-                    new SessionId(run.tenant(), session.agent(), it.name), it.key));
+                    new SessionId(run.tenant(), session.agent(), it.name), it.key))
+        .or(() -> state.replay().flatMap(it -> recordedHistory(run, it, session)));
+  }
+
+  private static Optional<MessageContext.MessageRef> recordedHistory(
+      RunId run, ReplayMode replay, SessionId copy) {
+    return replay.histories().orElse(List.of()).stream()
+        .filter(it -> it.session().agent().equals(copy.agent()))
+        .filter(
+            it ->
+                Stream.of(replay.id(), run.id())
+                    .anyMatch(id -> copy.session().equals(it.session().session() + "." + id)))
+        .findFirst()
+        .map(
+            it ->
+                new MessageContext.MessageRef(
+                    it.session(), MessageContext.MessageRef.BEFORE + it.beforeKey()));
   }
 
   /**

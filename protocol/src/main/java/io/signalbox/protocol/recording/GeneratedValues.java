@@ -1,0 +1,106 @@
+package io.signalbox.protocol.recording;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import io.signalbox.protocol.run.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Recognizes the arguments for which an agent makes up a new value in every run: idempotency keys,
+ * random ids and readings of its clock. An id or a time that the agent was given is never one of
+ * them. Thread-safe and pure.
+ */
+final class GeneratedValues {
+  /** Knows of no value that the agent was given. */
+  static final GeneratedValues WITHOUT_RECORDING = new GeneratedValues(Map::of);
+
+  private static final Pattern KEY_FIELD =
+      Pattern.compile("(?i)idempotency.?(key|token|id)|nonce|(trace|correlation|span).?id");
+  private static final Pattern ID_FIELD =
+      Pattern.compile("(?i)(x.|client.?)?(request|message|event|operation|run|call).?(uu)?id|[ug]uid");
+  private static final Pattern TIME_FIELD =
+      Pattern.compile("(?i)timestamp|ts|now|(creat|updat|request|generat|logg|record)ed.?at|sent.?at");
+  private static final Pattern RANDOM_ID =
+      Pattern.compile("\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
+  private static final Pattern TIME =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d|(?<!\\d)[12]\\d{9}");
+  private static final Pattern ID_OR_TIME = Pattern.compile(RANDOM_ID + "|" + TIME);
+
+  /** People choose such times. A clock rarely shows one in both runs. */
+  private static final Pattern FULL_MINUTE = Pattern.compile(".{16}:00(\\.0+)?(Z|[+-].*)?");
+
+  /** For each id and time of the recording, whether the agent got it before it first used it. */
+  private final Supplier<Map<String, Boolean>> given;
+
+  private GeneratedValues(Supplier<Map<String, Boolean>> given) {
+    this.given = given;
+  }
+
+  static GeneratedValues of(Recording recording) {
+    return new GeneratedValues(Suppliers.memoize(() -> origins(recording)));
+  }
+
+  private static Map<String, Boolean> origins(Recording recording) {
+    Map<String, Boolean> origins = new HashMap<>();
+    note(recording.input(), true, origins);
+    for (RecordedStep step : recording.steps()) {
+      switch (step) {
+        case RecordedStep.ModelStep it -> {
+          it.request().fields().ifPresent(fields -> note(fields, true, origins));
+          it.request().messages().forEach(message -> note(message, true, origins));
+        }
+        case RecordedStep.ToolStep it -> {
+          note(it.arguments(), false, origins);
+          if (it.outcome().orElse(null) instanceof Outcome.Succeeded ok) {
+            note(ok.result(), true, origins);
+          }
+        }
+      }
+    }
+    return origins;
+  }
+
+  private static void note(JsonNode content, boolean isGiven, Map<String, Boolean> origins) {
+    ID_OR_TIME
+        .matcher(content.toString())
+        .results()
+        .forEach(it -> origins.putIfAbsent(it.group(), isGiven));
+  }
+
+  /** Returns whether every value of an argument with this name is generated. */
+  static boolean isKey(String field) {
+    return KEY_FIELD.matcher(field).matches();
+  }
+
+  /** Returns whether an argument with this name can hold a generated value. */
+  static boolean canHold(String field) {
+    return isKey(field)
+        || ID_FIELD.matcher(field).matches()
+        || TIME_FIELD.matcher(field).matches();
+  }
+
+  /** Returns whether both runs have generated their values of this argument. */
+  boolean areGenerated(String field, String one, String other) {
+    if (isKey(field)) {
+      return true;
+    }
+    if (ID_FIELD.matcher(field).matches()) {
+      return isNew(RANDOM_ID, one) && isNew(RANDOM_ID, other);
+    }
+    return TIME_FIELD.matcher(field).matches()
+        && isNew(TIME, one)
+        && isNew(TIME, other)
+        && !(FULL_MINUTE.matcher(one).matches() && FULL_MINUTE.matcher(other).matches());
+  }
+
+  private boolean isNew(Pattern form, String value) {
+    return form.matcher(value)
+        .results()
+        .findFirst()
+        .filter(it -> !given.get().getOrDefault(it.group(), false))
+        .isPresent();
+  }
+}
