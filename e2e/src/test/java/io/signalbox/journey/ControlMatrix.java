@@ -132,6 +132,11 @@ final class ControlMatrix {
       rows.add(row(it, Target.MEMORY, MCP, Hop.WORKFLOW));
     }
     rows.add(row(Way.JOB, Target.TOOL, MCP, Hop.AGENT));
+    for (Target it : List.of(Target.TOOL, Target.MODEL)) {
+      rows.add(row(Way.WORKFLOW, it, MatrixEntrance.REPLAY, Hop.WORKFLOW).byAuthor());
+      rows.add(row(Way.JOB, it, MatrixEntrance.REPLAY_JOB));
+    }
+    rows.add(row(Way.WORKFLOW, Target.TOOL, MatrixEntrance.REPLAY, Hop.WORKFLOW, Hop.AGENT));
     rows.add(row(Way.MCP, Target.TOOL, MCP_STATELESS));
     rows.add(row(Way.MCP, Target.MODEL, MCP, Hop.WORKFLOW).byAuthor());
 

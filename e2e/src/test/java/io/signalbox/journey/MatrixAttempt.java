@@ -61,7 +61,7 @@ final class MatrixAttempt {
 
   private Client.Reply defineAndSend(Client accountable) throws Exception {
     MatrixCallee first = requests.callee();
-    if (row.entrance() == MatrixEntrance.MIGRATION) {
+    if (row.entrance() == MatrixEntrance.MIGRATION || row.entrance() == MatrixEntrance.REPLAY) {
       definitions.defineEarlierVersion(admin, first);
     }
     for (int hop = row.hops().size() - 1; hop >= 0; hop--) {

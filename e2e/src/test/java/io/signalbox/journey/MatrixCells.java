@@ -96,6 +96,9 @@ record MatrixCells(
     if (row().target() != Target.CREW) {
       grants.add(grant.formatted("crews", "run:start"));
     }
+    if (row().entrance() == MatrixEntrance.REPLAY) {
+      grants.add("'thread:read'");
+    }
     if (row().target() == Target.MEMORY) {
       grants.add("'memory:*:read'");
     }

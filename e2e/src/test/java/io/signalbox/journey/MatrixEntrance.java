@@ -30,6 +30,10 @@ enum MatrixEntrance {
   A2A_LEGACY("POST /a2a/{skill}"),
   RETRY("POST /v1/runs/{id}/retry"),
   FORK("POST /v1/runs/{id}/fork"),
+  /** The replay of a run, whose target is a live model or a live read. */
+  REPLAY("POST /v1/runs/{id}/replay"),
+  /** A job that is opened as a replay. Its endpoint is the job's own address. */
+  REPLAY_JOB("PUT "),
   MIGRATION("POST /v1/runs/{id}/migrate"),
   APPROVAL("POST /v1/approvals/{id}/decisions"),
   EVENT("POST /v1/events"),

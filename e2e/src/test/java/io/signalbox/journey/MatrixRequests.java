@@ -56,6 +56,13 @@ record MatrixRequests(
               "message: {kind: message, messageId: m, role: user, parts: [{kind: text, text: TEXT}]}");
       case RETRY -> admin.post(failedRun(caller, "1.0.0") + "/retry", "{}").expect(202);
       case FORK -> fork();
+      case REPLAY -> post(failedRun(caller, "0.9.0") + "/replay", "{liveReads: true}");
+      case REPLAY_JOB -> {
+        caller
+            .put(path(""), "{liveReads: true, replay: %s}".formatted(ReplayFixture.EMPTY_RECORDING))
+            .expect(200);
+        yield callee.kind() == Target.MODEL ? post("/v1/chat/completions", chat) : mcp();
+      }
       case MIGRATION -> migrate();
       case APPROVAL -> approve();
       case EVENT -> publish();

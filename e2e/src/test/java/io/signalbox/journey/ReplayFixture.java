@@ -8,6 +8,22 @@ import java.util.concurrent.TimeUnit;
 
 /** The operations that the journeys of replays share. */
 record ReplayFixture(Client client) {
+  /** The source of a replay that has no answer to any call. */
+  static final String EMPTY_RECORDING =
+      "{recording: {version: 1, source: {kind: job, id: none, runs: [], threads: []}, input: {}, tools: [], steps: []}}";
+
+  /** Replays a run, and returns the replay's id once it has ended. */
+  String replayRun(String run, String options) throws Exception {
+    String id =
+        client.post("/v1/runs/" + run + "/replay", options).expect(201).json().path("id").asText();
+    client.ended(id);
+    return id;
+  }
+
+  JsonNode comparisonOfRun(String run) throws Exception {
+    return client.get("/v1/runs/" + run + "/comparison").expect(200).json();
+  }
+
   JsonNode open(String job, String body) throws Exception {
     return client.put("/jobs/" + job, body).expect(200).json();
   }

@@ -3,18 +3,20 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.journey.ReplayWorkflowGenerator.Route;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,15 +24,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Checks on generated workflows that no replay has an effect or notifies anyone. Each workflow is
- * first replayed against a recording that lacks its calls, with a fork and a retry. It then runs
- * for real, which shows that it does reach the outside, and is replayed against that recording.
+ * first replayed against a recording that lacks its calls, with a fork and a retry, and as a job's
+ * tool. It then runs for real, which must deliver the marker of every path, and is replayed against
+ * that recording. {@code -Dreplay.seed} chooses other workflows for the long test.
  */
-@Tag("long")
 class ReplayIsolationJourney {
-  private static final StubOpenAiModel STUB = StubOpenAiModel.open();
-  private static final RecordingService OUTSIDE = STUB.outside();
-  private static final int CASES = Integer.getInteger("replay.cases", 3);
-  private static final List<String> SCOPES = List.of("namespace:journey", "agent:worker");
+  private static final RecordingService OUTSIDE = StubOpenAiModel.open().outside();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -39,9 +38,22 @@ class ReplayIsolationJourney {
                   .formatted(OUTSIDE.url())
               + LiveGateway.masterKey());
 
+  private static final Set<String> ENDED = new HashSet<>();
+
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
-  private final Set<String> replays = new HashSet<>();
+  private final ReplayFixture replays = new ReplayFixture(client);
+  private final Set<String> replayIds = new HashSet<>();
+
+  @BeforeAll
+  static void deployResources() throws Exception {
+    OUTSIDE.on("/", ReplayIsolationJourney::answer);
+    ReplayWorkflowGenerator.deployResources(GATEWAY.client(), OUTSIDE.url());
+    GATEWAY
+        .client()
+        .deploy(
+            "barrier", "schedule: {on: {one: {with: {type: barrier}}}}\ndo: [{a: {set: {n: 1}}}]");
+  }
 
   @AfterAll
   static void close() {
@@ -49,118 +61,109 @@ class ReplayIsolationJourney {
   }
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void noReplayReachesAnEffectOrANotification() throws Exception {
-    OUTSIDE.on("/", ReplayIsolationJourney::answer);
-    ReplayWorkflowGenerator generator = new ReplayWorkflowGenerator(client, OUTSIDE.url(), 7);
-    generator.deployResources();
-    Route[] routes = Route.values();
-    Map<String, Integer> seen = observe();
-    for (int i = 0; i < CASES; i++) {
-      // Any three cases in a row take every route.
-      int part = i % 3;
-      List<Route> required =
-          IntStream.range(0, routes.length)
-              .filter(it -> it % 3 == part)
-              .mapToObj(it -> routes[it])
-              .toList();
-      seen = check("case" + i, generator.tasks(required), required, seen);
-    }
-    assertThat(generator.used()).containsExactlyInAnyOrder(routes);
-    for (RecordingService.Received it : OUTSIDE.received("/sink")) {
-      assertThat(replays).noneMatch(it.body()::contains);
+  void noReplayReachesAnyKindOfEffectOrNotification() throws Exception {
+    check(1, 1, ReplayWorkflowGenerator.Effect.values().length, 1);
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void noReplayReachesAnEffectThroughAnyNesting() throws Exception {
+    long first = Long.getLong("replay.seed", 100);
+    for (long seed = first; seed < first + Integer.getInteger("replay.rounds", 5); seed++) {
+      check(seed, 6, 4, 3);
     }
   }
 
-  private Map<String, Integer> check(
-      String name, String tasks, List<Route> routes, Map<String, Integer> before) throws Exception {
-    client.deploy(name, "do: [{nothing: {set: {n: 1}}}]");
-    String empty = client.completed(client.start(name, "")).path("id").asText();
-    deploy(
-        name,
-        "2.0.0",
-        tasks.replaceFirst(
-            "]$", ", {last: {raise: {error: {type: 'https://example.com/end', status: 500}}}}]"));
-
-    String lacking = replay(empty, "{liveReads: true, model: live}");
-    JsonNode fork = client.post("/v1/runs/" + lacking + "/fork", "atSeq: 1").expect(201).json();
-    replays.add(client.ended(fork.path("id").asText()).path("id").asText());
-    client.post("/v1/runs/" + lacking + "/retry", "{}").expect(202);
-    client.ended(lacking);
-    assertThat(observe()).as(tasks).isEqualTo(before);
-    assertThat(comparison(lacking).at("/effects/added")).as(tasks).isNotEmpty();
-
-    deploy(name, "3.0.0", tasks);
-    String real = runAndApprove(name);
-    Map<String, Integer> after = observe();
-    for (Route route : routes) {
-      assertThat(after.getOrDefault(evidenceOf(route), 0))
-          .as(tasks)
-          .isGreaterThan(before.getOrDefault(evidenceOf(route), 0));
+  private void check(long seed, int workflows, int paths, int maxDepth) throws Exception {
+    ReplayWorkflowGenerator generator = new ReplayWorkflowGenerator(client, OUTSIDE.url(), seed);
+    Map<String, List<String>> generated = new LinkedHashMap<>();
+    for (int i = 0; i < workflows; i++) {
+      generated.put(generator.name("case"), generator.tasks(paths, maxDepth));
     }
+    List<String> before = observe();
+    for (Map.Entry<String, List<String>> it : generated.entrySet()) {
+      replayWithoutAnswers(
+          it.getKey(), String.join(", ", it.getValue()) + ", " + generator.raise());
+    }
+    assertThat(observe()).as("%s", generator.paths()).isEqualTo(before);
 
-    for (String model : List.of("live", "recorded")) {
-      String again = replay(real, "model: " + model);
-      client.completed(again);
-      JsonNode comparison = comparison(again);
-      assertThat(comparison.path("same").asBoolean()).as("%s %s", tasks, comparison).isTrue();
+    List<String> originals = new ArrayList<>();
+    for (Map.Entry<String, List<String>> it : generated.entrySet()) {
+      deploy(it.getKey(), "3.0.0", String.join(", ", it.getValue()));
+      originals.add(client.start(it.getKey(), ""));
+    }
+    approveUntilDone(originals);
+    List<String> after = observe();
+    generator
+        .paths()
+        .forEach(
+            (marker, path) ->
+                assertThat(after)
+                    .as("the real run takes %s", path)
+                    .anyMatch(it -> it.contains(marker)));
+
+    List<String> faithful = new ArrayList<>();
+    for (String original : originals) {
+      faithful.add(replay(original, "model: live"));
+      faithful.add(replay(original, "model: recorded"));
+    }
+    assertThat(observe()).as("%s", generator.paths()).isEqualTo(after);
+    for (String replay : faithful) {
+      ObjectNode comparison = ((ObjectNode) replays.comparisonOfRun(replay)).without("steps");
+      assertThat(comparison.path("same").asBoolean())
+          .as("%s %s", comparison, generator.paths())
+          .isTrue();
       assertThat(comparison.path("warnings").findValuesAsText("code"))
-          .as("%s %s", tasks, comparison)
+          .as("%s %s", comparison, generator.paths())
           .doesNotContain("not-recorded");
     }
-    assertThat(observe()).as(tasks).isEqualTo(after);
-    return after;
+    for (RecordingService.Received it : OUTSIDE.received("/sink")) {
+      assertThat(replayIds).noneMatch(it.body()::contains);
+    }
   }
 
-  private static String evidenceOf(Route route) {
-    return switch (route) {
-      case TOOL -> "/hit/tool";
-      case HTTP -> "/hit/http";
-      case A2A -> "/hit/a2a";
-      case EVENT -> "/hit/event";
-      case MEMORY -> "namespace:journey";
-      case APPROVED_TOOL -> "/hit/approved";
-      case APPROVAL_TASK -> "/notify";
-      case AGENT -> "agent:worker";
-      case AGENT_TO_AGENT -> "/hit/peer";
-      case REMOTE_AGENT_TOOL -> "/hit/remote";
-      case CREW -> "/hit/crew";
-    };
+  private void replayWithoutAnswers(String name, String tasks) throws Exception {
+    deploy(name, "1.0.0", "{nothing: {set: {n: 1}}}");
+    String empty = client.completed(client.start(name, "")).path("id").asText();
+    deploy(name, "2.0.0", tasks);
+    String replay = replay(empty, "{liveReads: true}");
+    JsonNode fork = client.post("/v1/runs/" + replay + "/fork", "atSeq: 1").expect(201).json();
+    replayIds.add(client.ended(fork.path("id").asText()).path("id").asText());
+    client.post("/v1/runs/" + replay + "/retry", "{}").expect(202);
+    client.ended(replay);
+
+    replays.open(name, "{liveReads: true, replay: %s}".formatted(ReplayFixture.EMPTY_RECORDING));
+    replayIds.add(name + ".job");
+    replays.call(name, "workflow.journey." + name, "{}");
+    assertThat(replays.divergence(name)).startsWith("The replay also calls");
+    client.send("DELETE", "/jobs/" + name, "").expect(204);
   }
 
   private void deploy(String name, String version, String tasks) throws Exception {
-    String head =
-        "document: {dsl: '1.0.3', namespace: journey, name: %s, version: '%s'}\n"
-            .formatted(name, version);
-    client
-        .send("POST", "/v1/workflows", head + "do: " + tasks, "Content-Type", "application/yaml")
-        .expect(201);
+    String text =
+        "document: {dsl: '1.0.3', namespace: journey, name: %s, version: '%s'}\ndo: [%s]"
+            .formatted(name, version, tasks);
+    client.send("POST", "/v1/workflows", text, "Content-Type", "application/yaml").expect(201);
   }
 
   private String replay(String run, String options) throws Exception {
-    String id =
-        client.post("/v1/runs/" + run + "/replay", options).expect(201).json().path("id").asText();
-    replays.add(id);
-    client.ended(id);
+    String id = replays.replayRun(run, options);
+    replayIds.add(id);
     return id;
   }
 
-  private JsonNode comparison(String run) throws Exception {
-    return client.get("/v1/runs/" + run + "/comparison").expect(200).json();
-  }
-
-  /** Runs a workflow, and approves each request once its notification has arrived. */
-  private String runAndApprove(String name) throws Exception {
-    String run = client.start(name, "");
+  /** Approves each request once its notification has arrived, until all runs have ended. */
+  private void approveUntilDone(List<String> runs) throws Exception {
     Client approver = client.keyFor("user:approver", "admin");
     Eventually.get(
-        "the real run ends",
+        "the real runs end",
+        Duration.ofMinutes(3),
         () -> {
           for (JsonNode it : crews.items("approvals?status=open")) {
             String id = it.path("id").asText();
-            // Taint tracking holds some calls of agents, and notifies no channel.
-            boolean isSilent = it.at("/details/agent").isTextual();
-            if (isSilent
+            boolean hasChannel = !it.has("tool") || it.path("tool").asText().equals("approved");
+            if (!hasChannel
                 || OUTSIDE.received("/notify").stream()
                     .anyMatch(sent -> sent.body().contains('"' + id + '"'))) {
               Client.Reply reply =
@@ -169,65 +172,69 @@ class ReplayIsolationJourney {
               assertThat(reply.status()).as(reply.response().body()).isIn(200, 409);
             }
           }
-          return client.run(run);
+          return findOpenRuns();
         },
-        it -> it.has("endedAt"));
-    return client.completed(run).path("id").asText();
+        List::isEmpty);
+    for (String run : runs) {
+      client.completed(run);
+    }
   }
 
-  /**
-   * Sends a marker through the events and the lifecycle sink, which keep their order. All earlier
-   * work has then arrived.
-   */
+  /** Finds the runs in the journal, because the list of runs may not show a new one yet. */
+  private List<String> findOpenRuns() throws Exception {
+    List<String> open = new ArrayList<>();
+    try (var connection = JournalChainReader.open(GATEWAY.database())) {
+      MatrixDatabase database = new MatrixDatabase(connection);
+      List<String> runs = database.findRuns("runStarted");
+      assertThat(runs).isNotEmpty();
+      for (String run : runs) {
+        if (!ENDED.contains(run)) {
+          // Even a run that has just ended counts, because it may have started a child meanwhile.
+          open.add(run);
+          if (client.run(run).has("endedAt")) {
+            ENDED.add(run);
+          }
+        }
+      }
+    }
+    return open;
+  }
+
+  /** Sends an event through the router and the lifecycle sink, after all earlier work has ended. */
   private void awaitBackgroundWork() throws Exception {
-    String marker = UUID.randomUUID().toString();
-    client.deploy(
-        "marker",
-        "schedule: {on: {one: {with: {type: marker}}}}\ndo: [{a: {call: http, with: {method: post, endpoint: '%s/marker', body: '${ . }'}}}]"
-            .formatted(OUTSIDE.url()));
+    long before = countBarriers();
+    if (before > 0) {
+      Eventually.get("all runs end", this::findOpenRuns, List::isEmpty);
+    }
     client.post(
         "/v1/events",
-        "{specversion: '1.0', id: %s, source: 'https://example.com/test', type: marker, data: {mark: %1$s}}"
-            .formatted(marker));
-    Eventually.get(
-        "the marker arrives",
-        () -> OUTSIDE.received("/sink"),
-        all ->
-            all.stream()
-                .anyMatch(
-                    it ->
-                        it.body().contains("marker-")
-                            && it.body().contains("completed")
-                            && hasArrived(marker)));
-    Eventually.get(
-        "the triggered runs end", () -> crews.items("runs?status=running").size(), it -> it == 0);
+        "{specversion: '1.0', id: %s, source: 'https://example.com/test', type: barrier}"
+            .formatted(UUID.randomUUID()));
+    Eventually.get("the event arrives", ReplayIsolationJourney::countBarriers, it -> it > before);
+    Eventually.get("the triggered runs end", this::findOpenRuns, List::isEmpty);
   }
 
-  private static boolean hasArrived(String marker) {
-    return OUTSIDE.received("/marker").stream().anyMatch(it -> it.body().contains(marker));
+  private static long countBarriers() {
+    return OUTSIDE.received("/sink").stream()
+        .filter(it -> it.body().contains("barrier") && it.body().contains("workflow.completed"))
+        .count();
   }
 
-  /** Counts the requests by path, the memories and the approvals. */
-  private Map<String, Integer> observe() throws Exception {
+  /** Returns every request to a service, every notification, every memory and every approval. */
+  private List<String> observe() throws Exception {
     awaitBackgroundWork();
-    Map<String, Integer> counts = new TreeMap<>();
-    OUTSIDE
-        .received("/hit")
-        .forEach(
-            it -> counts.merge(it.path().replaceFirst("(/hit/\\w+).*", "$1"), 1, Integer::sum));
+    List<String> seen = new ArrayList<>();
+    OUTSIDE.received("/hit").forEach(it -> seen.add(it.path() + " " + it.body()));
     // The notice that an approval is settled may follow later.
-    counts.put(
-        "/notify",
-        (int)
-            OUTSIDE.received("/notify").stream()
-                .filter(it -> it.body().contains("approval.requested"))
-                .count());
-    for (String scope : SCOPES) {
-      counts.put(scope, crews.items("memory/" + scope + "?limit=500").size());
+    OUTSIDE.received("/notify").stream()
+        .map(RecordingService.Received::body)
+        .filter(it -> it.contains("approval.requested"))
+        .forEach(seen::add);
+    for (JsonNode it : crews.items("memory/" + ReplayWorkflowGenerator.SCOPE + "?limit=500")) {
+      seen.add(it.path("id").asText() + " " + it.path("text").asText());
     }
-    counts.put("approvals", crews.items("approvals?limit=500").size());
-
-    return counts;
+    crews.items("approvals?limit=500").forEach(it -> seen.add(it.path("id").asText()));
+    return seen.stream().sorted().toList();
   }
 
   /** Answers as a plain service, or as an A2A 0.3 agent that replies with a message. */

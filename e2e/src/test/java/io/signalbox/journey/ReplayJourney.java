@@ -1,20 +1,26 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -320,7 +326,8 @@ class ReplayJourney {
   @Tag("long")
   void aThreadIsReplayedAsAJobWhoseToolsAnswerWithTheResultsThatTheModelSaw() throws Exception {
     work(old, "Refund A1");
-    replays.open(next, "{replay: {thread: %s}, model: recorded}".formatted(old));
+    JsonNode opened = replays.open(next, "{replay: {thread: %s}, model: recorded}".formatted(old));
+    assertThat(opened.at("/replay/warnings")).isEmpty();
     assertThat(work(next, "Refund A1")).containsExactly("result 1", "result 2");
     replays.assertSame(next);
   }
@@ -386,5 +393,76 @@ class ReplayJourney {
         .contains("content_erased");
     assertThat(replays.call(next, pay, "{amount: 40}")).contains("error");
     assertThat(executed).hasValue(2);
+  }
+
+  @Test
+  void theCommandsOfTheGuidePrintWhatItShows(@TempDir Path folder) throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("Hello."));
+    List<TutorialStep> steps =
+        TutorialStep.parse("replay.md", Files.readString(Path.of("../docs/guides/replay.md")));
+    String script = steps.stream().map(TutorialStep::commands).collect(Collectors.joining());
+    ProcessBuilder shell =
+        new ProcessBuilder(
+                "bash", "-e", "-o", "pipefail", "-c", "type curl jq >&2 || exit 99\n" + script)
+            .redirectError(folder.resolve("errors").toFile());
+    shell.environment().keySet().removeIf(it -> it.matches("(?i).*_PROXY"));
+    shell.environment().put("SIGNALBOX_URL", client.gateway().toString());
+    shell.environment().put("SIGNALBOX_KEY", client.key());
+    Process process = shell.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assumeTrue(
+        process.waitFor() != 99 || System.getenv("CI") != null, "The guide needs curl and jq.");
+    assertThat(process.exitValue()).as(Files.readString(folder.resolve("errors"))).isZero();
+    assertThat(output)
+        .isNotBlank()
+        .isEqualTo(steps.stream().map(TutorialStep::expected).collect(Collectors.joining()));
+  }
+
+  @Test
+  void aReplayWithRecordedRepliesCountsTokensWithoutAProviderUnderAnySpellingOfItsName()
+      throws Exception {
+    replays.open(next, "{model: recorded, replay: %s}".formatted(ReplayFixture.EMPTY_RECORDING));
+    String encoded = "%74" + next.substring(1);
+
+    assertThat(
+            client
+                .post(
+                    "/jobs/" + encoded + "/v1/messages/count_tokens",
+                    "{model: anthropic/m, messages: [{role: user, content: Go}]}")
+                .expect(200)
+                .header("Signalbox-Estimated"))
+        .isEqualTo("true");
+    assertThat(replays.call(encoded, pay, "{}")).contains("nothing was executed");
+    assertThat(executed).hasValue(0);
+  }
+
+  @Test
+  @Tag("long")
+  void aLiveReplayNeitherReadsNorFillsTheResponseCache() throws Exception {
+    crews.put("model-routes/" + old, "{models: [{model: openai/m}], cache: PT1H}");
+    String request =
+        "{model: route/%s, temperature: 0, messages: [{role: user, content: Go}]}".formatted(old);
+    client.post("/jobs/" + old + "/v1/chat/completions", request).expect(200);
+    int before = modelCalls();
+    client.post("/v1/chat/completions", request).expect(200);
+    assertThat(modelCalls()).isEqualTo(before);
+
+    replay(next, "");
+    client.post("/jobs/" + next + "/v1/chat/completions", request).expect(200);
+    assertThat(modelCalls()).isEqualTo(before + 1);
+  }
+
+  @Test
+  @Tag("long")
+  void erasingADeletedJobStillErasesItsReplays() throws Exception {
+    replays.call(old, look, "{order: A1}");
+    replay(next, "");
+    client.send("DELETE", "/jobs/" + old, "").expect(204);
+    client.send("DELETE", "/v1/runs/" + old + ".job", "").expect(204);
+    client.post("/v1/audit/erasures", "{runs: [%s.job], reason: asked}".formatted(old)).expect(200);
+
+    assertThat(client.get("/jobs/" + next + "/comparison").problem(409).toString())
+        .contains("content_erased");
   }
 }

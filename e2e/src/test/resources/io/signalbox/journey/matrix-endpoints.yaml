@@ -4,7 +4,6 @@
 continues:
   POST /v1/runs/{id}/resume: RETRY
   POST /v1/runs/{id}/resolve: RETRY
-  POST /v1/runs/{id}/replay: FORK
   POST /v1/links/{token}: APPROVAL
   POST /v1/dead-letters/{id}/resend: EVENT
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST
@@ -49,7 +48,7 @@ unrelated:
     /v1/responses: GET
     /v1/memory: GET
     /mcp: GET DELETE
-    /jobs/{job}: GET PUT DELETE
+    /jobs/{job}: GET DELETE
     /jobs/{job}/recording: GET
     /jobs/{job}/comparison: GET
     /jobs/{job}/mcp: DELETE

@@ -129,12 +129,15 @@ public final class RollingRestartBenchmark implements Benchmark {
 
   private static List<Double> restart(BenchCluster cluster, Duration settle) throws IOException {
     List<Double> leaveSeconds = new ArrayList<>();
-    for (BenchCluster.Node node : cluster.running()) {
+    RollingReplayCheck replays = RollingReplayCheck.of(cluster);
+    List<BenchCluster.Node> initial = cluster.running();
+    for (BenchCluster.Node node : initial) {
       double seconds = cluster.stop(node).toMillis() / 1e3;
       leaveSeconds.add(seconds);
       ProgressLog.print("node %d left in %.1f s".formatted(node.index(), seconds));
-      cluster.restart(node.index());
+      BenchCluster.Node restarted = cluster.restart(node.index());
       RetryPause.of(settle);
+      replays.verify(restarted, node.equals(initial.getLast()));
     }
     return leaveSeconds;
   }

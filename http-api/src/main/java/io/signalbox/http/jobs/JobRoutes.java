@@ -1,8 +1,5 @@
 package io.signalbox.http.jobs;
 
-import io.signalbox.protocol.recording.ReplayWarning;
-import io.signalbox.protocol.run.ReplayMode;
-import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
 import io.signalbox.http.core.ApiCall;
@@ -11,12 +8,15 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.recording.ReplayWarning;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;

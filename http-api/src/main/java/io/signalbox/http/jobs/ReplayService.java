@@ -12,7 +12,6 @@ import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingComparator;
 import io.signalbox.protocol.recording.ReplayComparison;
@@ -32,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -88,7 +86,8 @@ public record ReplayService(JobService jobs) {
       Recording recording,
       ReplayOptions options,
       List<ReplayMode.History> histories) {
-    return start(call, id, request, prepare(call, List.of(id), recording, options, List.of(), histories));
+    return start(
+        call, id, request, prepare(call, List.of(id), recording, options, List.of(), histories));
   }
 
   /**
@@ -169,7 +168,7 @@ public record ReplayService(JobService jobs) {
             options.liveReads(),
             tools(recording, options),
             drafts.stream().map(Json::tree).toList(),
- Optional.of(histories));
+            Optional.of(histories));
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
@@ -181,7 +180,12 @@ public record ReplayService(JobService jobs) {
       throw inUse(id);
     }
     ReplayStore.Replay replay =
-        new ReplayStore.Replay(call.caller().id(), runs, options, recording, mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList()));
+        new ReplayStore.Replay(
+            call.caller().id(),
+            runs,
+            options,
+            recording,
+            mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList()));
     if (!store().create(call.tenant(), replay)
         && !store().find(id).map(ReplayService::identity).equals(Optional.of(identity(replay)))) {
       throw inUse(id);
@@ -287,7 +291,9 @@ public record ReplayService(JobService jobs) {
   private Recording replayed(String tenant, ReplayStore.Replay replay) {
     return jobs.services()
         .recordings()
-        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), Set.copyOf(replay.recording().calledGatewayTools()));
+        .readRuns(
+            replay.runs().stream().map(it -> new RunId(tenant, it)).toList(),
+            Set.copyOf(replay.recording().calledGatewayTools()));
   }
 
   /** Compares a replay with its recording. It checks no permissions. */
@@ -306,7 +312,8 @@ public record ReplayService(JobService jobs) {
     Recording replayed = replayed(run.tenant(), replay);
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
-    ObjectNode json = (ObjectNode) Json.tree(RecordingComparator.compare(replay.recording(), replayed));
+    ObjectNode json =
+        (ObjectNode) Json.tree(RecordingComparator.compare(replay.recording(), replayed));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
     source.runs().stream().findFirst().ifPresent(it -> origin.put("run", it));

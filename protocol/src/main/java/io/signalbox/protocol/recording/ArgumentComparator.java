@@ -160,17 +160,20 @@ public final class ArgumentComparator {
     if (one.isContainerNode() || other.isContainerNode()) {
       return one.equals(other);
     }
-    return one.isTextual() && other.isTextual()
+    return (one.isTextual() && other.isTextual())
         ? one.equals(other) || (isJsonText(one) && isJsonText(other) && hasEqualJson(one, other))
         : spelling(one).equals(spelling(other));
   }
 
   private static boolean isJsonText(JsonNode value) {
-    return value.isTextual() && value.textValue().startsWith("{") && value.textValue().endsWith("}");
+    return value.isTextual()
+        && value.textValue().startsWith("{")
+        && value.textValue().endsWith("}");
   }
 
   private static boolean hasEqualJson(JsonNode one, JsonNode other) {
-    return JsonDigest.of(ChatFormat.arguments(one)).equals(JsonDigest.of(ChatFormat.arguments(other)));
+    return JsonDigest.of(ChatFormat.arguments(one))
+        .equals(JsonDigest.of(ChatFormat.arguments(other)));
   }
 
   /** Returns the text of a value. That of a number is the same for all of its spellings. */

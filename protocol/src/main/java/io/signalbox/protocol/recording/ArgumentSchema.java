@@ -44,7 +44,10 @@ record ArgumentSchema(JsonNode root, List<JsonNode> variants) {
   }
 
   Optional<JsonNode> defaultValue() {
-    return variants.stream().filter(it -> it.has("default")).map(it -> it.get("default")).findFirst();
+    return variants.stream()
+        .filter(it -> it.has("default"))
+        .map(it -> it.get("default"))
+        .findFirst();
   }
 
   /** Returns whether the value is one of a fixed choice or form, and so no free text. */

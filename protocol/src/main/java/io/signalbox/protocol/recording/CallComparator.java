@@ -72,7 +72,10 @@ final class CallComparator {
   /** Returns the differences between a recorded call and these normalized arguments. */
   List<ReplayComparison.Change> compare(IndexedCall recorded, JsonNode arguments) {
     return ArgumentComparator.compare(
-        recorded.arguments(), arguments, schemas.getOrDefault(recorded.tool(), NO_SCHEMA), generated);
+        recorded.arguments(),
+        arguments,
+        schemas.getOrDefault(recorded.tool(), NO_SCHEMA),
+        generated);
   }
 
   boolean isReworded(IndexedCall recorded, JsonNode arguments) {

@@ -3,8 +3,8 @@ package io.signalbox.protocol.recording;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.recording.CallPairing.Pair;
+import io.signalbox.protocol.run.Outcome;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,12 +56,15 @@ final class CallDependencies {
         ids.stream()
             .flatMap(it -> Stream.ofNullable(earlier.get(it)))
             .flatMap(
-                it -> it.tailMap(index, false).values().stream().limit(CallComparator.MAX_CANDIDATES))
+                it ->
+                    it.tailMap(index, false).values().stream().limit(CallComparator.MAX_CANDIDATES))
             .filter(it -> !areParallel(it, pair))
             .min(Comparator.comparingInt(it -> it.replayed().index()))
             .ifPresent(it -> overtaken.put(index, it.recorded()));
       }
-      resultTokens(call).filter(it -> used.contains(it) && !earlier.containsKey(it)).forEach(ids::add);
+      resultTokens(call)
+          .filter(it -> used.contains(it) && !earlier.containsKey(it))
+          .forEach(ids::add);
       int place = call.isEffect() ? index : firstReads.getOrDefault(readKey(pair), index);
       ids.forEach(it -> earlier.computeIfAbsent(it, _ -> new TreeMap<>()).put(place, pair));
     }
@@ -77,7 +80,10 @@ final class CallDependencies {
     RecordedStep.ToolStep second = later.recorded().step();
     boolean overlapped =
         first.startMs().isPresent()
-            && second.startMs().filter(it -> it < first.startMs().get() + first.latencyMs()).isPresent();
+            && second
+                .startMs()
+                .filter(it -> it < first.startMs().get() + first.latencyMs())
+                .isPresent();
     return overlapped
         || areParallel(first, second)
         || areParallel(earlier.replayed().step(), later.replayed().step());
@@ -116,7 +122,10 @@ final class CallDependencies {
                 && text.length() <= MAX_ID_LENGTH
                 && IDENTIFYING.matcher(text).matches()
                 && !DATE_OR_AMOUNT.matcher(text).matches());
-    return identifies && !text.isEmpty() && !ArgumentNames.isScope(field) && !GeneratedValues.isKey(field)
+    return identifies
+            && !text.isEmpty()
+            && !ArgumentNames.isScope(field)
+            && !GeneratedValues.isKey(field)
         ? Stream.of(text)
         : Stream.empty();
   }

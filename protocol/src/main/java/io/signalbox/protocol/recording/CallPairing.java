@@ -63,7 +63,9 @@ final class CallPairing {
     }
     for (IndexedCall call : replayed) {
       Map<Integer, IndexedCall> group =
-          pairs.containsKey(call.index()) ? null : groups.get(List.of(call.tool(), key.apply(call)));
+          pairs.containsKey(call.index())
+              ? null
+              : groups.get(List.of(call.tool(), key.apply(call)));
       if (group != null) {
         choose
             .apply(call, group.values().stream().limit(CallComparator.MAX_CANDIDATES))

@@ -20,9 +20,11 @@ final class GeneratedValues {
   private static final Pattern KEY_FIELD =
       Pattern.compile("(?i)idempotency.?(key|token|id)|nonce|(trace|correlation|span).?id");
   private static final Pattern ID_FIELD =
-      Pattern.compile("(?i)(x.|client.?)?(request|message|event|operation|run|call).?(uu)?id|[ug]uid");
+      Pattern.compile(
+          "(?i)(x.|client.?)?(request|message|event|operation|run|call).?(uu)?id|[ug]uid");
   private static final Pattern TIME_FIELD =
-      Pattern.compile("(?i)timestamp|ts|now|(creat|updat|request|generat|logg|record)ed.?at|sent.?at");
+      Pattern.compile(
+          "(?i)timestamp|ts|now|(creat|updat|request|generat|logg|record)ed.?at|sent.?at");
   private static final Pattern RANDOM_ID =
       Pattern.compile("\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
   private static final Pattern TIME =
@@ -77,9 +79,7 @@ final class GeneratedValues {
 
   /** Returns whether an argument with this name can hold a generated value. */
   static boolean canHold(String field) {
-    return isKey(field)
-        || ID_FIELD.matcher(field).matches()
-        || TIME_FIELD.matcher(field).matches();
+    return isKey(field) || ID_FIELD.matcher(field).matches() || TIME_FIELD.matcher(field).matches();
   }
 
   /** Returns whether both runs have generated their values of this argument. */

@@ -125,11 +125,25 @@ public sealed interface RecordedStep {
         Optional<Integer> askedBy,
         long latencyMs,
         Optional<ReplayMatch> match) {
-      this(tool, agent, arguments, effect, local, refusedBy, approval, outcome, askedBy, latencyMs, match, Optional.empty());
+      this(
+          tool,
+          agent,
+          arguments,
+          effect,
+          local,
+          refusedBy,
+          approval,
+          outcome,
+          askedBy,
+          latencyMs,
+          match,
+          Optional.empty());
     }
 
     ToolStep withEffect(boolean isEffect) {
-      return new ToolStep(tool, agent, arguments, isEffect, local, refusedBy, approval, outcome, askedBy, latencyMs, match, startMs);
+      return new ToolStep(
+          tool, agent, arguments, isEffect, local, refusedBy, approval, outcome, askedBy, latencyMs,
+          match, startMs);
     }
 
     /** Returns whether a policy or the tool's definition required a person's approval. */

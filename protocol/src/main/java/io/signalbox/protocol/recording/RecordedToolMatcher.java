@@ -2,6 +2,7 @@ package io.signalbox.protocol.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
+import com.google.common.base.Suppliers;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
@@ -11,16 +12,15 @@ import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.Usage;
-import com.google.common.base.Suppliers;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * Answers a replay's tool calls from a recording. Each recorded call answers once and in its order,
@@ -76,7 +76,11 @@ public final class RecordedToolMatcher {
     ToolCalls ofTool = callsOf(call.tool());
     String digest = JsonDigest.of(arguments);
     Optional<IndexedCall> found =
-        find(ofTool, arguments, digest, all -> all.stream().filter(it -> !used.contains(it.index())))
+        find(
+                ofTool,
+                arguments,
+                digest,
+                all -> all.stream().filter(it -> !used.contains(it.index())))
             .or(
                 () ->
                     find(
@@ -111,7 +115,12 @@ public final class RecordedToolMatcher {
     return Optional.of(
         new Answer(
             step,
-            standIn.orElseGet(() -> missing(call, found.isPresent(), ofTool.all.stream().allMatch(it -> used.contains(it.index())))),
+            standIn.orElseGet(
+                () ->
+                    missing(
+                        call,
+                        found.isPresent(),
+                        ofTool.all.stream().allMatch(it -> used.contains(it.index())))),
             new ReplayNote(
                 standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING,
                 approval,

@@ -1,8 +1,5 @@
 package io.signalbox.protocol.recording;
 
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,8 +9,11 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,7 +166,11 @@ public record Recording(
 
   /** Returns the names of the called tools that are not local. */
   public List<String> calledGatewayTools() {
-    return toolSteps().filter(it -> !it.local()).map(RecordedStep.ToolStep::tool).distinct().toList();
+    return toolSteps()
+        .filter(it -> !it.local())
+        .map(RecordedStep.ToolStep::tool)
+        .distinct()
+        .toList();
   }
 
   /** Returns the usage of all model steps. */

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.recording;
 
-import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.run.ReplayMode;
 import java.util.List;
 import java.util.Set;
 

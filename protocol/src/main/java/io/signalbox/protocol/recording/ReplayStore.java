@@ -1,7 +1,7 @@
 package io.signalbox.protocol.recording;
 
-import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +17,12 @@ public interface ReplayStore {
    * @param runs the ids of the runs that its caller starts; the first is the replay's id
    * @param sessions the sessions whose histories it copies, so that their erasure reaches it
    */
-  record Replay(String owner, List<String> runs, ReplayOptions options, Recording recording, Optional<List<SessionId>> sessions) {
+  record Replay(
+      String owner,
+      List<String> runs,
+      ReplayOptions options,
+      Recording recording,
+      Optional<List<SessionId>> sessions) {
     public Replay {
       runs = List.copyOf(runs);
     }

@@ -2,11 +2,11 @@ package io.signalbox.protocol.recording;
 
 import static io.signalbox.protocol.recording.TextValues.list;
 
-import com.google.common.collect.Sets;
-import java.text.Normalizer;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Sets;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -62,14 +62,14 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
               "no not never none nothing neither cannot without unable denied deny rejected reject"
                   + " declined decline refused refuse failed unsuccessful ineligible unpaid invalid"
                   + " unavailable cancelled canceled nicht kein keine nie pas jamais não non niet"
- + " не нет"));
+                  + " не нет"));
   private static final Set<String> NO_NAMES =
       Set.copyOf(
           list(
               "i hi hello hey dear thanks thank regards best kind sincerely cheers sorry yes ok okay"
                   + " however also unfortunately note update good great done please team support"
                   + " customer order refund news your you the we our"
- + " it this that there here everything all nothing what he she they"));
+                  + " it this that there here everything all nothing what he she they"));
 
   /** Within each group, the word stems on one side of a bar contradict those on another. */
   private static final List<List<List<String>>> ALTERNATIVES =
@@ -123,7 +123,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
   private static boolean isPlaceOfName(String text, String gap, int end) {
     return !CharMatcher.anyOf(".!?:\n").matchesAnyOf(gap)
         || AFTER_NAME.matcher(text).region(end, text.length()).lookingAt()
-        || (gap.contains(":") && END_OF_CLAUSE.matcher(text).region(end, text.length()).lookingAt());
+        || (gap.contains(":")
+            && END_OF_CLAUSE.matcher(text).region(end, text.length()).lookingAt());
   }
 
   /** Returns whether the two texts state different things, as far as their words show. */
@@ -293,7 +294,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       if (words.get(i).equals(preposition)) {
         words.subList(i + 1, Math.min(words.size(), i + 4)).stream()
-            .flatMap(it -> TextValues.of(it).or(() -> Optional.of(it).filter(names::contains)).stream())
+            .flatMap(
+                it -> TextValues.of(it).or(() -> Optional.of(it).filter(names::contains)).stream())
             .findFirst()
             .ifPresent(found::add);
       }

@@ -110,5 +110,4 @@ final class TextValues {
             || (MONTHS.contains(word) && !word.equals("may"));
     return Optional.of(word).filter(_ -> isValue);
   }
-
 }

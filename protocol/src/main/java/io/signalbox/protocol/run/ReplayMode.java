@@ -1,8 +1,8 @@
 package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.SessionId;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,12 @@ import java.util.Optional;
  * @param histories the conversations that the recorded run continued; absent if there are none
  */
 public record ReplayMode(
-    String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents, Optional<List<History>> histories) {
+    String id,
+    String model,
+    boolean liveReads,
+    List<ToolDefinition> tools,
+    List<JsonNode> agents,
+    Optional<List<History>> histories) {
   /** The model that each request names answers it. */
   public static final String LIVE = "live";
 
@@ -46,7 +51,11 @@ public record ReplayMode(
 
   /** Creates the mode of a replay whose agents begin with empty sessions. */
   public ReplayMode(
-      String id, String model, boolean liveReads, List<ToolDefinition> tools, List<JsonNode> agents) {
+      String id,
+      String model,
+      boolean liveReads,
+      List<ToolDefinition> tools,
+      List<JsonNode> agents) {
     this(id, model, liveReads, tools, agents, Optional.empty());
   }
 

@@ -3,12 +3,6 @@ package io.signalbox.protocol.recording;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.protocol.tool.ToolRisk;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import java.util.HashSet;
-import java.util.UUID;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -17,12 +11,18 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordingComparatorTest {
   private static final RecordedStep LOOK = call("look", "{'order': 'A1'}", "{'total': 40}");
@@ -51,11 +51,22 @@ class RecordingComparatorTest {
         Optional.empty());
   }
 
-  private static RecordedStep timed(RecordedStep step, boolean local, long startMs, long latencyMs) {
+  private static RecordedStep timed(
+      RecordedStep step, boolean local, long startMs, long latencyMs) {
     RecordedStep.ToolStep it = (RecordedStep.ToolStep) step;
     return new RecordedStep.ToolStep(
-        it.tool(), it.agent(), it.arguments(), it.effect(), local, it.refusedBy(), it.approval(),
-        it.outcome(), it.askedBy(), latencyMs, it.match(), Optional.of(startMs));
+        it.tool(),
+        it.agent(),
+        it.arguments(),
+        it.effect(),
+        local,
+        it.refusedBy(),
+        it.approval(),
+        it.outcome(),
+        it.askedBy(),
+        latencyMs,
+        it.match(),
+        Optional.of(startMs));
   }
 
   private static Recording of(List<RecordedStep> steps) {
@@ -158,7 +169,10 @@ class RecordingComparatorTest {
             .withTools(List.of(new Recording.Tool("pay", "", schema, ToolRisk.WRITE, false)));
 
     assertThat(divergence(recorded, of(call("pay", now, "{}"))).equals("same")).isEqualTo(isSame);
-    assertThat(match(new RecordedToolMatcher(recorded, List.of()), call("pay", now, "{}"), Set.of()).step().isPresent())
+    assertThat(
+            match(new RecordedToolMatcher(recorded, List.of()), call("pay", now, "{}"), Set.of())
+                .step()
+                .isPresent())
         .isEqualTo(isSame);
   }
 
@@ -166,7 +180,8 @@ class RecordingComparatorTest {
       RecordedToolMatcher matcher, RecordedStep step, Set<Integer> used) {
     RecordedStep.ToolStep call = (RecordedStep.ToolStep) step;
     return matcher
-        .answer(new ReplayedCall(call.tool(), call.arguments(), Optional.empty(), true, false), used)
+        .answer(
+            new ReplayedCall(call.tool(), call.arguments(), Optional.empty(), true, false), used)
         .orElseThrow();
   }
 
@@ -206,7 +221,9 @@ class RecordingComparatorTest {
 
   @Test
   void manyRewordedCallsArePairedInAnyOrder() {
-    assertThat(divergence(of(mails("We sent parcel", 120)), of(mails("Here is parcel", 120).reversed())))
+    assertThat(
+            divergence(
+                of(mails("We sent parcel", 120)), of(mails("Here is parcel", 120).reversed())))
         .isEqualTo("same");
   }
 

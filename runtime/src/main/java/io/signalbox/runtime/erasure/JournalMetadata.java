@@ -1,9 +1,9 @@
 package io.signalbox.runtime.erasure;
 
-import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;

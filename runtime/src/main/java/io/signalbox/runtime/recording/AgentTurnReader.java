@@ -1,7 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.guardrail.HeldResults;
-import io.signalbox.protocol.run.ReplayMode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -13,6 +11,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
@@ -21,6 +20,7 @@ import io.signalbox.protocol.llm.chat.ChatCompletions;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
@@ -88,7 +88,8 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
   /**
    * Returns the replies to the messages with these keys.
    *
-   * @param delivered the replies that reached their runs; any other that a guardrail holds is hidden
+   * @param delivered the replies that reached their runs; any other that a guardrail holds is
+   *     hidden
    */
   List<AgentReply> read(SessionId session, Set<String> keys, Map<String, String> delivered) {
     List<AgentReply> replies = new ArrayList<>();
@@ -99,7 +100,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
           if (keys.contains(stored.key())) {
             SessionEvent event = Blocking.await(blobs.resolve(session.tenant(), stored));
             if (event instanceof SessionEvent.MessageReceived it) {
-              turns.put(it.key(), new Turn(it.withResolvedMessage(), at, delivered.getOrDefault(it.key(), "")));
+              turns.put(
+                  it.key(),
+                  new Turn(it.withResolvedMessage(), at, delivered.getOrDefault(it.key(), "")));
             }
             Optional.ofNullable(turns.get(event.key()))
                 .flatMap(it -> it.read(event, at))

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.run.ReplayMode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +15,7 @@ import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingReader;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;

@@ -106,6 +106,6 @@ final class JournalledCall {
         askedBy,
         latencyMs(),
         match,
- Optional.of(startMs));
+        Optional.of(startMs));
   }
 }

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicReference;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.ErrorCode;
@@ -22,13 +20,13 @@ import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps replays in PostgreSQL, each encrypted with a key of its own. A node caches the recordings
@@ -48,7 +46,11 @@ public final class PostgresReplayStore implements ReplayStore {
           .build();
 
   private record Loaded(
-      Replay replay, RecordedToolMatcher calls, RecordedReplyMatcher replies, AtomicReference<@Nullable ReplayClaims> claims, int bytes) {}
+      Replay replay,
+      RecordedToolMatcher calls,
+      RecordedReplyMatcher replies,
+      AtomicReference<@Nullable ReplayClaims> claims,
+      int bytes) {}
 
   public PostgresReplayStore(Database database, ContentKeyStore keys) {
     this.database = database;

@@ -126,18 +126,24 @@ final class RunRecorder {
               && !Set.of(InternalTools.SAY, InternalTools.READ).contains(call.target)) {
             pending.add(
                 new Pending(
-                    call.startedAt, () -> builder.add(call.toStep(askedBy(call), builder.offsetMs(call.startedAt)), call.startedAt)));
+                    call.startedAt,
+                    () ->
+                        builder.add(
+                            call.toStep(askedBy(call), builder.offsetMs(call.startedAt)),
+                            call.startedAt)));
           }
         }
         case AGENT, WORKFLOW, JOB -> {}
       }
     }
     Map<String, String> delivered = deliveredReplies();
-    messagesBySession().forEach(
-        (session, keys) ->
-            turns
-                .read(session, keys, delivered)
-                .forEach(it -> pending.add(new Pending(it.startedAt(), () -> addAgentReply(it)))));
+    messagesBySession()
+        .forEach(
+            (session, keys) ->
+                turns
+                    .read(session, keys, delivered)
+                    .forEach(
+                        it -> pending.add(new Pending(it.startedAt(), () -> addAgentReply(it)))));
     pending.sort(Comparator.comparing(Pending::at));
     pending.forEach(it -> it.addition.run());
     List<String> sources =

@@ -9,7 +9,6 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.codec.ClientResponses;
-import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /** Answers the model calls of replays from their recordings. Methods block. */
 record ReplayedModelCalls(ReplayStore replays) {

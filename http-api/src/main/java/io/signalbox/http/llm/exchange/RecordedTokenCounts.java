@@ -14,6 +14,7 @@ final class RecordedTokenCounts {
   static ApiResponse estimate(ClientRequest request) {
     String field = request.api() == ModelApi.GEMINI ? "totalTokens" : "input_tokens";
     int tokens = Math.ceilDiv(request.body().bytes().length, BYTES_PER_TOKEN);
-    return ApiResponse.ok(Json.object().put(field, tokens)).withHeader("Signalbox-Estimated", "true");
+    return ApiResponse.ok(Json.object().put(field, tokens))
+        .withHeader("Signalbox-Estimated", "true");
   }
 }

@@ -126,7 +126,10 @@ final class HeldReplyFilter {
   }
 
   private static boolean hasHeldReply(JsonNode checkpoint) {
-    return checkpoint.path("transcript").valueStream().anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
+    return checkpoint
+        .path("transcript")
+        .valueStream()
+        .anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
   }
 
   /** A message may have several held replies, so the report identifies the approved one. */

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.run.RecordedApproval;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.recording.RecordedToolMatcher;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.RunEvent;
@@ -134,7 +134,8 @@ final class ReplayHandler {
     Optional<ToolDefinition> approved =
         call.tool().filter(it -> startsAgents(it) && note.letsCallThrough());
     if (approved.isPresent()) {
-      JsonNode arguments = note.approval().flatMap(RecordedApproval::edited).orElse(call.arguments());
+      JsonNode arguments =
+          note.approval().flatMap(RecordedApproval::edited).orElse(call.arguments());
       var _ = BuiltInToolCalls.prepare(context, current, approved.get(), arguments);
     } else {
       context.calls.settle(current, call, outcome, "replay");

@@ -1,20 +1,20 @@
 package io.signalbox.runtime.run.state;
 
-import io.signalbox.protocol.run.ReplayMode;
-import java.util.stream.Stream;
-import java.util.List;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 

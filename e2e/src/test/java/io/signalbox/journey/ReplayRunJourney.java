@@ -1,0 +1,227 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.cluster.Cluster;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replays workflows and messages to the gateway's own agents. */
+@Tag("long")
+class ReplayRunJourney {
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
+
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(MODEL.settings() + "\n" + LiveGateway.masterKey());
+
+  private final Client client = GATEWAY.client();
+  private final Crews crews = new Crews(client);
+  private final ReplayFixture replays = new ReplayFixture(client);
+
+  @AfterAll
+  static void close() {
+    MODEL.outside().close();
+  }
+
+  private String ask(String name, String with) throws Exception {
+    client.deploy(name, "do: [{ask: {call: agent, with: %s}}]".formatted(with));
+    return client.start(name, "");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a|message.ask|{decision: reject, reason: never}|",
+        "b|message.ask|{decision: approve}|Go",
+        "c|message.ask|{decision: approve, arguments: {to: creceiver, message: Edited}}|Edited",
+        "d|message.tell|{decision: reject}|",
+        "e|message.tell|{decision: approve}|Go",
+        "f|crew.f|{decision: reject}|",
+        "g|crew.g|{decision: approve}|Go"
+      })
+  void aMessageOrACallOfACrewIsDecidedAsItWas(
+      String name, String tool, String decision, String heard) throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("Done."));
+    crews.put("agents/" + name + "receiver", "{model: openai/m}");
+    crews.put(
+        "crews/" + name,
+        "{process: round-robin, members: [%sreceiver], maxTurns: 1}".formatted(name));
+    boolean isCrew = tool.startsWith("crew.");
+    crews.agent(
+        name,
+        "%s\nscript: [{tool: %s, arguments: %s}, {reply: done}]"
+            .formatted(
+                isCrew ? "tools: [" + tool + "]" : "messages: [" + name + "receiver]",
+                tool,
+                isCrew ? "{topic: Go}" : "{to: " + name + "receiver, message: Go}"));
+    crews.put(
+        "policies/" + name,
+        "rules: [{effect: ask, when: 'agent.name == \"%s\"', tools: [%s], approvers: ['role:admin']}]"
+            .formatted(name, tool));
+    String run = ask("held-" + name, "{agent: %s, message: Start}".formatted(name));
+    String approval = client.waiting(run, "approval").at("/waitingFor/0/id").asText();
+    client
+        .keyFor("user:" + name, "admin")
+        .post("/v1/approvals/" + approval + "/decisions", decision)
+        .expect(200);
+    client.completed(run);
+    int before = MODEL.outside().received("/chat").size();
+
+    String replay = replays.replayRun(run, "{}");
+
+    client.completed(replay);
+    assertThat(MODEL.outside().received("/chat")).hasSize(before + (heard == null ? 0 : 1));
+    if (heard != null) {
+      assertThat(MODEL.lastPrompt()).contains(heard);
+    }
+    JsonNode comparison = replays.comparisonOfRun(replay);
+    assertThat(comparison.path("same").asBoolean()).as(comparison.toString()).isTrue();
+    assertThat(client.types(replay)).doesNotContain("approval.requested");
+  }
+
+  @Test
+  void anAgentBeginsWithTheHistoryThatItHadUntilThatIsErased() throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("Noted."));
+    crews.put("agents/clerk", "{model: openai/m}");
+    client.completed(ask("first", "{agent: clerk, session: desk, message: Apples}"));
+    String run = ask("second", "{agent: clerk, session: desk, message: Pears}");
+    client.completed(run);
+    client.completed(ask("third", "{agent: clerk, session: desk, message: Plums}"));
+    String session = "/v1/agents/clerk/sessions/desk";
+    JsonNode transcript = client.get(session).expect(200).json().path("transcript");
+
+    String replay = replays.replayRun(run, "{}");
+    assertThat(MODEL.lastPrompt())
+        .containsOnlyOnce("Apples")
+        .containsOnlyOnce("Pears")
+        .doesNotContain("Plums");
+    assertThat(client.get(session).json().path("transcript")).isEqualTo(transcript);
+
+    crews.put(
+        "roles/runner",
+        "permissions: [{namespace: journey, permission: 'run:*'}, {namespace: journey, permission: 'thread:read'}]");
+    Client runner = client.keyFor("user:runner", "runner");
+    JsonNode other = runner.post("/v1/runs/" + run + "/replay", "{}").expect(201).json();
+    client.completed(other.path("id").asText());
+    assertThat(other.at("/replay/warnings/0/code").asText()).isEqualTo("empty-sessions");
+    assertThat(MODEL.lastPrompt()).contains("Pears").doesNotContain("Apples");
+
+    assertThat(client.get(session + "." + replay).response().body()).contains("Apples");
+    client
+        .post("/v1/audit/erasures", "{session: {agent: clerk, name: desk}, reason: asked}")
+        .expect(200);
+    assertThat(client.get(session + "." + replay).response().body()).doesNotContain("Apples");
+  }
+
+  @Test
+  void aRecordingNeedsTheRightToReadEachOfItsRuns() throws Exception {
+    String head = "document: {dsl: '1.0.3', namespace: vault, name: inner, version: '1.0.0'}\n";
+    client
+        .send(
+            "POST",
+            "/v1/workflows",
+            head + "do: [{a: {call: tool, with: {tool: echo, arguments: {text: hidden}}}}]",
+            "Content-Type",
+            "application/yaml")
+        .expect(201);
+    client.deploy(
+        "outer",
+        "do: [{a: {run: {workflow: {namespace: vault, name: inner, version: '1.0.0'}}}}, {b: {set: {n: 1}}}]");
+    String run = client.completed(client.start("outer", "")).path("id").asText();
+    String replay = replays.replayRun(run, "{}");
+    crews.put(
+        "roles/local",
+        "permissions: ['mcp:*', {namespace: journey, permission: 'run:*'}, {namespace: journey, permission: 'thread:read'}]");
+    Client local = client.keyFor("user:local", "local");
+
+    local.get("/v1/runs/" + run).expect(200);
+    local.get("/v1/runs/" + run + "/recording").problem(403);
+    local.get("/v1/runs/" + replay + "/comparison").problem(403);
+    local.post("/v1/runs/" + run + "/replay", "{}").problem(403);
+    local.put("/jobs/copy", "replay: {run: %s}".formatted(run)).problem(403);
+    assertThat(replays.comparisonOfRun(replay).toString()).contains("hidden");
+  }
+
+  @Test
+  void aRecordingShowsAHeldReplyOnlyOnceItIsApproved() throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("The word is kestrel."));
+    crews.put("agents/teller", "{model: openai/m}");
+    crews.put(
+        "guardrails/birds",
+        "{agents: [teller], checks: [{detector: words, any: [kestrel], 'on': [output], action: ask}], approvers: ['role:admin']}");
+    String run = ask("told", "{agent: teller, message: Go}");
+    String approval = client.waiting(run, "approval").at("/waitingFor/0/id").asText();
+    String recording = "/v1/runs/" + run + "/recording";
+    assertThat(client.get(recording).expect(200).response().body())
+        .contains("withheld")
+        .doesNotContain("kestrel");
+
+    client
+        .keyFor("user:reviewer", "admin")
+        .post("/v1/approvals/" + approval + "/decisions", "decision: approve")
+        .expect(200);
+    client.completed(run);
+    assertThat(client.get(recording).json().path("steps").toString()).contains("kestrel");
+  }
+
+  /** The stand-in for an earlier version is a real cluster member that lacks this one's roles. */
+  @Test
+  void aReplayIsRefusedWhileTheClusterHasAnOlderNode() throws Exception {
+    client.deploy("plain", "do: [{a: {set: {n: 1}}}]");
+    String run = client.completed(client.start("plain", "")).path("id").asText();
+    String body = "replay: " + ReplayFixture.EMPTY_RECORDING;
+    String gateway = client.get("/v1/cluster").expect(200).json().findValue("address").asText();
+    ActorSystem older =
+        ActorSystem.create(
+            "signalbox",
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "pekko.actor.provider",
+                        "cluster",
+                        "pekko.remote.artery.canonical.hostname",
+                        "127.0.0.1",
+                        "pekko.remote.artery.canonical.port",
+                        0,
+                        "pekko.cluster.jmx.enabled",
+                        false,
+                        "pekko.cluster.downing-provider-class",
+                        "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider",
+                        "pekko.cluster.configuration-compatibility-check.enforce-on-join",
+                        false))
+                .withFallback(ConfigFactory.defaultReference()));
+    try {
+      Cluster.get(older)
+          .join(
+              AddressFromURIString.parse(
+                  gateway.contains("://") ? gateway : "pekko://signalbox@" + gateway));
+      Eventually.get(
+          "the older node has joined",
+          () -> Cluster.get(older).selfMember().status().toString(),
+          "Up"::equals);
+
+      assertThat(client.put("/jobs/mixed", body).problem(409).toString())
+          .contains("replay_unavailable");
+      assertThat(client.post("/v1/runs/" + run + "/replay", "{}").problem(409).toString())
+          .contains("replay_unavailable");
+    } finally {
+      Cluster.get(older).leave(Cluster.get(older).selfAddress());
+      older.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
+    Eventually.get(
+        "replays are accepted again",
+        () -> client.put("/jobs/mixed", body).status(),
+        it -> it == 200);
+  }
+}
