@@ -20,10 +20,13 @@ import org.jsoup.nodes.Element;
 import org.jsoup.nodes.Node;
 import org.jsoup.nodes.TextNode;
 import org.jsoup.select.Elements;
+import org.jsoup.select.Evaluator;
+import org.jsoup.select.QueryParser;
 
 /** Reads HTML. Menus are left out and listed, and markup that carries meaning is kept. */
 final class HtmlReader {
   private static final int MAX_DEPTH = 400;
+  private static final Evaluator HEADINGS = QueryParser.parse("h1, h2, h3, h4, h5, h6");
   private static final Pattern MENU_NAME =
       Pattern.compile(
           "(?i)(?<![a-z])(?:(?:main|top|side|site|sub)?(?:nav|menu)(?:bar|igation|box)?|breadcrumbs?)(?![a-z])");
@@ -32,11 +35,13 @@ final class HtmlReader {
   private final List<DocumentBlock> floating = new ArrayList<>();
   private final InlineMarkup line = new InlineMarkup();
   private final SkippedParts skipped;
+  private final ParagraphLinks links;
   private String marker = "";
   private int listDepth;
 
   private HtmlReader(SkippedParts skipped) {
     this.skipped = skipped;
+    this.links = new ParagraphLinks(skipped);
   }
 
   /** Reads a page. Its title is the outermost heading, unless the first heading repeats it. */
@@ -109,6 +114,14 @@ final class HtmlReader {
         String note = DocumentBlock.flatten(blocksOf(element, RunStyle.NORMAL, depth));
         if (!note.isBlank()) {
           floating.add(new Paragraph(label + ": " + note));
+        }
+      }
+      case "a" -> {
+        visitChildren(element, style, depth);
+        if (element.closest(HEADINGS) == null) {
+          links.add(element.text(), element.attr("href"));
+        } else if (element.attr("href").startsWith("http")) {
+          skipped.addLink();
         }
       }
       case "br" -> line.append("\n");
@@ -263,5 +276,6 @@ final class HtmlReader {
     // sentence.
     blocks.addAll(floating);
     floating.clear();
+    blocks.addAll(links.take());
   }
 }

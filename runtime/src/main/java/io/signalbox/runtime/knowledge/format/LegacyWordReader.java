@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge.format;
 
+import com.google.common.base.Splitter;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
@@ -108,6 +109,7 @@ final class LegacyWordReader {
 
   private DocumentBlock block(org.apache.poi.hwpf.usermodel.Paragraph paragraph) {
     InlineMarkup line = new InlineMarkup();
+    Splitter.on('\23').splitToStream(paragraph.text()).skip(1).filter(WordReader::isLinkField).forEach(_ -> skipped.addLink());
     for (int i = 0; i < paragraph.numCharacterRuns(); i++) {
       CharacterRun run = paragraph.getCharacterRun(i);
       int script = run.getSubSuperScriptIndex();
@@ -119,7 +121,7 @@ final class LegacyWordReader {
       if (!run.isMarkedDeleted()) {
         line.append(
             text,
-            RunStyle.of(
+            run.isVanished() ? RunStyle.HIDDEN : RunStyle.of(
                 run.isStrikeThrough() || run.isDoubleStrikeThrough(), script == 2 ? -1 : script));
       }
     }

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.poi.common.usermodel.HyperlinkType;
 import org.apache.poi.hssf.usermodel.HSSFComment;
 import org.apache.poi.hssf.usermodel.HSSFFont;
 import org.apache.poi.hssf.usermodel.HSSFObjectData;
@@ -30,6 +32,8 @@ import org.apache.poi.ss.usermodel.Row;
 
 /** Reads the binary format of Excel 97 to 2003. */
 final class LegacyWorkbookReader {
+  private static final int MAX_COLUMNS = 256;
+
   private LegacyWorkbookReader() {}
 
   static List<DocumentBlock> read(DirectoryNode root, SkippedParts skipped) throws IOException {
@@ -39,6 +43,9 @@ final class LegacyWorkbookReader {
       HSSFSheet sheet = book.getSheetAt(i);
       SheetGrid grid = new SheetGrid();
       for (Row row : sheet) {
+        if (row.getZeroHeight()) {
+          grid.hideRows(row.getRowNum(), row.getRowNum());
+        }
         for (Cell cell : row) {
           boolean struck = book.getFontAt(cell.getCellStyle().getFontIndex()).getStrikeout();
           grid.put(
@@ -47,6 +54,8 @@ final class LegacyWorkbookReader {
               InlineMarkup.mark(value(book, cell), RunStyle.of(struck, 0)));
         }
       }
+      IntStream.range(0, MAX_COLUMNS).filter(sheet::isColumnHidden).forEach(it -> grid.hideColumns(it, it));
+      sheet.getHyperlinkList().stream().filter(it -> it.getType() != HyperlinkType.DOCUMENT).forEach(_ -> skipped.addLink());
       sheet.getMergedRegions().forEach(grid::merge);
       List<DocumentBlock> content = new ArrayList<>();
       if (sheet.getDrawingPatriarch() != null) {

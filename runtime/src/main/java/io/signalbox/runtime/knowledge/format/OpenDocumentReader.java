@@ -55,7 +55,7 @@ final class OpenDocumentReader {
     for (XmlNode sheet : body.child("spreadsheet").all("table")) {
       blocks.add(new PageStart());
       blocks.addAll(
-          WorkbookReader.titled(sheet.attribute("name"), false, reader.sheet(sheet), skipped));
+          WorkbookReader.titled(sheet.attribute("name"), reader.isHidden(sheet), reader.sheet(sheet), skipped));
     }
     body.elements().stream()
         .filter(it -> !it.is("spreadsheet"))
@@ -169,6 +169,9 @@ final class OpenDocumentReader {
     InlineMarkup line = new InlineMarkup();
     List<DocumentBlock> blocks = new ArrayList<>();
     readRuns(paragraph, styleOf(paragraph, RunStyle.NORMAL), line, blocks);
+    ParagraphLinks links = new ParagraphLinks(skipped);
+    paragraph.find("a").forEach(it -> links.add(it.text(), it.attribute("href")));
+    blocks.addAll(links.take());
     String text = line.take().strip();
     if (!text.isEmpty()) {
       blocks.addFirst(
@@ -215,6 +218,9 @@ final class OpenDocumentReader {
     XmlNode style = styles.get(node.attributes().getOrDefault("style-name", "?"));
     for (int depth = 0; style != null && depth < MAX_STYLE_DEPTH; depth++) {
       XmlNode text = style.child("text-properties");
+      if (text.attribute("display").equals("none")) {
+        return RunStyle.HIDDEN;
+      }
       String position = text.attribute("text-position");
       RunStyle own =
           RunStyle.of(
@@ -246,6 +252,11 @@ final class OpenDocumentReader {
     return assembler.build();
   }
 
+  private boolean isHidden(XmlNode sheet) {
+    XmlNode style = styles.getOrDefault(sheet.attribute("style-name"), XmlNode.MISSING);
+    return style.child("table-properties").attribute("display").equals("false");
+  }
+
   private List<DocumentBlock> sheet(XmlNode sheet) {
     SheetGrid grid = new SheetGrid();
     List<CellRangeAddress> merges = new ArrayList<>();
@@ -269,6 +280,9 @@ final class OpenDocumentReader {
           merges.add(new CellRangeAddress(row, row + height - 1, column, column + width - 1));
         }
         column += columns;
+      }
+      if (cells.attribute("visibility").matches("collapse|filter")) {
+        grid.hideRows(row, row + rows - 1);
       }
       row += rows;
     }

@@ -5,11 +5,8 @@ import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.PageStart;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
-import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
-import io.signalbox.runtime.knowledge.text.TableRow;
-import io.signalbox.runtime.knowledge.text.TableSections;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +26,8 @@ import org.apache.pdfbox.pdmodel.PDDocumentNameDictionary;
 import org.apache.pdfbox.pdmodel.PDPage;
 import org.apache.pdfbox.pdmodel.common.PDNameTreeNode;
 import org.apache.pdfbox.pdmodel.common.filespecification.PDComplexFileSpecification;
+import org.apache.pdfbox.pdmodel.interactive.action.PDActionURI;
+import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationLink;
 import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotation;
 import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationFileAttachment;
 import org.apache.pdfbox.pdmodel.interactive.annotation.PDAnnotationMarkup;
@@ -43,12 +42,11 @@ final class PdfReader {
   private final List<PdfFragment> lines = new ArrayList<>();
   private final PdfLineJoiner joiner;
   private final float bodySize;
+  private final PdfTableHeaders tables;
 
-  /** The header of the last table of the previous page, which the first table may continue. */
-  private List<TableRow> openHeader = List.of();
-
-  private PdfReader(List<List<PdfFragment>> pages) {
+  private PdfReader(List<List<PdfFragment>> pages, SkippedParts skipped) {
     joiner = new PdfLineJoiner(pages.stream().flatMap(List::stream));
+    tables = new PdfTableHeaders(joiner, skipped);
     bodySize = usualSize(pages.stream().flatMap(List::stream));
   }
 
@@ -69,12 +67,12 @@ final class PdfReader {
   static List<DocumentBlock> read(Path file, SkippedParts skipped) throws IOException {
     try (PDDocument pdf = Loader.loadPDF(file.toFile())) {
       List<List<PdfFragment>> pages = PdfGlyphCollector.collect(pdf, skipped);
-      PdfReader reader = new PdfReader(pages);
+      PdfReader reader = new PdfReader(pages, skipped);
       Iterator<List<PdfFragment>> texts = pages.iterator();
       int number = 0;
       for (PDPage page : pdf.getPages()) {
         number++;
-        reader.readPage(texts.hasNext() ? texts.next() : List.of());
+        reader.readPage(texts.hasNext() ? texts.next() : List.of(), number);
         try {
           page.getAnnotations().forEach(it -> reader.readAnnotation(it, skipped));
         } catch (IOException _) {
@@ -116,6 +114,7 @@ final class PdfReader {
       case PDAnnotationMarkup it when !text.isBlank() ->
           blocks.add(
               new Paragraph(InlineMarkup.comment(Strings.nullToEmpty(it.getTitlePopup()), text)));
+      case PDAnnotationLink it when it.getAction() instanceof PDActionURI -> skipped.addLink();
       case PDAnnotationWidget it -> readField(it.getCOSObject());
       default -> {}
     }
@@ -134,12 +133,10 @@ final class PdfReader {
     }
   }
 
-  private void readPage(List<PdfFragment> fragments) {
+  private void readPage(List<PdfFragment> fragments, int number) {
     blocks.add(new PageStart());
     float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
     List<PdfBand> bands = PdfBand.group(PdfReadingOrder.repair(fragments));
-    List<TableRow> continued = openHeader;
-    openHeader = List.of();
     int next = 0;
     while (next < bands.size()) {
       int end = PdfTableFinder.findEnd(bands, next);
@@ -147,29 +144,11 @@ final class PdfReader {
         bands.get(next++).asLines().forEach(it -> addLine(it, usual));
       } else {
         endParagraph(usual);
-        addTable(
-            PdfTableFinder.assemble(bands.subList(next, end), joiner),
-            next <= 3 ? continued : List.of(),
-            end >= bands.size() - 3);
+        blocks.add(tables.assemble(bands, next, end, number));
         next = end;
       }
     }
     endParagraph(usual);
-  }
-
-  private void addTable(Table table, List<TableRow> continued, boolean endsPage) {
-    List<TableRow> rows = new ArrayList<>(table.rows());
-    int width = rows.stream().mapToInt(it -> it.cells().size()).max().orElse(0);
-    if (!continued.isEmpty()
-        && rows.getFirst().hasFigures()
-        && continued.stream().noneMatch(TableRow::hasFigures)
-        && continued.stream().anyMatch(it -> it.cells().size() == width)) {
-      rows.addAll(0, continued);
-    }
-    blocks.add(new Table(rows));
-    if (endsPage) {
-      openHeader = TableSections.of(rows).getLast().header();
-    }
   }
 
   private void addLine(PdfFragment line, float usual) {

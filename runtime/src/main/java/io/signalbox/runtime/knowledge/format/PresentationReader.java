@@ -70,6 +70,7 @@ final class PresentationReader {
       }
     }
     blocks.addFirst(new Heading(1, DocumentBlock.flatten(title)));
+    zip.addresses(part).forEach((_, _) -> skipped.addLink());
     for (XmlNode shape : zip.linkedXml(part, "notesSlide").find("sp")) {
       if (!role(shape).matches("sldNum|sldImg|hdr|ftr|dt")) {
         blocks.add(notes(DocumentBlock.flatten(drawings.read(shape))));

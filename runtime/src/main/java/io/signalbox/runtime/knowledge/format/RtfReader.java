@@ -84,6 +84,7 @@ final class RtfReader {
     boolean ignored;
     boolean optional;
     boolean struck;
+    boolean hidden;
     boolean deleted;
     boolean inTable;
     int offset;
@@ -97,6 +98,7 @@ final class RtfReader {
       copy.destination = destination;
       copy.ignored = ignored;
       copy.struck = struck;
+      copy.hidden = hidden;
       copy.deleted = deleted;
       copy.inTable = inTable;
       copy.offset = offset;
@@ -114,6 +116,7 @@ final class RtfReader {
   static List<DocumentBlock> read(byte[] content, SkippedParts skipped) {
     RtfReader reader = new RtfReader(skipped);
     String source = new String(content, StandardCharsets.ISO_8859_1);
+    WordReader.LINK_FIELD.matcher(source).results().forEach(_ -> skipped.addLink());
     Matcher control = CONTROL.matcher(source);
     int at = 0;
     while (at < source.length()) {
@@ -182,6 +185,7 @@ final class RtfReader {
       case "~" -> addText(" ");
       case "_" -> addText("-");
       case "strike", "striked" -> group.struck = number != 0;
+      case "v" -> group.hidden = number != 0;
       case "deleted" -> group.deleted = number != 0;
       case "super", "up" -> group.offset = number;
       case "sub", "dn" -> group.offset = -number;
@@ -189,6 +193,7 @@ final class RtfReader {
       case "plain" -> {
         group.offset = 0;
         group.struck = false;
+        group.hidden = false;
         group.deleted = false;
       }
       case "pard" -> {
@@ -220,6 +225,7 @@ final class RtfReader {
           "shptxt",
           "dptxbxtext" -> {
         group.destination = name;
+        group.hidden = false;
         group.line = new InlineMarkup();
         group.offset = 0;
       }
@@ -252,7 +258,7 @@ final class RtfReader {
 
   private void addText(String text) {
     if (!group.deleted) {
-      group.line.append(text, RunStyle.of(group.struck, group.offset));
+      group.line.append(text, group.hidden ? RunStyle.HIDDEN : RunStyle.of(group.struck, group.offset));
     }
   }
 

@@ -1,5 +1,11 @@
 package io.signalbox.runtime.knowledge.format;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.signalbox.runtime.knowledge.text.TableRow;
+import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
+import java.util.BitSet;
 import com.google.common.primitives.Doubles;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
@@ -28,6 +34,16 @@ final class SheetGrid {
       ThreadLocal.withInitial(() -> new DataFormatter(Locale.US));
   private final TreeMap<Integer, TreeMap<Integer, String>> rows = new TreeMap<>();
   private final TreeSet<Integer> columns = new TreeSet<>();
+  private final RangeSet<Integer> hiddenRows = TreeRangeSet.create();
+  private final RangeSet<Integer> hiddenColumns = TreeRangeSet.create();
+
+  void hideRows(int first, int last) {
+    hiddenRows.add(Range.closed(first, Math.max(first, last)));
+  }
+
+  void hideColumns(int first, int last) {
+    hiddenColumns.add(Range.closed(first, Math.max(first, last)));
+  }
 
   void put(int row, int column, String text) {
     if (!text.isBlank()) {
@@ -76,6 +92,7 @@ final class SheetGrid {
 
   Table toTable() {
     List<List<String>> cells = new ArrayList<>();
+    BitSet hidden = new BitSet();
     int next = rows.isEmpty() ? 0 : rows.firstKey();
     for (Map.Entry<Integer, TreeMap<Integer, String>> row : rows.entrySet()) {
       if (row.getKey() > next) {
@@ -83,11 +100,16 @@ final class SheetGrid {
       }
       cells.add(
           columns.headSet(row.getValue().lastKey(), true).stream()
-              .map(it -> row.getValue().getOrDefault(it, ""))
+              .map(it -> InlineMarkup.mark(row.getValue().getOrDefault(it, ""), hiddenColumns.contains(it) ? RunStyle.HIDDEN : RunStyle.NORMAL))
               .toList());
+      hidden.set(cells.size() - 1, hiddenRows.contains(row.getKey()));
       next = row.getKey() + 1;
     }
-    return TableAssembler.table(cells, Set.of());
+    List<TableRow> table = new ArrayList<>(TableAssembler.table(cells, Set.of()).rows());
+    hidden.stream()
+        .forEach(
+            i -> table.set(i, new TableRow(table.get(i).cells(), table.get(i).line() + " [Hidden row]", false)));
+    return new Table(table);
   }
 
   /**

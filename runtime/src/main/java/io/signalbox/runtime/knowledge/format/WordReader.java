@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.poi.util.StringUtil;
 
 /**
@@ -25,12 +26,14 @@ import org.apache.poi.util.StringUtil;
  */
 final class WordReader {
   private static final Pattern HEADING_STYLE = Pattern.compile("(?i)heading ?([1-9])");
+  static final Pattern LINK_FIELD = Pattern.compile("HYPERLINK +\"?(?:http|mailto)");
   private static final int MAX_STYLE_DEPTH = 10;
   private final Map<String, XmlNode> styles = new HashMap<>();
   private final Map<String, XmlNode> notes = new LinkedHashMap<>();
   private final WordNumbering numbering;
   private final SkippedParts skipped;
   private final ZipPackage zip;
+  private final Map<String, Map<String, String>> addresses = new HashMap<>();
   private DrawingReader drawings;
   private int footnotes;
 
@@ -90,7 +93,8 @@ final class WordReader {
   private List<DocumentBlock> paragraph(XmlNode paragraph) {
     InlineMarkup line = new InlineMarkup();
     List<DocumentBlock> blocks = new ArrayList<>();
-    readRuns(paragraph, RunStyle.NORMAL, line, blocks);
+    readRuns(paragraph, isHidden(paragraph) ? RunStyle.HIDDEN : RunStyle.NORMAL, line, blocks);
+    blocks.addAll(links(paragraph));
     String text = line.take().strip();
     if (text.isEmpty()) {
       return blocks;
@@ -121,6 +125,28 @@ final class WordReader {
     return blocks;
   }
 
+  private boolean isHidden(XmlNode paragraph) {
+    String style = paragraph.child("pPr", "pStyle").attribute("val");
+    return isOn(styles.getOrDefault(style, XmlNode.MISSING).child("rPr", "vanish"));
+  }
+
+  private List<DocumentBlock> links(XmlNode paragraph) {
+    ParagraphLinks links = new ParagraphLinks(skipped);
+    for (XmlNode link : paragraph.all("hyperlink")) {
+      links.add(
+          link.find("t").stream().map(XmlNode::text).collect(Collectors.joining()),
+          addresses
+              .computeIfAbsent(drawings.part(), zip::addresses)
+              .getOrDefault(link.attribute("r:id"), ""));
+    }
+    return links.take();
+  }
+
+  /** Returns whether the instruction of a field links to a web or mail address. */
+  static boolean isLinkField(String instruction) {
+    return LINK_FIELD.matcher(instruction).find();
+  }
+
   /** Returns the level that the name of a style gives, or -1. A title has the level 0. */
   static int headingLevel(String style) {
     Matcher heading = HEADING_STYLE.matcher(style);
@@ -141,7 +167,10 @@ final class WordReader {
       XmlNode parent, RunStyle style, InlineMarkup line, List<DocumentBlock> after) {
     for (XmlNode node : parent.elements()) {
       switch (node.name()) {
-        case "r" -> readRuns(node, runStyle(node.child("rPr")), line, after);
+        case "r" -> {
+          boolean staysHidden = style == RunStyle.HIDDEN && !node.child("rPr", "vanish").exists();
+          readRuns(node, staysHidden ? style : runStyle(node.child("rPr")), line, after);
+        }
         case "t" -> line.append(node.text(), style);
         case "tab", "ptab" -> line.append("\t", style);
         case "br", "cr" -> line.append("\n");
@@ -153,6 +182,11 @@ final class WordReader {
                 isOn(node.child(node.child("checked").exists() ? "checked" : "default"))
                     ? "[x] "
                     : "[ ] ");
+        case "instrText" -> {
+          if (isLinkField(node.text())) {
+            skipped.addLink();
+          }
+        }
         case "txbxContent" -> after.addAll(blocks(node));
         case "chart", "relIds", "OLEObject", "pic", "txBody" -> after.addAll(drawings.read(node));
         case "imagedata" -> skipped.addPicture();
@@ -194,6 +228,9 @@ final class WordReader {
 
   /** Returns the style of a run. Word and Excel use the same names. */
   static RunStyle styleOf(XmlNode format) {
+    if (isOn(format.child("vanish"))) {
+      return RunStyle.HIDDEN;
+    }
     String position = format.child("vertAlign").attribute("val");
     return RunStyle.of(
         isOn(format.child("strike")) || isOn(format.child("dstrike")),

@@ -108,6 +108,10 @@ final class WorkbookReader {
         .child("mergeCells")
         .all("mergeCell")
         .forEach(it -> grid.merge(CellRangeAddress.valueOf(it.attribute("ref"))));
+    sheet.child("cols").all("col").stream()
+        .filter(WorkbookReader::isHidden)
+        .forEach(it -> grid.hideColumns(it.number("min", 0) - 1, it.number("max", 0) - 1));
+    zip.addresses(part).forEach((_, _) -> skipped.addLink());
     XmlNode comments = zip.linkedXml(part, "comments");
     List<XmlNode> authors = comments.child("authors").all("author");
     for (XmlNode comment : comments.find("comment")) {
@@ -132,8 +136,15 @@ final class WorkbookReader {
     return blocks;
   }
 
+  private static boolean isHidden(XmlNode rowOrColumn) {
+    return rowOrColumn.attribute("hidden").matches("1|true");
+  }
+
   private void readRow(XmlNode cells, SheetGrid grid) {
     row = cells.number("r", row + 2) - 1;
+    if (isHidden(cells)) {
+      grid.hideRows(row, row);
+    }
     int column = -1;
     for (XmlNode cell : cells.all("c")) {
       String place = cell.attribute("r");

@@ -10,6 +10,8 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipFile;
 
@@ -57,10 +59,7 @@ record ZipPackage(ZipFile zip) {
   }
 
   List<PartLink> links(String part) {
-    int name = part.lastIndexOf('/') + 1;
-    return optionalXml(part.substring(0, name) + "_rels/" + part.substring(name) + ".rels")
-        .all("Relationship")
-        .stream()
+    return relationships(part).stream()
         .map(
             it ->
                 new PartLink(
@@ -73,6 +72,19 @@ record ZipPackage(ZipFile zip) {
   /** Returns the parts of one type that a part links to. */
   List<String> targets(String part, String type) {
     return links(part).stream().filter(it -> it.type().equals(type)).map(PartLink::target).toList();
+  }
+
+  /** Returns the addresses of a part's hyperlinks by their ids. */
+  Map<String, String> addresses(String part) {
+    return relationships(part).stream()
+        .filter(it -> it.attribute("Type").endsWith("/hyperlink"))
+        .collect(Collectors.toMap(it -> it.attribute("Id"), it -> it.attribute("Target"), (a, _) -> a));
+  }
+
+  private List<XmlNode> relationships(String part) {
+    int name = part.lastIndexOf('/') + 1;
+    return optionalXml(part.substring(0, name) + "_rels/" + part.substring(name) + ".rels")
+        .all("Relationship");
   }
 
   XmlNode linkedXml(String part, String type) {

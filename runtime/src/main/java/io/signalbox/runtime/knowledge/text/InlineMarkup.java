@@ -17,6 +17,7 @@ public final class InlineMarkup {
   public enum RunStyle {
     NORMAL,
     STRUCK,
+    HIDDEN,
     SUPERSCRIPT,
     SUBSCRIPT;
 
@@ -59,6 +60,7 @@ public final class InlineMarkup {
         + switch (style) {
           case NORMAL -> core;
           case STRUCK -> "~~" + core + "~~";
+          case HIDDEN -> "[Hidden: " + core + "]";
           case SUPERSCRIPT ->
               RAISED_BY_CUSTOM.matcher(core).matches() || core.matches("\\[.*]")
                   ? core

@@ -12,6 +12,7 @@ public final class SkippedParts {
   private static final int MAX_NAME_LENGTH = 200;
   private final Set<SkippedPart> parts = new LinkedHashSet<>();
   private int pictures;
+  private int links;
 
   public void add(String part, String reason) {
     parts.add(
@@ -22,6 +23,11 @@ public final class SkippedParts {
 
   public void addPicture() {
     pictures++;
+  }
+
+  /** Counts a link whose address is left out. */
+  public void addLink() {
+    links++;
   }
 
   public void addEmbeddedFile(String name) {
@@ -44,6 +50,12 @@ public final class SkippedParts {
           new SkippedPart(
               pictures == 1 ? "1 picture" : pictures + " pictures",
               "Text in pictures is not read."));
+    }
+    if (links > 0) {
+      all.add(
+          new SkippedPart(
+              links == 1 ? "1 link address" : links + " link addresses",
+              "Only the text of these links is indexed."));
     }
     return all;
   }

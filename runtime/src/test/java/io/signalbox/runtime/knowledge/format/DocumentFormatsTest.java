@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -29,7 +31,11 @@ import org.apache.poi.xssf.usermodel.XSSFWorkbook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each format keeps its tables and the meaning of its markup, and lists what is left out. */
+/**
+ * Each format keeps its tables and the meaning of its markup, and lists what is left out.
+ *
+ * <p>Longer than 300 lines because each test builds its document in place.
+ */
 class DocumentFormatsTest {
   private static final String TABLE = "| City | Rate | Note |\n| Oslo |  | high |";
   @TempDir private Path folder;
@@ -135,6 +141,60 @@ class DocumentFormatsTest {
           .isEqualTo("Parts: | Code | Due |\n| 4006381333931 | 2024-01-02 |\n\nR&D list");
       assertThat(skipped(read)).containsExactly("sheet Spare");
     }
+  }
+
+  @Test
+  void hiddenRowsColumnsAndSheetsAreMarked() throws IOException {
+    for (Workbook book : List.of(new XSSFWorkbook(), new HSSFWorkbook())) {
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      try (book) {
+        var sheet = book.createSheet("Parts");
+        List<String> cells = List.of("Code", "Cost", "A", "low", "B", "high");
+        for (int i = 0; i < cells.size(); i++) {
+          (i % 2 == 0 ? sheet.createRow(i / 2) : sheet.getRow(i / 2)).createCell(i % 2).setCellValue(cells.get(i));
+        }
+        sheet.getRow(2).setZeroHeight(true);
+        sheet.setColumnHidden(1, true);
+        book.createSheet("Old").createRow(0).createCell(0).setCellValue("Draft");
+        book.setSheetHidden(1, true);
+        book.write(file);
+      }
+
+      assertThat(text(read(file.toByteArray())))
+          .contains("| A | [Hidden: low] |\n| B | [Hidden: high] | [Hidden row]", "Old (hidden sheet)");
+    }
+  }
+
+  @Test
+  void hiddenTextIsMarkedAndLinkAddressesAreKeptOrCounted() throws IOException {
+    var word =
+        readZip(
+            "[Content_Types].xml", "<Types/>",
+            "_rels/.rels", links("officeDocument", "d.xml"),
+            "_rels/d.xml.rels", links("hyperlink", "https://a.example/form"),
+            "d.xml",
+                """
+        <document xmlns:r='http://schemas.openxmlformats.org/officeDocument/2006/relationships'><body><p>
+        <r><rPr><vanish/></rPr><t>Never </t></r><r><t>use </t></r><hyperlink r:id='1'><r><t>the form</t></r></hyperlink></p></body></document>""");
+    var open =
+        readZip(
+            "content.xml",
+            """
+        <content><styles><style name='h'><text-properties display='none'/></style></styles><body><text>
+        <p><span style-name='h'>Never </span>use <a href='https://a.example/form'>the form</a></p></text></body></content>""");
+    var rtf = read("{\\rtf1{\\v Never }use {\\field{\\*\\fldinst HYPERLINK \"https://a.example\"}{\\fldrslt the form}}}");
+    var html =
+        read(
+            """
+        <html><p>Use <a href='https://a.example/form'>the form</a> <a href='/b'>here</a>
+        <p>See <a href='http://a'>1</a> <a href='http://b'>2</a> <a href='http://c'>3</a> <a href='http://d'>4</a>""");
+
+    String link = "\n\n[the form]: https://a.example/form";
+    assertThat(List.of(text(word), text(open))).containsOnly(": [Hidden: Never] use the form" + link);
+    assertThat(text(rtf)).isEqualTo(": [Hidden: Never] use the form");
+    assertThat(skipped(rtf)).containsExactly("1 link address");
+    assertThat(text(html)).isEqualTo(": Use the form here" + link + "\n\nSee 1 2 3 4");
+    assertThat(skipped(html)).containsExactly("4 link addresses");
   }
 
   @Test
@@ -253,6 +313,41 @@ class DocumentFormatsTest {
             "an authorization by e-mail or e-mail again.", "Sideways words stay whole", TABLE);
     assertThat(read.passages().getLast().page()).isEqualTo(4);
     assertThat(skipped(read)).containsExactly("page 3");
+  }
+
+  @Test
+  void aPdfTableDrawnOutOfOrderKeepsItsRowsAndItsHeaderOnTheNextPage() throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (PDDocument pdf = new PDDocument()) {
+      for (int page = 0; page < 2; page++) {
+        // The first column is drawn downwards, and then the rest of the rows upwards.
+        List<String> first = new ArrayList<>();
+        List<String> rest = new ArrayList<>();
+        for (int row = 6 * page; row < 6 * page + 6; row++) {
+          int y = 700 - 20 * (row % 6);
+          first.add("72 %d %s".formatted(y, row == 0 ? "Part" : "P" + row));
+          rest.addFirst("400 %d %s".formatted(y, row == 0 ? "Stock" : "10" + row));
+          rest.addFirst("300 %d %s".formatted(y, row == 0 ? "City" : "Oslo"));
+          rest.addFirst("200 %d %s".formatted(y, row == 0 ? "Name" : "Bolt"));
+        }
+        first.addAll(rest);
+        addPage(pdf, 0, first.toArray(String[]::new));
+      }
+      addPage(pdf, 0, "72 700 A page of text.");
+      addPage(
+          pdf,
+          0,
+          IntStream.range(0, 15)
+              .mapToObj(it -> "%d %d %d".formatted(72 + 100 * (it % 3), 700 - 20 * (it / 3), it))
+              .toArray(String[]::new));
+      pdf.save(file);
+    }
+    var read = read(file.toByteArray());
+
+    String header = "| Part | Name | City | Stock |\n";
+    assertThat(read.passages().get(0).text()).startsWith(header + "| P1 | Bolt | Oslo | 101 |\n| P2");
+    assertThat(read.passages().get(1).text()).startsWith(header + "| P6 | Bolt | Oslo | 106 |\n| P7");
+    assertThat(skipped(read)).containsExactly("header of a table on page 4");
   }
 
   /** Each text begins with its two coordinates. */

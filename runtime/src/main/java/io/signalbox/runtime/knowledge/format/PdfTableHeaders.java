@@ -1,0 +1,88 @@
+package io.signalbox.runtime.knowledge.format;
+
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
+import io.signalbox.runtime.knowledge.text.SkippedParts;
+import io.signalbox.runtime.knowledge.text.TableRow;
+import io.signalbox.runtime.knowledge.text.TableSections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Gives a table that continues on the next page the header that it had, and lists a table of
+ * figures whose header was not found.
+ */
+final class PdfTableHeaders {
+  private static final int MIN_REPORTED_ROWS = 4;
+  private final PdfLineJoiner joiner;
+  private final SkippedParts skipped;
+
+  /** The last table that ended a page. The rows are the last few, which show its columns. */
+  private record OpenTable(int page, List<PdfBand> header, List<PdfBand> rows) {}
+
+  private OpenTable open = new OpenTable(-1, List.of(), List.of());
+
+  PdfTableHeaders(PdfLineJoiner joiner, SkippedParts skipped) {
+    this.joiner = joiner;
+    this.skipped = skipped;
+  }
+
+  /** Returns the table that the bands from {@code start} to {@code end} of a page form. */
+  Table assemble(List<PdfBand> bands, int start, int end, int page) {
+    List<PdfBand> own = bands.subList(start, end);
+    Table table = PdfTableFinder.assemble(own, joiner);
+    if (open.page() == page - 1 && start <= 3 && continues(own, table, start)) {
+      own = concat(open.header(), own);
+      table = PdfTableFinder.assemble(own, joiner);
+    }
+    List<TableSections.TableSection> sections = TableSections.of(table.rows());
+    List<TableRow> header = sections.getLast().header();
+    if (end >= bands.size() - 3
+        && !header.isEmpty()
+        && header.stream().noneMatch(TableRow::hasFigures)) {
+      // Each band gives one row.
+      int from = table.rows().lastIndexOf(header.getFirst());
+      int to = Math.min(own.size(), from + header.size());
+      open =
+          new OpenTable(page, own.subList(from, to), own.subList(Math.max(to, own.size() - 10), own.size()));
+    }
+    if (sections.stream().anyMatch(PdfTableHeaders::lacksHeader)) {
+      skipped.add(
+          "header of a table on page " + page,
+          "The rows are indexed, but the names of their columns were not found. Add the table as"
+              + " CSV or as a spreadsheet.");
+    }
+    return table;
+  }
+
+  /**
+   * A table continues if it has the open table's columns and no header of its own. A first row of
+   * words is no header if it is set like the rows before it and unlike their header.
+   */
+  private boolean continues(List<PdfBand> own, Table table, int start) {
+    PdfFragment first = own.getFirst().first();
+    PdfFragment header = open.header().getFirst().first();
+    boolean isData =
+        table.rows().getFirst().hasFigures() || (start <= 1 && header.bold() && !first.bold());
+    List<PdfBand> before = concat(open.header(), open.rows());
+    int width = width(PdfTableFinder.assemble(before, joiner));
+    return isData
+        && (width(table) == width
+            || (2 * width(table) > width
+                && width(table) < width
+                && width(PdfTableFinder.assemble(concat(before, own), joiner)) == width));
+  }
+
+  private static boolean lacksHeader(TableSections.TableSection section) {
+    return section.rows().size() >= MIN_REPORTED_ROWS
+        && section.titles().stream().allMatch(it -> it.filled() < 2)
+        && section.header().stream().anyMatch(it -> it.filled() > 2 && it.hasFigures());
+  }
+
+  private static int width(Table table) {
+    return table.rows().stream().mapToInt(it -> it.cells().size()).max().orElse(0);
+  }
+
+  private static List<PdfBand> concat(List<PdfBand> first, List<PdfBand> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}
