@@ -10,12 +10,16 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.platform.Installation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Computes embeddings with the bundled model. It caches no text, so erased data leaves no copy
  * here.
  */
 public final class LocalEmbedder implements TextEmbeddingModel {
+  /** The model reads 128 tokens and ignores the rest. That is about this much English. */
+  private static final int PART_LENGTH = 550;
+
   private final MiniLmEmbedder model;
 
   public LocalEmbedder(Installation installation) {
@@ -35,8 +39,38 @@ public final class LocalEmbedder implements TextEmbeddingModel {
         .map(
             text ->
                 Blocking.await(
-                    CompletableFuture.supplyAsync(() -> embed(text), InferenceThreads.POOL)))
+                    CompletableFuture.supplyAsync(() -> embedWhole(text), InferenceThreads.POOL)))
         .toList();
+  }
+
+  /** Returns the mean of the embeddings of equal parts, so that the end of a text counts too. */
+  private float[] embedWhole(String text) {
+    int parts = Math.max(1, Math.ceilDiv(text.length(), PART_LENGTH));
+    float[] sum = embed(text.substring(0, endOfPart(text, 1, parts))).clone();
+    for (int part = 1; part < parts; part++) {
+      float[] next =
+          embed(text.substring(endOfPart(text, part, parts), endOfPart(text, part + 1, parts)));
+      for (int i = 0; i < sum.length; i++) {
+        sum[i] += next[i];
+      }
+    }
+    if (parts > 1) {
+      double norm = Math.sqrt(IntStream.range(0, sum.length).mapToDouble(i -> sum[i] * sum[i]).sum());
+      for (int i = 0; i < sum.length; i++) {
+        sum[i] /= (float) norm;
+      }
+    }
+    return sum;
+  }
+
+  /** A part ends after a word if one ends nearby, and never within a surrogate pair. */
+  private static int endOfPart(String text, int part, int parts) {
+    if (part == parts) {
+      return text.length();
+    }
+    int end = (int) ((long) text.length() * part / parts);
+    int space = text.lastIndexOf(' ', end);
+    return space > end - 40 ? space : Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end;
   }
 
   private float[] embed(String text) {
