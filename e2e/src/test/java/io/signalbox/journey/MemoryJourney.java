@@ -276,6 +276,14 @@ class MemoryJourney {
     assertThat(search("knowledge:terms", "notice in the Brandt contract").at("/0/by").asText())
         .isEqualTo("Brandt_contract.md");
     assertThat(search("knowledge:terms", "1067").at("/0/by").asText()).isEqualTo("Castell.tsv");
+    client
+        .send(
+            "PUT",
+            "/v1/knowledge/terms/documents/up.txt",
+            "# Doors\n\nAt six.\n\n## Sundays\n\nAt two.")
+        .expect(200);
+    assertThat(search("knowledge:terms", "Sundays").at("/0/text").asText())
+        .isEqualTo("[Section: Doors]\nAt six.\n\n[Section: Doors > Sundays]\nAt two.");
 
     try (var connection = DriverManager.getConnection(LiveGateway.address(GATEWAY.database()));
         var statement = connection.createStatement()) {

@@ -55,7 +55,8 @@ public final class LocalEmbedder implements TextEmbeddingModel {
       }
     }
     if (parts > 1) {
-      double norm = Math.sqrt(IntStream.range(0, sum.length).mapToDouble(i -> sum[i] * sum[i]).sum());
+      double norm =
+          Math.sqrt(IntStream.range(0, sum.length).mapToDouble(i -> sum[i] * sum[i]).sum());
       for (int i = 0; i < sum.length; i++) {
         sum[i] /= (float) norm;
       }

@@ -38,8 +38,13 @@ import java.util.stream.IntStream;
 public final class KnowledgeBenchmark implements Benchmark {
   private static final String BASE = "/v1/knowledge/bench";
   private static final String SCOPE = "/v1/memory/knowledge:bench";
+
+  /** Other work on the machine must not turn a slow read into a missing document. */
+  private static final String READER_TIMEOUT = "-Dsignalbox.runtime.memories.reader-timeout=5m";
+
   private static final Pattern IGNORED = Pattern.compile("[^\\p{L}\\p{M}\\p{N}]");
   private final BenchmarkResults results = new BenchmarkResults();
+  private final Map<Long, JsonNode> stored = new HashMap<>();
 
   @Override
   public Set<String> options() {
@@ -63,13 +68,13 @@ public final class KnowledgeBenchmark implements Benchmark {
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
       BenchPostgres.DatabaseHandle database = postgres.createDatabase("knowledge");
       Path data = scratch.folder().resolve("data");
-      try (GatewayProcess server = GatewayProcess.start(data, database, List.of())) {
+      try (GatewayProcess server = GatewayProcess.start(data, database, List.of(READER_TIMEOUT))) {
         RetryingClusterClient client = new RetryingClusterClient(() -> List.of(server));
         client.put(BASE, Json.object());
-        checkDamage(
-            labels.path("documents"),
-            upload(server, folder, labels.path("documents")),
-            listPassages(client));
+        Map<String, List<String>> taken = upload(server, folder, labels.path("documents"));
+        List<JsonNode> passages = listPassages(client);
+        passages.forEach(it -> stored.put(it.path("id").asLong(), it));
+        checkDamage(labels.path("documents"), taken, passages);
         passed = ask(client, labels.path("questions"), "default");
       }
       if (options.text("reranker").isPresent()) {
@@ -159,6 +164,8 @@ public final class KnowledgeBenchmark implements Benchmark {
       String file = document.path("file").asText();
       List<String> skipped = taken.get(file);
       if (skipped == null) {
+        // A refusal is not silent, but it is a fault if the document has text.
+        results.count("refusedWithText", document.path("phrases").isEmpty() ? 0 : 1);
         continue;
       }
       // A phrase may run across two passages, or from a heading into its text.
@@ -192,6 +199,8 @@ public final class KnowledgeBenchmark implements Benchmark {
       throws IOException {
     int first = 0;
     int amongFive = 0;
+    int matchedFirst = 0;
+    long length = 0;
     for (JsonNode question : questions) {
       JsonNode hits =
           client
@@ -205,6 +214,10 @@ public final class KnowledgeBenchmark implements Benchmark {
               + 1;
       first += rank == 1 ? 1 : 0;
       amongFive += rank > 0 ? 1 : 0;
+      // A hit includes the passages around its match, so the match alone is counted as well.
+      JsonNode matched = stored.get(hits.path(0).path("id").asLong());
+      matchedFirst += matched != null && answers(matched, question) ? 1 : 0;
+      length += hits.path(0).path("text").asText().length();
       results.count(
           name + "ProvisionalAnswers", hits.path(0).path("provisional").asBoolean() ? 1 : 0);
       if (rank != 1) {
@@ -221,6 +234,8 @@ public final class KnowledgeBenchmark implements Benchmark {
     results.count(name + "Questions", questions.size());
     results.put(name + "FirstPercent", 100 * first / count);
     results.put(name + "AmongFivePercent", 100 * amongFive / count);
+    results.put(name + "FirstWithoutNeighboursPercent", 100 * matchedFirst / count);
+    results.put(name + "FirstMeanCharacters", length / count);
     return first >= 0.85 * count && amongFive >= 0.97 * count;
   }
 

@@ -224,13 +224,19 @@ final class MemorySearchIndex {
   /** Returns a rescorer that weighs the query's terms by their rarity in this index. */
   PassageRescorer rescorer(String query) {
     Map<String, Float> shares = new HashMap<>();
-    for (String stem : MemoryTextAnalyzer.queryStems(query, TextLanguage.of(query))) {
+    Map<String, String> inflections = new HashMap<>();
+    TextLanguage language = TextLanguage.of(query);
+    for (String stem : MemoryTextAnalyzer.queryStems(query, language)) {
+      if (language.kind() != TextLanguage.Kind.ENGLISH) {
+        variants.find(stem).forEach(it -> inflections.putIfAbsent(it, stem));
+      }
+      inflections.put(stem, stem);
       Term term = terms.get(stem);
       shares.put(stem, Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount));
     }
     float sum = shares.values().stream().reduce(0f, Float::sum);
     shares.replaceAll((_, it) -> it / sum);
-    return new PassageRescorer(MemoryTextAnalyzer.stems(query), shares);
+    return new PassageRescorer(MemoryTextAnalyzer.stems(query), shares, inflections);
   }
 
   /** Returns the best hits in descending order of score. */

@@ -2,6 +2,7 @@ package io.signalbox.runtime.memory;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import io.signalbox.protocol.memory.MemoryNote;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,13 +20,19 @@ public record MemorySettings(
     Optional<Duration> keep,
     Map<String, List<Path>> folders,
     long readerHeap,
-    Duration readerTimeout) {
+    Duration readerTimeout,
+    int hitLength) {
   public MemorySettings {
     folders = Map.copyOf(folders);
     if (scopeSize < 1 || cache < scopeSize || !readerTimeout.isPositive()) {
       throw new IllegalArgumentException(
           "In signalbox.runtime.memories, scope-size and reader-timeout must be positive, and cache"
               + " must be at least scope-size.");
+    }
+    if (hitLength < 0 || hitLength > MemoryNote.MAX_TEXT_LENGTH) {
+      throw new IllegalArgumentException(
+          "signalbox.runtime.memories.hit-length must be from 0 to %d, but is %d."
+              .formatted(MemoryNote.MAX_TEXT_LENGTH, hitLength));
     }
   }
 
@@ -44,6 +51,7 @@ public record MemorySettings(
                             .map(name -> Path.of(name).toAbsolutePath().normalize())
                             .toList())),
         config.getBytes("reader-heap"),
-        config.getDuration("reader-timeout"));
+        config.getDuration("reader-timeout"),
+        config.getInt("hit-length"));
   }
 }

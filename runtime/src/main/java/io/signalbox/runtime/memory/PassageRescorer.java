@@ -15,14 +15,13 @@ import java.util.stream.IntStream;
  *
  * @param query the query's terms in order
  * @param weights each term's share of the query, by its rarity
+ * @param inflections the query's term for each of its inflections and compounds in the index
  */
-record PassageRescorer(List<String> query, Map<String, Float> weights) {
-  /** The least number of hits that are rescored. */
-  static final int POOL_SIZE = 30;
-
-  private static final double UNIT_WEIGHT = 0.8;
-  private static final double PASSAGE_WEIGHT = 0.6;
-  private static final double PAIR_WEIGHT = 0.4;
+record PassageRescorer(
+    List<String> query, Map<String, Float> weights, Map<String, String> inflections) {
+  private static final double UNIT_WEIGHT = 0.4;
+  private static final double PASSAGE_WEIGHT = 1;
+  private static final double PAIR_WEIGHT = 0.2;
 
   /** The heading, the first lines with a table's header, and the unit before explain a unit. */
   private static final double CONTEXT_SHARE = 0.6;
@@ -32,13 +31,17 @@ record PassageRescorer(List<String> query, Map<String, Float> weights) {
   SearchCandidate rescore(SearchCandidate candidate) {
     MemoryNote note = candidate.shown().note();
     List<List<String>> units =
-        UNIT_END.splitAsStream(note.text()).map(MemoryTextAnalyzer::passageStems).toList();
+        UNIT_END
+            .splitAsStream(note.text())
+            .map(it -> unify(MemoryTextAnalyzer.passageStems(it)))
+            .toList();
     Set<String> context =
-        new HashSet<>(MemoryTextAnalyzer.passageStems(MemoryTextAnalyzer.context(note)));
+        new HashSet<>(unify(MemoryTextAnalyzer.passageStems(MemoryTextAnalyzer.context(note))));
 
     Set<String> all = new HashSet<>(context);
     Set<List<String>> pairs =
-        new HashSet<>(pairs(MemoryTextAnalyzer.stems(MemoryTextAnalyzer.searchableText(note))));
+        new HashSet<>(
+            pairs(unify(MemoryTextAnalyzer.stems(MemoryTextAnalyzer.searchableText(note)))));
     double best = 0;
     for (int i = 0; i < units.size(); i++) {
       List<String> unit = units.get(i);
@@ -69,6 +72,10 @@ record PassageRescorer(List<String> query, Map<String, Float> weights) {
             + UNIT_WEIGHT * best
             + PASSAGE_WEIGHT * share(it -> all.contains(it) ? 1 : 0)
             + PAIR_WEIGHT * adjacent);
+  }
+
+  private List<String> unify(List<String> terms) {
+    return terms.stream().map(it -> inflections.getOrDefault(it, it)).toList();
   }
 
   private double share(ToDoubleFunction<String> presence) {

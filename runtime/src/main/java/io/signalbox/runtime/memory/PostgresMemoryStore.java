@@ -154,10 +154,16 @@ public final class PostgresMemoryStore implements MemoryService {
     Optional<List<SearchCandidate>> reranked =
         reranker.map(it -> it.rerank(query.text(), ranked)).orElse(Optional.of(ranked));
     boolean provisional = reranked.isEmpty() || found.stream().anyMatch(ScopeResult::lacksVectors);
-    return reranked.orElse(ranked).stream()
-        .limit(query.limit())
-        .map(it -> it.toHit(provisional))
-        .toList();
+    return new PassageExpander(
+            settings.hitLength(),
+            (name, first, last) ->
+                read(
+                    scopes.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow(),
+                    "id >= ? and id <= " + last,
+                    first))
+        .expand(
+            reranked.orElse(ranked).stream().map(it -> it.toHit(provisional)).toList(),
+            query.limit());
   }
 
   private ScopeResult search(MemoryScope scope, Query query, byte[] vector) {

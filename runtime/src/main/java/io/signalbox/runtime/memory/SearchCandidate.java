@@ -50,7 +50,7 @@ record SearchCandidate(
     if (!rows.name().startsWith(MemoryScope.KNOWLEDGE)) {
       return read(rows, index.search(query, vector, Instant.now()), reranks);
     }
-    int limit = Math.max(query.limit(), PassageRescorer.POOL_SIZE);
+    int limit = query.limit() + PassageExpander.MAX_ABSORBED;
     var pool = new MemoryService.Query(query.text(), limit, query.recency());
     return read(rows, index.search(pool, vector, Instant.now()), false).stream()
         .map(index.rescorer(query.text())::rescore)

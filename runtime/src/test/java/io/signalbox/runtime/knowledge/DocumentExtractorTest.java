@@ -45,7 +45,7 @@ class DocumentExtractorTest {
 
   private static DocumentExtractor within(Duration time, Installation installation) {
     return new DocumentExtractor(
-        new MemorySettings(1, 1, Optional.empty(), Map.of(), 256 << 20, time), installation);
+        new MemorySettings(1, 1, Optional.empty(), Map.of(), 256 << 20, time, 0), installation);
   }
 
   private static List<Passage> passages(DocumentExtractor readers, String name, byte[] content) {

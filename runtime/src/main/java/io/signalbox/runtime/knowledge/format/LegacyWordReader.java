@@ -109,7 +109,11 @@ final class LegacyWordReader {
 
   private DocumentBlock block(org.apache.poi.hwpf.usermodel.Paragraph paragraph) {
     InlineMarkup line = new InlineMarkup();
-    Splitter.on('\23').splitToStream(paragraph.text()).skip(1).filter(WordReader::isLinkField).forEach(_ -> skipped.addLink());
+    Splitter.on('\23')
+        .splitToStream(paragraph.text())
+        .skip(1)
+        .filter(WordReader::isLinkField)
+        .forEach(_ -> skipped.addLink());
     for (int i = 0; i < paragraph.numCharacterRuns(); i++) {
       CharacterRun run = paragraph.getCharacterRun(i);
       int script = run.getSubSuperScriptIndex();
@@ -121,8 +125,11 @@ final class LegacyWordReader {
       if (!run.isMarkedDeleted()) {
         line.append(
             text,
-            run.isVanished() ? RunStyle.HIDDEN : RunStyle.of(
-                run.isStrikeThrough() || run.isDoubleStrikeThrough(), script == 2 ? -1 : script));
+            run.isVanished()
+                ? RunStyle.HIDDEN
+                : RunStyle.of(
+                    run.isStrikeThrough() || run.isDoubleStrikeThrough(),
+                    script == 2 ? -1 : script));
       }
     }
     String text = line.take().strip();

@@ -54,8 +54,12 @@ final class LegacyWorkbookReader {
               InlineMarkup.mark(value(book, cell), RunStyle.of(struck, 0)));
         }
       }
-      IntStream.range(0, MAX_COLUMNS).filter(sheet::isColumnHidden).forEach(it -> grid.hideColumns(it, it));
-      sheet.getHyperlinkList().stream().filter(it -> it.getType() != HyperlinkType.DOCUMENT).forEach(_ -> skipped.addLink());
+      IntStream.range(0, MAX_COLUMNS)
+          .filter(sheet::isColumnHidden)
+          .forEach(it -> grid.hideColumns(it, it));
+      sheet.getHyperlinkList().stream()
+          .filter(it -> it.getType() != HyperlinkType.DOCUMENT)
+          .forEach(_ -> skipped.addLink());
       sheet.getMergedRegions().forEach(grid::merge);
       List<DocumentBlock> content = new ArrayList<>();
       if (sheet.getDrawingPatriarch() != null) {

@@ -55,7 +55,8 @@ final class OpenDocumentReader {
     for (XmlNode sheet : body.child("spreadsheet").all("table")) {
       blocks.add(new PageStart());
       blocks.addAll(
-          WorkbookReader.titled(sheet.attribute("name"), reader.isHidden(sheet), reader.sheet(sheet), skipped));
+          WorkbookReader.titled(
+              sheet.attribute("name"), reader.isHidden(sheet), reader.sheet(sheet), skipped));
     }
     body.elements().stream()
         .filter(it -> !it.is("spreadsheet"))

@@ -39,7 +39,8 @@ final class ParagraphLinks {
       String label = InlineMarkup.oneLine(text);
       labels.putIfAbsent(
           address,
-          InlineMarkup.clip(label, MAX_LABEL_LENGTH) + (label.length() > MAX_LABEL_LENGTH ? "…" : ""));
+          InlineMarkup.clip(label, MAX_LABEL_LENGTH)
+              + (label.length() > MAX_LABEL_LENGTH ? "…" : ""));
     }
   }
 

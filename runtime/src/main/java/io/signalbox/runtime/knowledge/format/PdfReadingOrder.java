@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 
 /**
  * Repairs the order of table cells. Text is nearly always drawn in reading order, but report
- * generators draw the cells of a row in any order, a table column by column, or its rows from the bottom up.
+ * generators draw the cells of a row in any order, a table column by column, or its rows from the
+ * bottom up.
  */
 final class PdfReadingOrder {
   private static final int MAX_CELL_LENGTH = 30;

@@ -140,7 +140,8 @@ final class PdfTableFinder {
       return;
     }
     IntStream.range(column + 1, columns.size())
-        .filter(it -> columns.get(it).left < cell.right() && cell.right() < columns.get(it).right + 2)
+        .filter(
+            it -> columns.get(it).left < cell.right() && cell.right() < columns.get(it).right + 2)
         .findFirst()
         .ifPresent(
             it -> {
@@ -154,7 +155,9 @@ final class PdfTableFinder {
     List<PdfColumn> columns = new ArrayList<>();
     bands.stream()
         .filter(it -> it.cells().size() > 1)
-        .sorted(Comparator.<PdfBand>comparingInt(it -> -it.cells().size()).thenComparing(it -> !hasData(it)))
+        .sorted(
+            Comparator.<PdfBand>comparingInt(it -> -it.cells().size())
+                .thenComparing(it -> !hasData(it)))
         .flatMap(it -> it.cells().stream())
         .forEach(
             cell -> {

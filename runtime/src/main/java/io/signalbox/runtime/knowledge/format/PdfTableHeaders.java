@@ -43,7 +43,8 @@ final class PdfTableHeaders {
       int from = table.rows().lastIndexOf(header.getFirst());
       int to = Math.min(own.size(), from + header.size());
       open =
-          new OpenTable(page, own.subList(from, to), own.subList(Math.max(to, own.size() - 10), own.size()));
+          new OpenTable(
+              page, own.subList(from, to), own.subList(Math.max(to, own.size() - 10), own.size()));
     }
     if (sections.stream().anyMatch(PdfTableHeaders::lacksHeader)) {
       skipped.add(

@@ -258,7 +258,8 @@ final class RtfReader {
 
   private void addText(String text) {
     if (!group.deleted) {
-      group.line.append(text, group.hidden ? RunStyle.HIDDEN : RunStyle.of(group.struck, group.offset));
+      group.line.append(
+          text, group.hidden ? RunStyle.HIDDEN : RunStyle.of(group.struck, group.offset));
     }
   }
 

@@ -3,18 +3,18 @@ package io.signalbox.runtime.knowledge.format;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import io.signalbox.runtime.knowledge.text.TableRow;
-import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
-import java.util.BitSet;
 import com.google.common.primitives.Doubles;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
 import io.signalbox.runtime.knowledge.text.PassageSplitter;
 import io.signalbox.runtime.knowledge.text.TableAssembler;
+import io.signalbox.runtime.knowledge.text.TableRow;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -100,7 +100,11 @@ final class SheetGrid {
       }
       cells.add(
           columns.headSet(row.getValue().lastKey(), true).stream()
-              .map(it -> InlineMarkup.mark(row.getValue().getOrDefault(it, ""), hiddenColumns.contains(it) ? RunStyle.HIDDEN : RunStyle.NORMAL))
+              .map(
+                  it ->
+                      InlineMarkup.mark(
+                          row.getValue().getOrDefault(it, ""),
+                          hiddenColumns.contains(it) ? RunStyle.HIDDEN : RunStyle.NORMAL))
               .toList());
       hidden.set(cells.size() - 1, hiddenRows.contains(row.getKey()));
       next = row.getKey() + 1;
@@ -108,7 +112,11 @@ final class SheetGrid {
     List<TableRow> table = new ArrayList<>(TableAssembler.table(cells, Set.of()).rows());
     hidden.stream()
         .forEach(
-            i -> table.set(i, new TableRow(table.get(i).cells(), table.get(i).line() + " [Hidden row]", false)));
+            i ->
+                table.set(
+                    i,
+                    new TableRow(
+                        table.get(i).cells(), table.get(i).line() + " [Hidden row]", false)));
     return new Table(table);
   }
 

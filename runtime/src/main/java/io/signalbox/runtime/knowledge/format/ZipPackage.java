@@ -78,7 +78,8 @@ record ZipPackage(ZipFile zip) {
   Map<String, String> addresses(String part) {
     return relationships(part).stream()
         .filter(it -> it.attribute("Type").endsWith("/hyperlink"))
-        .collect(Collectors.toMap(it -> it.attribute("Id"), it -> it.attribute("Target"), (a, _) -> a));
+        .collect(
+            Collectors.toMap(it -> it.attribute("Id"), it -> it.attribute("Target"), (a, _) -> a));
   }
 
   private List<XmlNode> relationships(String part) {

@@ -81,7 +81,10 @@ public final class TableSections {
     return !row.cells().isEmpty() && !row.cells().getFirst().isBlank();
   }
 
-  /** Returns whether a header row leaves columns unnamed or repeats a name, or the next row has no label. */
+  /**
+   * Returns whether a header row leaves columns unnamed or repeats a name, or the next row has no
+   * label.
+   */
   private static boolean isIncomplete(TableRow header, TableRow next) {
     return !hasLabel(next)
         || header.cells().stream().filter(it -> !it.isBlank()).distinct().count()

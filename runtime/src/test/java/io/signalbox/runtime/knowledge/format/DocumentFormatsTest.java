@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.pdfbox.pdmodel.PDDocument;
@@ -151,7 +151,9 @@ class DocumentFormatsTest {
         var sheet = book.createSheet("Parts");
         List<String> cells = List.of("Code", "Cost", "A", "low", "B", "high");
         for (int i = 0; i < cells.size(); i++) {
-          (i % 2 == 0 ? sheet.createRow(i / 2) : sheet.getRow(i / 2)).createCell(i % 2).setCellValue(cells.get(i));
+          (i % 2 == 0 ? sheet.createRow(i / 2) : sheet.getRow(i / 2))
+              .createCell(i % 2)
+              .setCellValue(cells.get(i));
         }
         sheet.getRow(2).setZeroHeight(true);
         sheet.setColumnHidden(1, true);
@@ -161,7 +163,8 @@ class DocumentFormatsTest {
       }
 
       assertThat(text(read(file.toByteArray())))
-          .contains("| A | [Hidden: low] |\n| B | [Hidden: high] | [Hidden row]", "Old (hidden sheet)");
+          .contains(
+              "| A | [Hidden: low] |\n| B | [Hidden: high] | [Hidden row]", "Old (hidden sheet)");
     }
   }
 
@@ -169,11 +172,14 @@ class DocumentFormatsTest {
   void hiddenTextIsMarkedAndLinkAddressesAreKeptOrCounted() throws IOException {
     var word =
         readZip(
-            "[Content_Types].xml", "<Types/>",
-            "_rels/.rels", links("officeDocument", "d.xml"),
-            "_rels/d.xml.rels", links("hyperlink", "https://a.example/form"),
+            "[Content_Types].xml",
+            "<Types/>",
+            "_rels/.rels",
+            links("officeDocument", "d.xml"),
+            "_rels/d.xml.rels",
+            links("hyperlink", "https://a.example/form"),
             "d.xml",
-                """
+            """
         <document xmlns:r='http://schemas.openxmlformats.org/officeDocument/2006/relationships'><body><p>
         <r><rPr><vanish/></rPr><t>Never </t></r><r><t>use </t></r><hyperlink r:id='1'><r><t>the form</t></r></hyperlink></p></body></document>""");
     var open =
@@ -182,7 +188,9 @@ class DocumentFormatsTest {
             """
         <content><styles><style name='h'><text-properties display='none'/></style></styles><body><text>
         <p><span style-name='h'>Never </span>use <a href='https://a.example/form'>the form</a></p></text></body></content>""");
-    var rtf = read("{\\rtf1{\\v Never }use {\\field{\\*\\fldinst HYPERLINK \"https://a.example\"}{\\fldrslt the form}}}");
+    var rtf =
+        read(
+            "{\\rtf1{\\v Never }use {\\field{\\*\\fldinst HYPERLINK \"https://a.example\"}{\\fldrslt the form}}}");
     var html =
         read(
             """
@@ -190,7 +198,8 @@ class DocumentFormatsTest {
         <p>See <a href='http://a'>1</a> <a href='http://b'>2</a> <a href='http://c'>3</a> <a href='http://d'>4</a>""");
 
     String link = "\n\n[the form]: https://a.example/form";
-    assertThat(List.of(text(word), text(open))).containsOnly(": [Hidden: Never] use the form" + link);
+    assertThat(List.of(text(word), text(open)))
+        .containsOnly(": [Hidden: Never] use the form" + link);
     assertThat(text(rtf)).isEqualTo(": [Hidden: Never] use the form");
     assertThat(skipped(rtf)).containsExactly("1 link address");
     assertThat(text(html)).isEqualTo(": Use the form here" + link + "\n\nSee 1 2 3 4");
@@ -345,8 +354,10 @@ class DocumentFormatsTest {
     var read = read(file.toByteArray());
 
     String header = "| Part | Name | City | Stock |\n";
-    assertThat(read.passages().get(0).text()).startsWith(header + "| P1 | Bolt | Oslo | 101 |\n| P2");
-    assertThat(read.passages().get(1).text()).startsWith(header + "| P6 | Bolt | Oslo | 106 |\n| P7");
+    assertThat(read.passages().get(0).text())
+        .startsWith(header + "| P1 | Bolt | Oslo | 101 |\n| P2");
+    assertThat(read.passages().get(1).text())
+        .startsWith(header + "| P6 | Bolt | Oslo | 106 |\n| P7");
     assertThat(skipped(read)).containsExactly("header of a table on page 4");
   }
 
