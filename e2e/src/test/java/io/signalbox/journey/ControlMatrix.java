@@ -56,7 +56,8 @@ final class ControlMatrix {
                   (row.target() == Target.TOOL
                           || row.target() == Target.AGENT
                           || (row.target() == Target.CREW && row.way() == Way.AGENT))
-                      && row.hops().stream().allMatch(Hop.AGENT::equals),
+                      && row.hops().stream().allMatch(Hop.AGENT::equals)
+&& row.entrance() != MatrixEntrance.EVALUATION,
               "all namespaces share tools and agents, and this call belongs to no namespace"),
           new Exemption(
               Control.BUDGET,
@@ -109,7 +110,10 @@ final class ControlMatrix {
       rows.add(row(it, Target.AGENT, CHAT));
     }
 
-    rows.add(row(Way.CREW, Target.TOOL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT));
+    rows.add(row(Way.DIRECT, Target.AGENT, MatrixEntrance.EVALUATION));
+for (MatrixEntrance it : List.of(MatrixEntrance.JUDGE, MatrixEntrance.TRIAL, MatrixEntrance.MODEL_COMPARISON)) { rows.add(row(Way.DIRECT, Target.MODEL, it)); }
+
+rows.add(row(Way.CREW, Target.TOOL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT));
     rows.add(row(Way.CREW, Target.MODEL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT).byAuthor());
     rows.add(row(Way.CREW, Target.AGENT, REST, Hop.WORKFLOW, Hop.CREW).byAuthor());
     rows.add(row(Way.CREW, Target.CREW, REST, Hop.CREW).byAuthor());

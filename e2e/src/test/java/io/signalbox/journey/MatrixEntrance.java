@@ -40,6 +40,13 @@ enum MatrixEntrance {
   /** A run of another workflow, which emits the event. */
   EMIT("POST /v1/runs"),
   WEBHOOK("POST /v1/hooks/{name}"),
+  /** An evaluation of a hosted agent. */
+  EVALUATION("POST /v1/suites/{name}/evaluations"),
+  /** An evaluation whose check asks a model. */
+  JUDGE("POST /v1/suites/{name}/evaluations"),
+  /** A trial of an external agent, which calls the model in the trial's job. */
+  TRIAL("POST /v1/evaluations/{id}/trials/{trial}/start"),
+  MODEL_COMPARISON("POST /v1/threads/{id}/model-comparisons"),
   /** The deployment of a workflow that has a schedule. */
   SCHEDULE("POST /v1/workflows");
 

@@ -9,6 +9,8 @@ continues:
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST
   POST /v1/runs/{id}/conversations/{conversation}: REST
   PUT /v1/knowledge/{name}: REST
+  POST /v1/evaluations/{id}/resume: EVALUATION
+  POST /v1/evaluations/{id}/trials/{trial}/finish: JUDGE
 
 # These endpoints reach no tool, model, agent, workflow or memory. They are grouped by the reason.
 unrelated:
@@ -60,17 +62,13 @@ unrelated:
     /.well-known/agent-card.json: GET
     /a2a/{skill}/.well-known/agent-card.json: GET
     /a2a/{skill}/0.3/.well-known/agent-card.json: GET
-  They replay recorded work, and make their model calls through a job or a run as their caller:
-    /v1/suites/{name}/evaluations: GET POST
+  They report or cancel evaluations and model comparisons:
+    /v1/suites/{name}/evaluations: GET
     /v1/evaluations/{id}: GET
     /v1/evaluations/{id}/junit: GET
     /v1/evaluations/{id}/cancel: POST
-    /v1/evaluations/{id}/resume: POST
     /v1/evaluations/{id}/trials: GET
     /v1/evaluations/{id}/trials/{trial}/comparison: GET
-    /v1/evaluations/{id}/trials/{trial}/start: POST
-    /v1/evaluations/{id}/trials/{trial}/finish: POST
-    /v1/threads/{id}/model-comparisons: POST
     /v1/model-comparisons/{id}: GET
     /v1/model-comparisons/{id}/cancel: POST
   They manage definitions:

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** The CPU time and the resident memory of a process, as Linux reports them. */
-record ProcessUsage(double cpuMs, double residentMiB) {
+public record ProcessUsage(double cpuMs, double residentMiB) {
   private static final int MILLIS_PER_TICK = 10;
 
   /** Reads the CPU time of a process and its children, living or ended, and its own memory. */
-  static ProcessUsage of(long pid) {
+  public static ProcessUsage of(long pid) {
     long ticks =
         ProcessHandle.of(pid).stream()
             .flatMap(it -> Stream.concat(Stream.of(it), it.descendants()))

@@ -1,5 +1,8 @@
 package io.signalbox.bench.suites;
 
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import io.signalbox.bench.model.ProcessUsage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,31 +26,34 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Measures an evaluation of a suite with recorded replies. It records jobs of five model calls and
- * five tool calls, exports them, and evaluates the files on a new gateway that has no provider and
+ * Measures an evaluation of a suite with recorded replies. It records jobs in which model calls and tool calls alternate, exports them, and evaluates the files on a new gateway that has no provider and
  * no tool.
  */
 public final class SuitesBenchmark implements Benchmark {
-  private static final int ROUNDS = 5;
+  
   private static final String JSON = "application/json";
 
   @Override
   public Set<String> options() {
-    return Set.of("cases", "parallelism");
+    return Set.of("cases", "calls", "parallelism", "record");
   }
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int cases = options.number("cases", options.quick() ? 20 : 200);
-    BenchmarkResults results = new BenchmarkResults();
+    int rounds = Math.max(1, options.number("calls", 10) / 2);
+BenchmarkResults results = new BenchmarkResults();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
-      JsonNode files = record(scratch.folder().resolve("recording"), cases);
+      JsonNode files = record(scratch.folder().resolve("recording"), cases, rounds);
       ProgressLog.print("evaluating on an empty gateway");
       try (GatewayProcess gateway =
-              GatewayProcess.startAsUser(scratch.folder().resolve("empty"), List.of());
+              GatewayProcess.startAsUser(scratch.folder().resolve("empty"), GatewayProcess.flightRecorderFlags(options.text("record").map(Path::of)));
           BenchHttpConnection http = gateway.connect()) {
-        long start = System.nanoTime();
+        long database = findDatabase(scratch.folder().resolve("empty"));
+long start = System.nanoTime();
         Duration cpu = gateway.cpuTime();
+double databaseMs = ProcessUsage.of(database).cpuMs();
+Duration client = clientCpuTime();
         post(http, "/v1/suites/bench/import", Json.object().set("files", files));
         results.put("importSeconds", (System.nanoTime() - start) / 1e9);
         ObjectNode request = Json.object().put("parallelism", options.number("parallelism", 8));
@@ -58,16 +64,28 @@ public final class SuitesBenchmark implements Benchmark {
         }
         results.put("totalSeconds", (System.nanoTime() - start) / 1e9);
         results.put("gatewayCpuSeconds", gateway.cpuTime().minus(cpu).toMillis() / 1e3);
-        results.count("cases", cases);
-        results.count("callsPerCase", 2 * ROUNDS);
+        results.put("databaseCpuSeconds", (ProcessUsage.of(database).cpuMs() - databaseMs) / 1e3);
+results.put("clientCpuSeconds", clientCpuTime().minus(client).toMillis() / 1e3);
+results.count("cases", cases);
+        results.count("callsPerCase", 2 * rounds);
         results.count("passed", report.at("/trials/passed").asInt());
         results.print(options);
+if (!report.path("passed").asBoolean()) { ProgressLog.print("the first trials: " + http.get("/v1/evaluations/" + report.path("id").asText() + "/trials?limit=3").body()); }
         return report.path("passed").asBoolean() ? 0 : 1;
       }
     }
   }
 
-  private static JsonNode record(Path data, int cases) throws IOException {
+  /** Returns the process ID of the embedded PostgreSQL, which is no child of its gateway. */
+private static long findDatabase(Path data) throws IOException {
+  try (Stream<Path> files = Files.find(data, 3, (it, _) -> it.endsWith("postmaster.pid"))) {
+    return Long.parseLong(Files.readAllLines(files.findFirst().orElseThrow()).getFirst());
+  }
+}
+
+private static Duration clientCpuTime() { return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO); }
+
+private static JsonNode record(Path data, int cases, int rounds) throws IOException {
     ProgressLog.print("recording " + cases + " jobs");
     HttpServer service =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -86,7 +104,7 @@ public final class SuitesBenchmark implements Benchmark {
                   + url
                   + "/book\"}}"));
       for (int i = 0; i < cases; i++) {
-        runJob(http, "order-" + i);
+        runJob(http, "order-" + i, rounds);
         post(
             http,
             "/v1/suites/bench/cases",
@@ -105,7 +123,7 @@ public final class SuitesBenchmark implements Benchmark {
     }
   }
 
-  private static void runJob(BenchHttpConnection http, String job) throws IOException {
+  private static void runJob(BenchHttpConnection http, String job, int rounds) throws IOException {
     ObjectNode request = Json.object().put("model", "bench/m");
     request
         .putArray("tools")
@@ -120,8 +138,8 @@ public final class SuitesBenchmark implements Benchmark {
         .addObject()
         .put("role", "system")
         .put("content", "You book the items of an order, one at a time. ".repeat(40));
-    messages.addObject().put("role", "user").put("content", "Book the five items of " + job + ".");
-    for (int round = 0; round < ROUNDS; round++) {
+    messages.addObject().put("role", "user").put("content", "Book the items of " + job + ".");
+    for (int round = 0; round < rounds; round++) {
       JsonNode reply =
           post(http, "/jobs/" + job + "/v1/chat/completions", request).at("/choices/0/message");
       ObjectNode call =
