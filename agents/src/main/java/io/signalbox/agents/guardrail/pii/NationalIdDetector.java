@@ -33,7 +33,13 @@ final class NationalIdDetector implements PiiDetector {
     }
   }
 
-  private static final String GENERIC_ID_KEYWORDS =
+  /** Every format has a digit, except an Italian code in which letters replace all of them. */
+private static final Pattern CLUE = Pattern.compile("\\d++|[LMNPQRSTUV]{2}[ABCDEHLMPRST][LMNPQRSTUV]{2}", Pattern.CASE_INSENSITIVE);
+
+/** No format is longer than this. */
+private static final int MAX_LENGTH = 24;
+
+private static final String GENERIC_ID_KEYWORDS =
       "|national (?:id|identity|identification)(?: (?:number|no|card))?|identity (?:number|card)|id"
           + " (?:number|no|card)|personal (?:number|code|id)|tax"
           + " (?:id|number|no)|tin|citizen\\w*|identification";
@@ -257,17 +263,14 @@ final class NationalIdDetector implements PiiDetector {
   @Override
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
-    for (IdFormat id : FORMATS) {
-      Matcher form = id.form().matcher(text);
-      while (form.find()) {
+    CandidateRegions candidates = CandidateRegions.around(CLUE, MAX_LENGTH, text);
+for (IdFormat id : FORMATS) { candidates.forEachMatch(id.form(), form -> {
         boolean context =
             id.context()
                 .map(it -> ContextKeywords.occurNear(text, form.start(), form.end(), it))
                 .orElse(true);
         if (context && id.valid().test(form.group())) {
-          hits.add(new DetectorMatch("national-id", id.rule(), form.start(), form.end(), 0.95));
-        }
-      }
+          hits.add(new DetectorMatch("national-id", id.rule(), form.start(), form.end(), 0.95)); } });
     }
     return hits;
   }

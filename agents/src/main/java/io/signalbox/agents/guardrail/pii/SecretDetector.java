@@ -83,9 +83,12 @@ final class SecretDetector implements PiiDetector {
               "azure-key",
               "(?:AccountKey|SharedAccessKey)=([A-Za-z0-9+/]{42,86}={1,2})|[A-Za-z0-9_~.-]{3}8Q~[A-Za-z0-9_~.-]{34}"),
           format("age-key", "AGE-SECRET-KEY-1[0-9QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L]{58}"),
-          format("signalbox-key", "sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
+          format("signalbox-key", "sb[ks]_[A-Za-z0-9_-]{43}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
 
-  private static final Pattern KEY_BLOCK =
+  /** Every format is at least eight characters without a space, and is not an ordinary word. */
+private static final Pattern TOKEN = Pattern.compile("(?<!\\S)(?![A-Za-z][a-z]{0,18}+[.,:;]?(?!\\S))\\S{8,}+");
+
+private static final Pattern KEY_BLOCK =
       Pattern.compile(
           "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]|-(?!----))*(?:-----END"
               + " (?:[A-Z0-9]+ )*PRIVATE KEY(?:"
@@ -104,7 +107,8 @@ final class SecretDetector implements PiiDetector {
   @Override
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
-    FORMATS.forEach((rule, format) -> findFormat(text, rule, format, hits));
+    CandidateRegions tokens = CandidateRegions.around(TOKEN, 0, text);
+FORMATS.forEach((rule, format) -> findFormat(tokens, rule, format, hits));
     findAll(KEY_BLOCK, text, "private-key", hits);
     Matcher jwt = JWT.matcher(text);
     while (jwt.find()) {
@@ -122,10 +126,7 @@ final class SecretDetector implements PiiDetector {
     return hits;
   }
 
-  private static void findFormat(
-      String text, String rule, Pattern format, List<DetectorMatch> hits) {
-    Matcher matcher = format.matcher(text);
-    while (matcher.find()) {
+  private static void findFormat(CandidateRegions tokens, String rule, Pattern format, List<DetectorMatch> hits) { tokens.forEachMatch(format, matcher -> {
       boolean grouped = matcher.groupCount() > 0 && matcher.group(1) != null;
       String value = grouped ? matcher.group(1) : matcher.group();
       if (!SecretHeuristics.isPlaceholder(value)) {
@@ -136,9 +137,7 @@ final class SecretDetector implements PiiDetector {
                 rule,
                 grouped ? matcher.start(1) : matcher.start(),
                 grouped ? matcher.end(1) : matcher.end(),
-                checksumValid ? 1 : 0.9));
-      }
-    }
+                checksumValid ? 1 : 0.9)); } });
   }
 
   private static void findAll(Pattern pattern, String text, String rule, List<DetectorMatch> hits) {
