@@ -1,0 +1,127 @@
+package io.signalbox.journey;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.signalbox.journey.SuiteGateway.agent;
+import static io.signalbox.journey.SuiteGateway.assertNotPassed;
+import static io.signalbox.journey.SuiteGateway.assertOutcome;
+import static io.signalbox.journey.SuiteGateway.await;
+import static io.signalbox.journey.SuiteGateway.runTrial;
+import static io.signalbox.journey.SuiteGateway.start;
+
+/** Evaluates a crew's drafts, and holds trials and judges to an evaluation's budget. */
+@Tag("long")
+class EvaluationsJourney {
+  @RegisterExtension static final SuiteGateway GATEWAY = new SuiteGateway();
+
+  private final Client admin = GATEWAY.client();
+
+  @Test
+  void aCrewChangesOnlyToADefinitionThatHasPassed() throws Exception {
+    String path = "/v1/crews/desk";
+    admin.put("/v1/agents/payer", agent(40, "Done.")).expect(201);
+    admin.put("/v1/agents/spender", agent(400, "Done.")).expect(201);
+    admin.put(path, "{process: swarm, members: [spender]}").expect(201);
+    admin.put(path, "{process: swarm, members: [payer]}").expect(200);
+    String run =
+        admin
+            .post("/v1/runs", "{workflow: {namespace: crews, name: desk}, input: {topic: Refund.}}")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText();
+    admin.completed(run);
+    admin.post("/v1/suites/desk/cases", "runs: [" + run + "]").expect(200);
+    admin.put(path + "/required-suite", "suite: desk").expect(200);
+    int sent = GATEWAY.outside().received("/refund").size();
+    String draft = "subject: {kind: crew, name: desk}";
+
+    admin.put(path + "/draft", "{process: swarm, members: [spender]}").expect(200);
+    assertOutcome(admin, start(admin, "desk", draft), false);
+    assertNotPassed(admin.post(path + "/publish", "{}"));
+    assertNotPassed(
+        admin.send(
+            "POST",
+            "/v1/workflows",
+            "document: {dsl: '1.0.3', namespace: crews, name: desk, version: '9.0.0'}\ndo: [{a: {set: {b: 1}}}]",
+            "Content-Type",
+            "application/yaml"));
+    assertNotPassed(admin.send("DELETE", "/v1/workflows/crews/desk/2.0.0", ""));
+    admin.put(path + "/draft", "{process: swarm, members: [payer], maxTurns: 9}").expect(200);
+    assertOutcome(admin, start(admin, "desk", draft), true);
+    assertThat(admin.get(path).json().path("version").asText()).isEqualTo("2.0.0");
+
+    // A pass holds only for the suite as it was.
+    admin.put("/v1/suites/desk", "checks: [{type: toolCalled, tool: refund}]").expect(200);
+    assertNotPassed(admin.post(path + "/publish", "{}"));
+    assertOutcome(admin, start(admin, "desk", draft), true);
+    assertThat(admin.post(path + "/publish", "{}").expect(200).json().path("version").asText())
+        .isEqualTo("3.0.0");
+    assertThat(GATEWAY.outside().received("/refund")).hasSize(sent);
+  }
+
+  @Test
+  void parallelTrialsNeverSpendMoreThanTheBudget() throws Exception {
+    admin.put("/v1/agents/talker", "{model: openai/m, limits: {maxOutputTokens: 10}}").expect(201);
+    admin
+        .post("/v1/agents/talker/sessions/s/messages", "content: Hello, this is a question.")
+        .expect(200);
+    admin.post("/v1/suites/talker/cases", "sessions: [talker/s]").expect(200);
+    int sent = GATEWAY.outside().received("/chat").size();
+
+    JsonNode report =
+        await(
+            admin,
+            start(
+                admin,
+                "talker",
+                "{subject: {kind: agent, name: talker, version: live}, repeats: 24, parallelism: 12, budget: 8}"));
+
+    // Each call costs one dollar.
+    int paid = GATEWAY.outside().received("/chat").size() - sent;
+    assertThat(paid).as(report.toString()).isBetween(1, 8);
+    assertThat(report.path("costMicros").asLong()).isEqualTo(paid * 1_000_000L);
+    assertThat(report.at("/trials/skipped").asInt()).as(report.toString()).isEqualTo(24 - paid);
+    assertThat(report.path("passed").asBoolean()).isFalse();
+
+    GATEWAY.record("unpaid", "unpaid-1");
+    assertThat(
+            runTrial(
+                    admin,
+                    start(admin, "unpaid", "{subject: {kind: external}, budget: 0.01}"),
+                    1,
+                    0,
+                    "{}")
+                .path("status")
+                .asText())
+        .isEqualTo("skipped");
+  }
+
+  @Test
+  void aJudgeGivesALabelledOpinionWithinTheBudget() throws Exception {
+    GATEWAY.record("judged", "judged-1");
+    admin
+        .put(
+            "/v1/suites/judged",
+            "checks: [{type: judge, model: openai/cheap, criteria: It is polite.}]")
+        .expect(200);
+    String evaluation =
+        start(
+            admin, "judged", "{subject: {kind: external}, model: recorded, repeats: 2, budget: 1}");
+
+    JsonNode polite = runTrial(admin, evaluation, 1, 0, "result: Thank you.");
+    assertThat(polite.path("status").asText()).as(polite.toString()).isEqualTo("passed");
+    assertThat(polite.at("/checks/0/opinionOf").asText()).isEqualTo("openai/cheap");
+    assertThat(polite.path("costMicros").asLong()).isEqualTo(100);
+    assertThat(runTrial(admin, evaluation, 2, 0, "result: No.").path("status").asText())
+        .isEqualTo("failed");
+    String unpaid =
+        start(admin, "judged", "{subject: {kind: external}, model: recorded, budget: 0.00001}");
+    assertThat(runTrial(admin, unpaid, 1, 0, "result: Thank you.").path("status").asText())
+        .isEqualTo("skipped");
+  }
+
+}
