@@ -5074,6 +5074,7 @@ components:
           required: [total, pending, same, reworded, different, error, skipped]
           properties: {total: {type: integer}, pending: {type: integer}, same: {type: integer}, reworded: {type: integer}, different: {type: integer}, error: {type: integer}, skipped: {type: integer}}
         agreement: {$ref: "#/components/schemas/PassRate", description: "The share of turns with the same or reworded tool calls. Two replies without a tool call agree, and an error does not."}
+        omittedTurns: {type: integer, description: "The later turns of the thread that `maxTurns` left out."}
         toolAgreement: {$ref: "#/components/schemas/PassRate", description: The same share among the turns in which either model called a tool.}
         recorded: {$ref: "#/components/schemas/ModelComparisonTotals"}
         candidate: {$ref: "#/components/schemas/ModelComparisonTotals"}

@@ -58,15 +58,8 @@ record ModelComparisonRoutes(
 
   private ApiResponse.JsonResponse respond(ApiCall call, Evaluation comparison, int status) {
     List<Trial> turns = lookup.store().listTrials(comparison.id(), 0, MAX_TURNS);
-    if (trials
-        .access()
-        .store()
-        .findCaseById(call.tenant(), turns.getFirst().caseId())
-        .filter(it -> it.status() == SuiteCase.Status.READY)
-        .isEmpty()) {
-      throw ProblemException.notFound("The comparison was erased with its thread.");
-    }
-    ObjectNode json = ModelComparisonReport.toJson(comparison, turns);
+    SuiteCase link = trials.access().store().findCaseById(call.tenant(), turns.getFirst().caseId()).filter(it -> it.status() == SuiteCase.Status.READY).orElseThrow(() -> ProblemException.notFound("The comparison was erased with its thread."));
+    ObjectNode json = ModelComparisonReport.toJson(comparison, turns).put("omittedTurns", link.modelCalls() - turns.size());
     return new ApiResponse.JsonResponse(status, json)
         .withReplayBody(json.deepCopy().set("turns", Json.MAPPER.createArrayNode()));
   }
@@ -86,16 +79,15 @@ record ModelComparisonRoutes(
     long began = System.nanoTime();
     Recording recording = trials.jobs().replays().recordings().ofThread(call, call.path("id"));
     trials.subjects().requests().requireModel(call, model);
-    List<Integer> steps =
+    List<Integer> answered =
         IntStream.range(0, recording.steps().size())
             .filter(
                 i ->
                     recording.steps().get(i) instanceof RecordedStep.ModelStep it
                         && it.api() != ModelApi.EMBEDDINGS
                         && it.response().isPresent())
-            .limit(maxTurns)
-            .boxed()
-            .toList();
+            .boxed().toList();
+List<Integer> steps = answered.stream().limit(maxTurns).toList();
     if (steps.isEmpty()) {
       throw ProblemException.conflict("The thread has no request that a model has answered.");
     }
@@ -129,9 +121,7 @@ record ModelComparisonRoutes(
                 new SuiteStore.NewCase(
                     comparison.id(),
                     new SuiteCase.Source(SuiteCase.Source.THREAD, recording.source().id()),
-                    steps.size(),
-                    0,
-                    Json.object(),
+                    answered.size(), 0, Json.object(),
                     Set.copyOf(recording.source().runs())),
                 Duration.ofNanos(System.nanoTime() - began));
     lookup.store().create(call.tenant(), comparison, List.of(link), lease);

@@ -118,7 +118,7 @@ record TrialRunner(
         .filter(
             budget ->
                 budget > 0
-                    && new EvaluationReport(evaluation, store.tally(evaluation.id())).costMicros()
+                    && store.costMicros(evaluation.id())
                         >= budget)
         .map(_ -> "The budget of the evaluation is used up.");
   }

@@ -47,7 +47,7 @@ public record SuiteAccess(SuiteStore store) {
     Stream<String> needed =
         switch (saved.source().kind()) {
           case SuiteCase.Source.FILE -> Stream.of();
-          case SuiteCase.Source.SESSION -> Stream.of("run:read", "agent:read");
+          case SuiteCase.Source.SESSION -> Stream.of("run:read", "thread:read", "agent:read");
           default -> Stream.of("run:read", "thread:read");
         };
     return needed.filter(it -> !call.caller().rights().allowsInAllNamespaces(it)).findFirst();

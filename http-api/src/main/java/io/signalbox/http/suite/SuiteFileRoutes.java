@@ -1,5 +1,6 @@
 package io.signalbox.http.suite;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -31,7 +32,6 @@ import org.apache.pekko.util.ByteString;
 /** The routes that export a suite as pseudonymised files, and import such files. */
 public record SuiteFileRoutes(
     SuiteAccess access, Pseudonymizer pseudonymizer, CheckExpressions expressions) {
-  private static final int PAGE_LENGTH = 6 << 20;
   private static final int MAX_TEXTS = 1_000;
   private static final int MIN_TEXT_LENGTH = 2;
   private static final int MAX_TEXT_LENGTH = 500;
@@ -51,7 +51,7 @@ public record SuiteFileRoutes(
             call.tenant(),
             ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
             texts(fields, "keep"),
-            texts(fields, "replace"));
+            texts(fields, "replace"), Map.of());
     Optional<String> cursor = fields.text("cursor");
     fields.validate();
     if (cursor.filter(it -> !it.startsWith(suite.revision() + "/")).isPresent()) {
@@ -61,51 +61,8 @@ public record SuiteFileRoutes(
     }
     List<SuiteCase> all = access.allCases(call, suite);
     all.forEach(it -> SuiteAccess.requireReadable(call, it));
-    List<SuiteCase> ready =
-        all.stream().filter(it -> it.status() == SuiteCase.Status.READY).toList();
-    ObjectNode page = Json.object();
-    ArrayNode files = page.putArray("files");
-    ObjectNode counts = page.putObject("pseudonyms");
-    ArrayNode warnings = page.putArray("warnings");
-    if (cursor.isEmpty()) {
-      files
-          .addObject()
-          .put("path", SuiteFile.MANIFEST)
-          .put("content", manifest(suite, ready, rules));
-      all.stream()
-          .filter(it -> it.status() != SuiteCase.Status.READY)
-          .forEach(
-              it ->
-                  warnings.add(
-                      "The case '%s' is %s, so it was left out."
-                          .formatted(it.name(), it.status().text())));
-    }
     String after = cursor.map(it -> it.substring(suite.revision().length() + 1)).orElse("");
-    long length = 0;
-    for (SuiteCase saved : ready) {
-      if (saved.name().compareTo(after) <= 0) {
-        continue;
-      }
-      if (length > PAGE_LENGTH) {
-        page.put("nextCursor", suite.revision() + "/" + after);
-        break;
-      }
-      Pseudonymizer.Result result =
-          pseudonymize(access.load(call, saved), fileName(saved, rules), suite, rules);
-      result.counts().forEach((kind, count) -> counts.put(kind, counts.path(kind).asInt() + count));
-      if (result.hasBinaryData()) {
-        warnings.add(
-            "The case '%s' has encoded data, such as an image or a document, which was not inspected."
-                .formatted(saved.name()));
-      }
-      String text = caseFile(saved, CaseContent.fromJson(result.document()));
-      files
-          .addObject()
-          .put("path", SuiteFile.casePath(fileName(saved, rules)))
-          .put("content", text);
-      length += text.length();
-      after = saved.name();
-    }
+    ObjectNode page = new SuiteExporter(pseudonymizer, rules, suite).export(all, after, it -> access.load(call, it));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(page)
         .withReplayBody(
@@ -126,57 +83,6 @@ public record SuiteFileRoutes(
               .formatted(MAX_TEXTS, MIN_TEXT_LENGTH, MAX_TEXT_LENGTH));
     }
     return Set.copyOf(texts);
-  }
-
-  private String manifest(Suite suite, List<SuiteCase> cases, Pseudonymizer.Rules rules) {
-    ObjectNode fields = Json.object().put("name", suite.name());
-    JsonNode definition =
-        Json.object().put("description", suite.description()).set("checks", suite.checks());
-    fields.setAll((ObjectNode) pseudonymizer.apply(definition, rules).document());
-    return SuiteFile.write(
-        SuiteFile.SUITE_FORMAT,
-        fields.set(
-            "cases", Json.tree(cases.stream().map(it -> fileName(it, rules)).sorted().toList())));
-  }
-
-  /** A name that holds a detected value is replaced as a whole. */
-  private String fileName(SuiteCase saved, Pseudonymizer.Rules rules) {
-    JsonNode name = TextNode.valueOf(saved.name());
-    return pseudonymizer.apply(name, rules).document().equals(name)
-        ? saved.name()
-        : "case-" + HexFormat.of().formatHex(rules.key().hmac(saved.name()), 0, 6);
-  }
-
-  /**
-   * The suite's checks are inspected with the case, so that a value that they name is replaced in
-   * both.
-   */
-  private Pseudonymizer.Result pseudonymize(
-      CaseContent content, String name, Suite suite, Pseudonymizer.Rules rules) {
-    Recording recording = content.parseRecording();
-    Set<String> keep = new HashSet<>(rules.keep());
-    recording.tools().forEach(it -> keep.add(it.name()));
-    recording.toolSteps().forEach(it -> keep.add(it.tool()));
-    ObjectNode document =
-        content.toJson().set("suiteArguments", Json.tree(suite.checks().findValues("arguments")));
-    // The IDs of runs and threads mean nothing on another gateway.
-    ((ObjectNode) document.at("/recording/source"))
-        .put("id", name)
-        .<ObjectNode>set("runs", Json.MAPPER.createArrayNode())
-        .putArray("threads");
-    return pseudonymizer.apply(
-        document, new Pseudonymizer.Rules(rules.tenant(), rules.key(), keep, rules.replace()));
-  }
-
-  private static String caseFile(SuiteCase saved, CaseContent content) {
-    try {
-      content.parseRecording();
-    } catch (RefusalException e) {
-      throw ProblemException.invalid(
-          "The case '%s' would not replay with these replacements. %s"
-              .formatted(saved.name(), e.refusal().detail()));
-    }
-    return SuiteFiles.writeCase(content);
   }
 
   private ApiResponse importFiles(ApiCall call) {

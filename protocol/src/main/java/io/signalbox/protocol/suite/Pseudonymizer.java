@@ -14,23 +14,27 @@ public interface Pseudonymizer {
    * @param key the same key gives a value the same pseudonym in every document
    * @param keep detected values that stay
    * @param replace further texts to replace
+   * @param known the kinds of values that were found in other documents, and are replaced here too
    */
-  record Rules(String tenant, ContentCipher key, Set<String> keep, Set<String> replace) {
+  record Rules(String tenant, ContentCipher key, Set<String> keep, Set<String> replace, Map<String, String> known) {
     public Rules {
       keep = Set.copyOf(keep);
       replace = Set.copyOf(replace);
+known = Map.copyOf(known);
     }
   }
 
   /**
    * A document with pseudonyms.
    *
+   * @param values the kind of each value that was found
    * @param counts the number of distinct replaced values by kind
    * @param hasBinaryData whether it holds encoded data, such as an image, that was not inspected
    */
-  record Result(JsonNode document, Map<String, Integer> counts, boolean hasBinaryData) {
+  record Result(JsonNode document, Map<String, String> values, Map<String, Integer> counts, boolean hasBinaryData) {
     public Result {
-      counts = Map.copyOf(counts);
+      values = Map.copyOf(values);
+counts = Map.copyOf(counts);
     }
   }
 

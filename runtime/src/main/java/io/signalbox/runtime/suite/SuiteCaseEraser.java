@@ -1,5 +1,6 @@
 package io.signalbox.runtime.suite;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -38,12 +39,8 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
       select suite, name from erased where suite is not null order by suite, name
       """;
 
-  private static final String WITHOUT_RUNS =
-      """
-      select id from suite_case c where tenant = ? and status = 'ready' and (source_kind = 'file'
-        or exists (select from suite_case_source s where s.case_id = c.id and starts_with(s.source, 'run:')
-          and not exists (select from run_view v where v.tenant = s.tenant and v.id = substr(s.source, 5))))
-      """;
+  private static final String COMPARED_TURNS =
+      "select t.result from evaluation_trial t join suite_case c on c.id = t.case_id where c.id = ? and c.suite is null and t.result is not null";
 
   /** A case that was erased. */
   public record ErasedCase(String suite, String name) {}
@@ -88,20 +85,15 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
             Json.tree(labels).toString()));
   }
 
-  /**
-   * Erases the cases that contain the value and have no retained run through which it could be
-   * found.
-   */
+  /** Erases the cases and model comparisons that contain the value as a whole word, ignoring case. */
   public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value) throws SQLException {
-    Pattern word =
-        Pattern.compile("(?<![\\p{L}\\p{N}])" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])");
+    if (value.isBlank()) {
+      return List.of();
+    }
+    Pattern word = Pattern.compile("(?:(?<![\\p{L}\\p{N}])|(?<=\\\\[nrt]))" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])", Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     List<String> found = new ArrayList<>();
-    for (String id : findIds(WITHOUT_RUNS, tenant)) {
-      if (!value.isBlank()
-          && new SuiteCaseTable(connection, keys, tenant)
-              .loadContent(id)
-              .filter(it -> contains(it, word))
-              .isPresent()) {
+    for (String id : findIds("select id from suite_case where tenant = ? and status = 'ready'", tenant)) {
+      if (loadContents(keys, id).anyMatch(it -> contains(it, word))) {
         found.add(id);
       }
     }
@@ -109,10 +101,20 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     return erase(found);
   }
 
+  /** The case of a model comparison is empty, and its turns hold the content. */
+  private Stream<JsonNode> loadContents(ContentKeyStore keys, String id) throws SQLException {
+    List<byte[]> turns = Sql.query(connection, COMPARED_TURNS, row -> row.getBytes(1), id);
+    if (turns.isEmpty()) {
+      return new SuiteCaseTable(connection, keys, tenant).loadContent(id).stream();
+    }
+    CaseContentCodec codec = CaseContentCodec.load(connection, keys, id);
+    return turns.stream().flatMap(it -> codec.decode(it).stream());
+  }
+
   private static boolean contains(JsonNode node, Pattern word) {
     return node.isValueNode()
-        ? word.matcher(node.asText().replace("\\n", " ")).find()
-        : node.valueStream().anyMatch(it -> contains(it, word));
+        ? word.matcher(node.asText()).find()
+        : node.propertyStream().anyMatch(it -> word.matcher(it.getKey()).find()) || node.valueStream().anyMatch(it -> contains(it, word));
   }
 
   /** Deletes cases. The tenant's suites must be locked. */

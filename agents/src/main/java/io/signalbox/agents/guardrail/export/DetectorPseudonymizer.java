@@ -20,7 +20,7 @@ public record DetectorPseudonymizer(SecretStore secrets) implements Pseudonymize
       if (!masked.equals(document)) {
         counts.merge("secret", 1, Integer::sum);
       }
-      return new Result(result.document(), counts, result.hasBinaryData());
+      return new Result(result.document(), result.values(), counts, result.hasBinaryData());
     } catch (CallException e) {
       throw RefusalException.busy(
           "Nothing was exported, because the secrets to remove cannot be read: " + e.getMessage());
