@@ -57,7 +57,7 @@ final class ControlMatrix {
                           || row.target() == Target.AGENT
                           || (row.target() == Target.CREW && row.way() == Way.AGENT))
                       && row.hops().stream().allMatch(Hop.AGENT::equals)
-&& row.entrance() != MatrixEntrance.EVALUATION,
+                      && row.entrance() != MatrixEntrance.EVALUATION,
               "all namespaces share tools and agents, and this call belongs to no namespace"),
           new Exemption(
               Control.BUDGET,
@@ -111,9 +111,12 @@ final class ControlMatrix {
     }
 
     rows.add(row(Way.DIRECT, Target.AGENT, MatrixEntrance.EVALUATION));
-for (MatrixEntrance it : List.of(MatrixEntrance.JUDGE, MatrixEntrance.TRIAL, MatrixEntrance.MODEL_COMPARISON)) { rows.add(row(Way.DIRECT, Target.MODEL, it)); }
+    for (MatrixEntrance it :
+        List.of(MatrixEntrance.JUDGE, MatrixEntrance.TRIAL, MatrixEntrance.MODEL_COMPARISON)) {
+      rows.add(row(Way.DIRECT, Target.MODEL, it));
+    }
 
-rows.add(row(Way.CREW, Target.TOOL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT));
+    rows.add(row(Way.CREW, Target.TOOL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT));
     rows.add(row(Way.CREW, Target.MODEL, REST, Hop.WORKFLOW, Hop.CREW, Hop.AGENT).byAuthor());
     rows.add(row(Way.CREW, Target.AGENT, REST, Hop.WORKFLOW, Hop.CREW).byAuthor());
     rows.add(row(Way.CREW, Target.CREW, REST, Hop.CREW).byAuthor());

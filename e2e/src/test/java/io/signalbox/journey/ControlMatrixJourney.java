@@ -50,7 +50,12 @@ class ControlMatrixJourney {
       MatrixDatabase database = new MatrixDatabase(connection);
       // The first deployment loads the schema of the DSL, and this call waits for that.
       GATEWAY.client().deploy("first", "do: [{note: {set: {n: 1}}}]");
-GATEWAY.client().put("/v1/providers/source", "{kind: openai, baseUrl: '%s/source'}".formatted(STUBS.service().url())).expect(201);
+      GATEWAY
+          .client()
+          .put(
+              "/v1/providers/source",
+              "{kind: openai, baseUrl: '%s/source'}".formatted(STUBS.service().url()))
+          .expect(201);
       try (ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_ROWS)) {
         for (MatrixRow row : ControlMatrix.ROWS) {
           if (SELECTED.matcher(row.toString()).find()) {

@@ -1,16 +1,17 @@
 package io.signalbox.journey;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.signalbox.journey.SuiteGateway.agent;
 import static io.signalbox.journey.SuiteGateway.assertNotPassed;
 import static io.signalbox.journey.SuiteGateway.assertOutcome;
 import static io.signalbox.journey.SuiteGateway.await;
 import static io.signalbox.journey.SuiteGateway.runTrial;
 import static io.signalbox.journey.SuiteGateway.start;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Evaluates a crew's drafts, and holds trials and judges to an evaluation's budget. */
 @Tag("long")
@@ -123,5 +124,4 @@ class EvaluationsJourney {
     assertThat(runTrial(admin, unpaid, 1, 0, "result: Thank you.").path("status").asText())
         .isEqualTo("skipped");
   }
-
 }

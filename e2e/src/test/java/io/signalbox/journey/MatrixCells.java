@@ -93,7 +93,7 @@ record MatrixCells(
     String grant = "{namespace: '%s', permission: '%s'}";
     grants.add(grant.formatted(definitions.rowName() + "-hop*", "run:start"));
     grants.add(grant.formatted("signalbox", "run:start"));
-grants.add(MatrixEvaluations.GRANTS);
+    grants.add(MatrixEvaluations.GRANTS);
     if (row().target() != Target.CREW) {
       grants.add(grant.formatted("crews", "run:start"));
     }

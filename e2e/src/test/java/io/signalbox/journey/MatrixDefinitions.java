@@ -20,7 +20,7 @@ record MatrixDefinitions(MatrixRow row, String rowName, MatrixStubs stubs) {
 
   void defineTarget(Client admin) throws Exception {
     Target target = row.target();
-MatrixEvaluations.recordSources(admin, row, rowName);
+    MatrixEvaluations.recordSources(admin, row, rowName);
     if (target == Target.TOOL || target == Target.WORKFLOW) {
       admin
           .put(

@@ -1,12 +1,13 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.journey.MatrixRow.Control;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import io.signalbox.journey.MatrixRow.Control;
 
 /**
  * Sends the requests of an attempt that begins with an evaluation or a model comparison. The work
@@ -14,9 +15,12 @@ import io.signalbox.journey.MatrixRow.Control;
  */
 record MatrixEvaluations(MatrixRequests requests) {
   /** The permissions that these entrances need besides that of the target. */
-  static final String GRANTS = "'suite:read', 'suite:evaluate', 'thread:read', 'model:source/m:call'";
+  static final String GRANTS =
+      "'suite:read', 'suite:evaluate', 'thread:read', 'model:source/m:call'";
 
-  /** Records a row's threads before any control applies. Only those of a comparison have markers. */
+  /**
+   * Records a row's threads before any control applies. Only those of a comparison have markers.
+   */
   static void recordSources(Client admin, MatrixRow row, String rowName) throws Exception {
     switch (row.entrance()) {
       case EVALUATION, TRIAL, JUDGE -> recordJob(admin, "source-" + rowName, "Hello.");
@@ -32,7 +36,9 @@ record MatrixEvaluations(MatrixRequests requests) {
     }
   }
 
-  /** The name has neither the marker nor the name of the cell, by which an attempt's runs are found. */
+  /**
+   * The name has neither the marker nor the name of the cell, by which an attempt's runs are found.
+   */
   private static String sourceOf(String marker) {
     return marker.replace("kestrel", "source-");
   }
@@ -42,31 +48,47 @@ record MatrixEvaluations(MatrixRequests requests) {
   }
 
   private static String chat(String model, String text) {
-    return "{model: %s, max_tokens: 9, messages: [{role: user, content: %s}]}".formatted(model, text);
+    return "{model: %s, max_tokens: 9, messages: [{role: user, content: %s}]}"
+        .formatted(model, text);
   }
 
   Client.Reply evaluateAgent() throws Exception {
-    return await(start("{kind: agent, version: live, name: " + requests.callee().name() + "}", "{type: maxTurns, turns: 9}"));
+    return await(
+        start(
+            "{kind: agent, version: live, name: " + requests.callee().name() + "}",
+            "{type: maxTurns, turns: 9}"));
   }
 
   Client.Reply judge() throws Exception {
-    return await(start("{kind: recording}", "{type: judge, criteria: Any., model: " + requests.callee().name() + "}"));
+    return await(
+        start(
+            "{kind: recording}",
+            "{type: judge, criteria: Any., model: " + requests.callee().name() + "}"));
   }
 
   /** Calls the model as the agent of an external evaluation. */
   Client.Reply runTrial() throws Exception {
     Client caller = requests.caller();
-    String trial = start("{kind: external}", "{type: sameEffects}").expect(201).header("Location") + "/trials/1";
+    String trial =
+        start("{kind: external}", "{type: sameEffects}").expect(201).header("Location")
+            + "/trials/1";
     JsonNode started = caller.post(trial + "/start", "{}").expect(200).json();
-    Client.Reply reply = caller.post("/jobs/" + started.path("job").asText() + "/v1/chat/completions",
-        chat(requests.callee().name(), started.path("input").asText()));
+    Client.Reply reply =
+        caller.post(
+            "/jobs/" + started.path("job").asText() + "/v1/chat/completions",
+            chat(requests.callee().name(), started.path("input").asText()));
     // A freeze also keeps the job from ending.
-assertThat(caller.post(trial + "/finish", "{}").status()).isIn(200, 503);
+    assertThat(caller.post(trial + "/finish", "{}").status()).isIn(200, 503);
     return reply;
   }
 
   Client.Reply compareModels() throws Exception {
-    return await(requests.caller().post("/v1/threads/" + sourceOf(requests.marker()) + "/model-comparisons", "model: " + requests.callee().name()));
+    return await(
+        requests
+            .caller()
+            .post(
+                "/v1/threads/" + sourceOf(requests.marker()) + "/model-comparisons",
+                "model: " + requests.callee().name()));
   }
 
   /** Evaluates a new suite whose only case has the marker as its input. */
@@ -86,7 +108,9 @@ assertThat(caller.post(trial + "/finish", "{}").status()).isIn(200, 503);
       return started;
     }
     String path = started.header("Location");
-    Eventually.get(path + " ends", Duration.ofMinutes(1),
+    Eventually.get(
+        path + " ends",
+        Duration.ofMinutes(1),
         () -> requests.admin().get(path + "?wait=PT5S").expect(200).json().path("status").asText(),
         it -> !it.equals("running"));
     return requests.admin().get(path.startsWith("/v1/evaluations/") ? path + "/trials" : path);

@@ -67,10 +67,10 @@ record MatrixRequests(
       case APPROVAL -> approve();
       case EVENT -> publish();
       case EMIT -> emit();
-case EVALUATION -> new MatrixEvaluations(this).evaluateAgent();
-case JUDGE -> new MatrixEvaluations(this).judge();
-case TRIAL -> new MatrixEvaluations(this).runTrial();
-case MODEL_COMPARISON -> new MatrixEvaluations(this).compareModels();
+      case EVALUATION -> new MatrixEvaluations(this).evaluateAgent();
+      case JUDGE -> new MatrixEvaluations(this).judge();
+      case TRIAL -> new MatrixEvaluations(this).runTrial();
+      case MODEL_COMPARISON -> new MatrixEvaluations(this).compareModels();
       case WEBHOOK ->
           admin
               .as("")

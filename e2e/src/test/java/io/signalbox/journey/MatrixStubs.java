@@ -24,7 +24,7 @@ record MatrixStubs(RecordingService service, Path masterKey) {
               .on("/target/chat", it -> StubOpenAiModel.says(marker(it)))
               .on("/target/messages/count_tokens", _ -> Said.json(200, "{\"input_tokens\":3}"))
               .on("/target/embeddings", _ -> embedding())
-.on("/source/chat", _ -> StubOpenAiModel.says("Recorded."))
+              .on("/source/chat", _ -> StubOpenAiModel.says("Recorded."))
               // Each gate fails once, which leaves a run to retry, fork or migrate.
               .on("/gate", it -> Said.json(opened.add(it.path()) ? 404 : 200, "{}")),
           Files.writeString(Files.createTempFile("matrix", ".key"), "5a".repeat(32)));

@@ -1,8 +1,12 @@
 package io.signalbox.journey;
 
-import io.signalbox.boot.TestDatabase;
+import static io.signalbox.journey.SuiteGateway.assertOutcome;
+import static io.signalbox.journey.SuiteGateway.await;
+import static io.signalbox.journey.SuiteGateway.start;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.GatewayNode;
+import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,10 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.signalbox.journey.SuiteGateway.assertOutcome;
-import static io.signalbox.journey.SuiteGateway.await;
-import static io.signalbox.journey.SuiteGateway.start;
 
 /** Shows that cases outlive retention, and that every kind of erasure reaches them. */
 @Tag("long")
@@ -58,17 +58,29 @@ class SuiteErasureJourney {
         it -> it == 3);
   }
 
-
   @Test
   void erasureByValueFindsEditedCasesAndModelComparisons() throws Exception {
     GATEWAY.record("valued", "valued-1", "valued-2");
     admin.put("/v1/suites/valued/cases/valued-1", "input: {Grace Hopper: 1}").expect(200);
-    String comparison = admin.post("/v1/threads/valued-2/model-comparisons", "model: openai/cheap").expect(201).header("Location");
+    String comparison =
+        admin
+            .post("/v1/threads/valued-2/model-comparisons", "model: openai/cheap")
+            .expect(201)
+            .header("Location");
     await(admin, comparison);
 
-    assertThat(admin.post("/v1/audit/erasures", "{value: grace hopper, reason: asked}").expect(200).json().path("erased").findValuesAsText("case")).containsExactly("valued-1");
+    assertThat(
+            admin
+                .post("/v1/audit/erasures", "{value: grace hopper, reason: asked}")
+                .expect(200)
+                .json()
+                .path("erased")
+                .findValuesAsText("case"))
+        .containsExactly("valued-1");
     admin.get(comparison).expect(200);
-    admin.post("/v1/audit/erasures", "{value: '%s', reason: asked}".formatted(SuiteGateway.EMAIL)).expect(200);
+    admin
+        .post("/v1/audit/erasures", "{value: '%s', reason: asked}".formatted(SuiteGateway.EMAIL))
+        .expect(200);
     admin.get(comparison).problem(404);
   }
 
@@ -117,5 +129,4 @@ class SuiteErasureJourney {
       }
     }
   }
-
 }

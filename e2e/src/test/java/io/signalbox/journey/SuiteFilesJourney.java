@@ -1,21 +1,21 @@
 package io.signalbox.journey;
 
-import io.signalbox.boot.TestDatabase;
+import static io.signalbox.journey.SuiteGateway.EMAIL;
+import static io.signalbox.journey.SuiteGateway.assertOutcome;
+import static io.signalbox.journey.SuiteGateway.await;
+import static io.signalbox.journey.SuiteGateway.runTrial;
+import static io.signalbox.journey.SuiteGateway.start;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
+import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.signalbox.journey.SuiteGateway.EMAIL;
-import static io.signalbox.journey.SuiteGateway.assertOutcome;
-import static io.signalbox.journey.SuiteGateway.await;
-import static io.signalbox.journey.SuiteGateway.runTrial;
-import static io.signalbox.journey.SuiteGateway.start;
 
 /** Moves suites to a gateway without providers or tools, and evaluates them there. */
 @Tag("long")
@@ -94,5 +94,4 @@ class SuiteFilesJourney {
       assertOutcome(client, cancelled, false);
     }
   }
-
 }

@@ -1,5 +1,7 @@
 package io.signalbox.journey;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -10,35 +12,48 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import static org.assertj.core.api.Assertions.assertThat;
-/** A gateway with a stand-in model and a refund tool, and a user's agent, for the journeys of suites. */
+
+/**
+ * A gateway with a stand-in model and a refund tool, and a user's agent, for the journeys of
+ * suites.
+ */
 final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
   static final String EMAIL = "ada.king@customer.example";
   private static final Pattern ADDRESS = Pattern.compile("[\\w.-]+@[\\w.]+\\w");
   private static final Pattern ACCEPT = Pattern.compile("ACCEPT-\\w+");
 
-
   private final StubOpenAiModel model = StubOpenAiModel.open();
   private final LiveGateway gateway = new LiveGateway(settings());
 
   String settings() {
-    return LiveGateway.masterKey() + model.settings() + """
+    return LiveGateway.masterKey()
+        + model.settings()
+        + """
 
       signalbox.agents.models.prices { "openai/cheap" { input = 1, output = 1 } }
       signalbox.agents.tools.secrets.values.shop = "horse battery staple"
       """;
   }
 
-  Client client() { return gateway.client(); }
+  Client client() {
+    return gateway.client();
+  }
 
   /** Returns the server of the model and the tool. */
-  RecordingService outside() { return model.outside(); }
+  RecordingService outside() {
+    return model.outside();
+  }
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
     gateway.beforeAll(context);
     outside().on("/refund", _ -> RecordingService.Said.json(200, "{\"refunded\": true}"));
-    client().put("/v1/tools/refund", "{kind: http, description: Refunds., risk: write, config: {method: POST, url: '%s/refund'}}".formatted(outside().url())).expect(201);
+    client()
+        .put(
+            "/v1/tools/refund",
+            "{kind: http, description: Refunds., risk: write, config: {method: POST, url: '%s/refund'}}"
+                .formatted(outside().url()))
+        .expect(201);
     model.answers(SuiteGateway::answer);
   }
 
@@ -72,8 +87,7 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
   }
 
   /** Acts as a user's agent, which adds a surcharge to the model's amount if it is given one. */
-  static void runAgent(Client client, String job, String input, int surcharge)
-      throws Exception {
+  static void runAgent(Client client, String job, String input, int surcharge) throws Exception {
     ObjectNode request =
         (ObjectNode)
             Client.yaml(
@@ -108,7 +122,7 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
   }
 
   void record(String suite, String... jobs) throws Exception {
-Client admin = client();
+    Client admin = client();
     for (String job : jobs) {
       runAgent(
           admin, job, "Refund " + EMAIL + " for " + job + ". The code is horse battery staple.", 0);
@@ -152,8 +166,7 @@ Client admin = client();
     return client.post(evaluation + "/trials/" + number + "/finish", ending).expect(200).json();
   }
 
-  static void assertOutcome(Client client, String evaluation, boolean passes)
-      throws Exception {
+  static void assertOutcome(Client client, String evaluation, boolean passes) throws Exception {
     JsonNode ended = await(client, evaluation);
     assertThat(ended.path("passed").asBoolean())
         .as(ended + " " + client.get(evaluation + "/trials").json())
@@ -168,5 +181,4 @@ Client admin = client();
   static void assertNotPassed(Client.Reply reply) throws IOException {
     assertThat(reply.problem(409).path("code").asText()).isEqualTo("suite_not_passed");
   }
-
 }

@@ -1,5 +1,14 @@
 package io.signalbox.journey;
 
+import static io.signalbox.journey.SuiteGateway.agent;
+import static io.signalbox.journey.SuiteGateway.assertNotPassed;
+import static io.signalbox.journey.SuiteGateway.assertOutcome;
+import static io.signalbox.journey.SuiteGateway.await;
+import static io.signalbox.journey.SuiteGateway.runTrial;
+import static io.signalbox.journey.SuiteGateway.start;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,16 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static io.signalbox.journey.SuiteGateway.agent;
-import static io.signalbox.journey.SuiteGateway.assertNotPassed;
-import static io.signalbox.journey.SuiteGateway.assertOutcome;
-import static io.signalbox.journey.SuiteGateway.await;
-import static io.signalbox.journey.SuiteGateway.runTrial;
-import static io.signalbox.journey.SuiteGateway.start;
 
-/** Evaluates an external agent and a draft, compares a model, and executes the guide. Slower scenarios have journeys of their own. */
+/**
+ * Evaluates an external agent and a draft, compares a model, and executes the guide. Slower
+ * scenarios have journeys of their own.
+ */
 class SuitesJourney {
   @RegisterExtension static final SuiteGateway GATEWAY = new SuiteGateway();
 
@@ -89,7 +93,18 @@ class SuitesJourney {
         .post(path + "/sessions/s/messages", "content: Refund the amount of 40 again.")
         .expect(200);
     admin.post("/v1/suites/clerk/cases", "sessions: [clerk/s]").expect(200);
-    admin.as(admin.post("/v1/keys", "{principal: 'user:tom', scopes: ['suite:read', 'run:read', 'agent:read']}").expect(201).json().path("secret").asText()).get("/v1/suites/clerk/cases/clerk.s").problem(403);
+    admin
+        .as(
+            admin
+                .post(
+                    "/v1/keys",
+                    "{principal: 'user:tom', scopes: ['suite:read', 'run:read', 'agent:read']}")
+                .expect(201)
+                .json()
+                .path("secret")
+                .asText())
+        .get("/v1/suites/clerk/cases/clerk.s")
+        .problem(403);
     admin.put(path + "/required-suite", "suite: clerk").expect(200);
     int sent = GATEWAY.outside().received("/refund").size();
     String draft = "subject: {kind: agent, name: clerk}";
@@ -145,32 +160,52 @@ class SuitesJourney {
     assertThat(report.at("/recorded/costMicros").asLong()).isEqualTo(2_000_000);
     assertThat(report.at("/candidate/costMicros").asLong()).isEqualTo(200);
     assertThat(GATEWAY.outside().received("/refund")).hasSize(sent);
-    JsonNode shortened = admin.post("/v1/threads/compared-1/model-comparisons", "{model: openai/cheap, maxTurns: 1}").expect(201).json();
+    JsonNode shortened =
+        admin
+            .post("/v1/threads/compared-1/model-comparisons", "{model: openai/cheap, maxTurns: 1}")
+            .expect(201)
+            .json();
     assertThat(shortened.path("omittedTurns").asInt()).isEqualTo(1);
     await(admin, "/v1/model-comparisons/" + shortened.path("id").asText());
     admin.post("/v1/audit/erasures", "{thread: compared-1, reason: asked}").expect(200);
     admin.get(path).problem(404);
   }
 
-
   @Test
   void theCommandsOfTheGuidePrintWhatItShows(@TempDir Path folder) throws Exception {
-    assumeTrue(System.getenv("CI") != null || shell("command -v curl && command -v jq", folder) == 0, "The guide needs curl and jq.");
-    admin.put("/v1/providers/stub", "{kind: openai, baseUrl: '%s'}".formatted(GATEWAY.outside().url())).expect(201);
-    admin.post("/jobs/greeting/v1/chat/completions", "{model: stub/demo, messages: [{role: user, content: Hello}]}").expect(200);
-    List<TutorialStep> steps = TutorialStep.parse("suites.md", Files.readString(Path.of("../docs/guides/suites.md")));
+    assumeTrue(
+        System.getenv("CI") != null || shell("command -v curl && command -v jq", folder) == 0,
+        "The guide needs curl and jq.");
+    admin
+        .put(
+            "/v1/providers/stub",
+            "{kind: openai, baseUrl: '%s'}".formatted(GATEWAY.outside().url()))
+        .expect(201);
+    admin
+        .post(
+            "/jobs/greeting/v1/chat/completions",
+            "{model: stub/demo, messages: [{role: user, content: Hello}]}")
+        .expect(200);
+    List<TutorialStep> steps =
+        TutorialStep.parse("suites.md", Files.readString(Path.of("../docs/guides/suites.md")));
 
     assertThat(steps).isNotEmpty();
     for (TutorialStep step : steps) {
       // The option makes curl fail on a refusal, also where the guide discards the response.
-      int exitCode = shell("curl() { command curl --fail-with-body --noproxy '*' \"$@\"; }\n" + step.commands(), folder);
+      int exitCode =
+          shell(
+              "curl() { command curl --fail-with-body --noproxy '*' \"$@\"; }\n" + step.commands(),
+              folder);
       String output = Files.readString(folder.resolve("output"));
       assertThat(exitCode == 0 && step.matches(output)).as(step.commands() + output).isTrue();
     }
   }
 
   private int shell(String commands, Path folder) throws Exception {
-    ProcessBuilder shell = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", commands).redirectErrorStream(true).redirectOutput(folder.resolve("output").toFile());
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", commands)
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("output").toFile());
     shell.environment().put("SIGNALBOX_URL", admin.gateway().toString());
     shell.environment().put("SIGNALBOX_KEY", admin.key());
     Process process = shell.start();

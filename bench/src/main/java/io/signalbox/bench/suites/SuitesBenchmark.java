@@ -1,8 +1,5 @@
 package io.signalbox.bench.suites;
 
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import io.signalbox.bench.model.ProcessUsage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,22 +12,26 @@ import io.signalbox.bench.kit.BenchmarkResults;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.bench.model.ProcessUsage;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Measures an evaluation of a suite with recorded replies. It records jobs in which model calls and tool calls alternate, exports them, and evaluates the files on a new gateway that has no provider and
- * no tool.
+ * Measures an evaluation of a suite with recorded replies. It records jobs in which model calls and
+ * tool calls alternate, exports them, and evaluates the files on a new gateway that has no provider
+ * and no tool.
  */
 public final class SuitesBenchmark implements Benchmark {
-  
+
   private static final String JSON = "application/json";
 
   @Override
@@ -42,18 +43,20 @@ public final class SuitesBenchmark implements Benchmark {
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int cases = options.number("cases", options.quick() ? 20 : 200);
     int rounds = Math.max(1, options.number("calls", 10) / 2);
-BenchmarkResults results = new BenchmarkResults();
+    BenchmarkResults results = new BenchmarkResults();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
       JsonNode files = record(scratch.folder().resolve("recording"), cases, rounds);
       ProgressLog.print("evaluating on an empty gateway");
       try (GatewayProcess gateway =
-              GatewayProcess.startAsUser(scratch.folder().resolve("empty"), GatewayProcess.flightRecorderFlags(options.text("record").map(Path::of)));
+              GatewayProcess.startAsUser(
+                  scratch.folder().resolve("empty"),
+                  GatewayProcess.flightRecorderFlags(options.text("record").map(Path::of)));
           BenchHttpConnection http = gateway.connect()) {
         long database = findDatabase(scratch.folder().resolve("empty"));
-long start = System.nanoTime();
+        long start = System.nanoTime();
         Duration cpu = gateway.cpuTime();
-double databaseMs = ProcessUsage.of(database).cpuMs();
-Duration client = clientCpuTime();
+        double databaseMs = ProcessUsage.of(database).cpuMs();
+        Duration client = clientCpuTime();
         post(http, "/v1/suites/bench/import", Json.object().set("files", files));
         results.put("importSeconds", (System.nanoTime() - start) / 1e9);
         ObjectNode request = Json.object().put("parallelism", options.number("parallelism", 8));
@@ -65,27 +68,34 @@ Duration client = clientCpuTime();
         results.put("totalSeconds", (System.nanoTime() - start) / 1e9);
         results.put("gatewayCpuSeconds", gateway.cpuTime().minus(cpu).toMillis() / 1e3);
         results.put("databaseCpuSeconds", (ProcessUsage.of(database).cpuMs() - databaseMs) / 1e3);
-results.put("clientCpuSeconds", clientCpuTime().minus(client).toMillis() / 1e3);
-results.count("cases", cases);
-        results.count("callsPerCase", 2 * rounds);
+        results.put("clientCpuSeconds", clientCpuTime().minus(client).toMillis() / 1e3);
+        results.count("cases", cases);
+        results.count("callsPerCase", 2L * rounds);
         results.count("passed", report.at("/trials/passed").asInt());
         results.print(options);
-if (!report.path("passed").asBoolean()) { ProgressLog.print("the first trials: " + http.get("/v1/evaluations/" + report.path("id").asText() + "/trials?limit=3").body()); }
+        if (!report.path("passed").asBoolean()) {
+          ProgressLog.print(
+              "the first trials: "
+                  + http.get("/v1/evaluations/" + report.path("id").asText() + "/trials?limit=3")
+                      .body());
+        }
         return report.path("passed").asBoolean() ? 0 : 1;
       }
     }
   }
 
   /** Returns the process ID of the embedded PostgreSQL, which is no child of its gateway. */
-private static long findDatabase(Path data) throws IOException {
-  try (Stream<Path> files = Files.find(data, 3, (it, _) -> it.endsWith("postmaster.pid"))) {
-    return Long.parseLong(Files.readAllLines(files.findFirst().orElseThrow()).getFirst());
+  private static long findDatabase(Path data) throws IOException {
+    try (Stream<Path> files = Files.find(data, 3, (it, _) -> it.endsWith("postmaster.pid"))) {
+      return Long.parseLong(Files.readAllLines(files.findFirst().orElseThrow()).getFirst());
+    }
   }
-}
 
-private static Duration clientCpuTime() { return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO); }
+  private static Duration clientCpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+  }
 
-private static JsonNode record(Path data, int cases, int rounds) throws IOException {
+  private static JsonNode record(Path data, int cases, int rounds) throws IOException {
     ProgressLog.print("recording " + cases + " jobs");
     HttpServer service =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

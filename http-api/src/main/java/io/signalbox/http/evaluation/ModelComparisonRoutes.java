@@ -58,8 +58,17 @@ record ModelComparisonRoutes(
 
   private ApiResponse.JsonResponse respond(ApiCall call, Evaluation comparison, int status) {
     List<Trial> turns = lookup.store().listTrials(comparison.id(), 0, MAX_TURNS);
-    SuiteCase link = trials.access().store().findCaseById(call.tenant(), turns.getFirst().caseId()).filter(it -> it.status() == SuiteCase.Status.READY).orElseThrow(() -> ProblemException.notFound("The comparison was erased with its thread."));
-    ObjectNode json = ModelComparisonReport.toJson(comparison, turns).put("omittedTurns", link.modelCalls() - turns.size());
+    SuiteCase link =
+        trials
+            .access()
+            .store()
+            .findCaseById(call.tenant(), turns.getFirst().caseId())
+            .filter(it -> it.status() == SuiteCase.Status.READY)
+            .orElseThrow(
+                () -> ProblemException.notFound("The comparison was erased with its thread."));
+    ObjectNode json =
+        ModelComparisonReport.toJson(comparison, turns)
+            .put("omittedTurns", link.modelCalls() - turns.size());
     return new ApiResponse.JsonResponse(status, json)
         .withReplayBody(json.deepCopy().set("turns", Json.MAPPER.createArrayNode()));
   }
@@ -86,8 +95,9 @@ record ModelComparisonRoutes(
                     recording.steps().get(i) instanceof RecordedStep.ModelStep it
                         && it.api() != ModelApi.EMBEDDINGS
                         && it.response().isPresent())
-            .boxed().toList();
-List<Integer> steps = answered.stream().limit(maxTurns).toList();
+            .boxed()
+            .toList();
+    List<Integer> steps = answered.stream().limit(maxTurns).toList();
     if (steps.isEmpty()) {
       throw ProblemException.conflict("The thread has no request that a model has answered.");
     }
@@ -121,7 +131,9 @@ List<Integer> steps = answered.stream().limit(maxTurns).toList();
                 new SuiteStore.NewCase(
                     comparison.id(),
                     new SuiteCase.Source(SuiteCase.Source.THREAD, recording.source().id()),
-                    answered.size(), 0, Json.object(),
+                    answered.size(),
+                    0,
+                    Json.object(),
                     Set.copyOf(recording.source().runs())),
                 Duration.ofNanos(System.nanoTime() - began));
     lookup.store().create(call.tenant(), comparison, List.of(link), lease);

@@ -115,11 +115,7 @@ record TrialRunner(
         .settings()
         .limits()
         .budgetMicros()
-        .filter(
-            budget ->
-                budget > 0
-                    && store.costMicros(evaluation.id())
-                        >= budget)
+        .filter(budget -> budget > 0 && store.costMicros(evaluation.id()) >= budget)
         .map(_ -> "The budget of the evaluation is used up.");
   }
 

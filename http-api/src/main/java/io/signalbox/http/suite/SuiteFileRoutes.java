@@ -1,10 +1,6 @@
 package io.signalbox.http.suite;
 
-import java.util.Map;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -12,18 +8,15 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.encryption.ContentCipher;
-import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Base64;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -51,7 +44,8 @@ public record SuiteFileRoutes(
             call.tenant(),
             ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
             texts(fields, "keep"),
-            texts(fields, "replace"), Map.of());
+            texts(fields, "replace"),
+            Map.of());
     Optional<String> cursor = fields.text("cursor");
     fields.validate();
     if (cursor.filter(it -> !it.startsWith(suite.revision() + "/")).isPresent()) {
@@ -62,7 +56,9 @@ public record SuiteFileRoutes(
     List<SuiteCase> all = access.allCases(call, suite);
     all.forEach(it -> SuiteAccess.requireReadable(call, it));
     String after = cursor.map(it -> it.substring(suite.revision().length() + 1)).orElse("");
-    ObjectNode page = new SuiteExporter(pseudonymizer, rules, suite).export(all, after, it -> access.load(call, it));
+    ObjectNode page =
+        new SuiteExporter(pseudonymizer, rules, suite)
+            .export(all, after, it -> access.load(call, it));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(page)
         .withReplayBody(

@@ -26,8 +26,8 @@ public interface EvaluationStore {
   /** Counts the trials, in the order of their cases. */
   List<Tally> tally(String id);
 
-/** Returns what the trials have cost so far. */
-long costMicros(String id);
+  /** Returns what the trials have cost so far. */
+  long costMicros(String id);
 
   /** Lists the trials whose numbers follow the given one. */
   List<Trial> listTrials(String id, int after, int limit);
@@ -53,7 +53,11 @@ long costMicros(String id);
   /** Adds the cost of an attempt that was given up. */
   void addCost(String id, int number, long costMicros);
 
-  /** Stores the result of a trial's current attempt. The last result completes the evaluation. A result that arrives after an interruption is dropped, because the stopping node may have caused it. The trial then runs again. */
+  /**
+   * Stores the result of a trial's current attempt. The last result completes the evaluation. A
+   * result that arrives after an interruption is dropped, because the stopping node may have caused
+   * it. The trial then runs again.
+   */
   void finishTrial(String id, Trial trial, Trial.Result result);
 
   /** Cancels an evaluation that has not ended, and returns the trials that were running. */

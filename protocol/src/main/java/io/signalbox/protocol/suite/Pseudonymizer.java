@@ -16,11 +16,16 @@ public interface Pseudonymizer {
    * @param replace further texts to replace
    * @param known the kinds of values that were found in other documents, and are replaced here too
    */
-  record Rules(String tenant, ContentCipher key, Set<String> keep, Set<String> replace, Map<String, String> known) {
+  record Rules(
+      String tenant,
+      ContentCipher key,
+      Set<String> keep,
+      Set<String> replace,
+      Map<String, String> known) {
     public Rules {
       keep = Set.copyOf(keep);
       replace = Set.copyOf(replace);
-known = Map.copyOf(known);
+      known = Map.copyOf(known);
     }
   }
 
@@ -31,10 +36,14 @@ known = Map.copyOf(known);
    * @param counts the number of distinct replaced values by kind
    * @param hasBinaryData whether it holds encoded data, such as an image, that was not inspected
    */
-  record Result(JsonNode document, Map<String, String> values, Map<String, Integer> counts, boolean hasBinaryData) {
+  record Result(
+      JsonNode document,
+      Map<String, String> values,
+      Map<String, Integer> counts,
+      boolean hasBinaryData) {
     public Result {
       values = Map.copyOf(values);
-counts = Map.copyOf(counts);
+      counts = Map.copyOf(counts);
     }
   }
 

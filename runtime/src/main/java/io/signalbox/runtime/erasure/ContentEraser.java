@@ -72,7 +72,9 @@ public final class ContentEraser {
         .thenApply(_ -> result);
   }
 
-  /** Finds the cases that no selected run leads to, such as those whose runs retention has deleted. */
+  /**
+   * Finds the cases that no selected run leads to, such as those whose runs retention has deleted.
+   */
   private void eraseCasesWithoutRuns(ErasureRequest request, ObjectNode result) {
     SuiteErasure cases = new SuiteErasure(database, request.tenant(), requester(request));
     if (!request.labels().isEmpty()) {

@@ -130,11 +130,19 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
   }
 
   @Override
-public long costMicros(String id) {
-  return database.callOrRefuse(it -> Sql.query(it, "select coalesce(sum(cost_micros), 0) from evaluation_trial where evaluation = ? and cost_micros > 0", row -> row.getLong(1), id)).getFirst();
-}
+  public long costMicros(String id) {
+    return database
+        .callOrRefuse(
+            it ->
+                Sql.query(
+                    it,
+                    "select coalesce(sum(cost_micros), 0) from evaluation_trial where evaluation = ? and cost_micros > 0",
+                    row -> row.getLong(1),
+                    id))
+        .getFirst();
+  }
 
-static List<Tally> tally(Connection connection, String id) throws SQLException {
+  static List<Tally> tally(Connection connection, String id) throws SQLException {
     return Sql.query(
         connection,
         "select case_name, status, count(*), sum(cost_micros) from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
@@ -261,8 +269,10 @@ static List<Tally> tally(Connection connection, String id) throws SQLException {
                       trial.caseId())
                   .isEmpty();
           // The lock makes the last of several parallel trials see the results of the others.
-          if (!lock(connection, id)) { return 0; }
-byte[] content =
+          if (!lock(connection, id)) {
+            return 0;
+          }
+          byte[] content =
               hasCase && result.content().isPresent()
                   ? CaseContentCodec.load(connection, keys, trial.caseId())
                       .encode(result.content().get())
@@ -282,8 +292,10 @@ byte[] content =
           return Sql.update(
               connection,
               "update evaluation set status = 'completed', detail = null, ended_at = now() where id = ? and status = 'running' and"
- // The open trials are the last ones, so this order finds one at once.
- + " (select max(number) from evaluation_trial where evaluation = ? and " + IS_OPEN + ") is null",
+                  // The open trials are the last ones, so this order finds one at once.
+                  + " (select max(number) from evaluation_trial where evaluation = ? and "
+                  + IS_OPEN
+                  + ") is null",
               id,
               id);
         });
@@ -311,8 +323,13 @@ byte[] content =
   }
 
   /** Locks an evaluation, and returns whether it has a driver. */
-private static boolean lock(Connection connection, String id) throws SQLException {
-    return Sql.query(connection, "select driver <> '' from evaluation where id = ? for no key update", row -> row.getBoolean(1), id).contains(true);
+  private static boolean lock(Connection connection, String id) throws SQLException {
+    return Sql.query(
+            connection,
+            "select driver <> '' from evaluation where id = ? for no key update",
+            row -> row.getBoolean(1),
+            id)
+        .contains(true);
   }
 
   private boolean update(String statement, Object... values) {

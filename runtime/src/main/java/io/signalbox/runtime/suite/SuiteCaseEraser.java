@@ -1,6 +1,5 @@
 package io.signalbox.runtime.suite;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Removes the content of cases and of their trials, destroys their keys, and queues the runs that
@@ -85,14 +85,20 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
             Json.tree(labels).toString()));
   }
 
-  /** Erases the cases and model comparisons that contain the value as a whole word, ignoring case. */
+  /**
+   * Erases the cases and model comparisons that contain the value as a whole word, ignoring case.
+   */
   public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value) throws SQLException {
     if (value.isBlank()) {
       return List.of();
     }
-    Pattern word = Pattern.compile("(?:(?<![\\p{L}\\p{N}])|(?<=\\\\[nrt]))" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])", Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+    Pattern word =
+        Pattern.compile(
+            "(?:(?<![\\p{L}\\p{N}])|(?<=\\\\[nrt]))" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])",
+            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     List<String> found = new ArrayList<>();
-    for (String id : findIds("select id from suite_case where tenant = ? and status = 'ready'", tenant)) {
+    for (String id :
+        findIds("select id from suite_case where tenant = ? and status = 'ready'", tenant)) {
       if (loadContents(keys, id).anyMatch(it -> contains(it, word))) {
         found.add(id);
       }
@@ -114,7 +120,8 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   private static boolean contains(JsonNode node, Pattern word) {
     return node.isValueNode()
         ? word.matcher(node.asText()).find()
-        : node.propertyStream().anyMatch(it -> word.matcher(it.getKey()).find()) || node.valueStream().anyMatch(it -> contains(it, word));
+        : node.propertyStream().anyMatch(it -> word.matcher(it.getKey()).find())
+            || node.valueStream().anyMatch(it -> contains(it, word));
   }
 
   /** Deletes cases. The tenant's suites must be locked. */

@@ -1,5 +1,6 @@
 package io.signalbox.agents.guardrail.export;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -19,7 +20,6 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 
 /**
  * Pseudonymises one document in two passes. The first finds values. The second replaces them
@@ -28,9 +28,20 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
  */
 final class DocumentPseudonyms {
   /** A replay needs these fields as they are, even if a password or a name happens to equal one. */
-  private static final Set<String> KEYWORD_FIELDS = Set.of("role", "type", "kind", "api", "model", "risk", "decision", "finish_reason", "stop_reason");
+  private static final Set<String> KEYWORD_FIELDS =
+      Set.of(
+          "role",
+          "type",
+          "kind",
+          "api",
+          "model",
+          "risk",
+          "decision",
+          "finish_reason",
+          "stop_reason");
 
-  private static final Set<String> COUNTER_FIELDS = Set.of("version", "base", "shared", "askedBy", "index", "latencyMs", "durationMs");
+  private static final Set<String> COUNTER_FIELDS =
+      Set.of("version", "base", "shared", "askedBy", "index", "latencyMs", "durationMs");
   private static final Pattern KEYWORD = Pattern.compile("[a-z][\\w./:-]*");
   private static final Pattern PLAIN_KEY = Pattern.compile("[a-z_]+");
   private static final Pattern SEPARATOR = Pattern.compile("[ ().+-]");
@@ -54,7 +65,8 @@ final class DocumentPseudonyms {
     Map<String, Integer> counts = new TreeMap<>();
     finder.values().values().forEach(it -> counts.merge(it, 1, Integer::sum));
     counts.remove(SensitiveValueFinder.FULL_NAME);
-    return new Pseudonymizer.Result(replace(document, "", 0), finder.values(), counts, finder.hasBinaryData());
+    return new Pseudonymizer.Result(
+        replace(document, "", 0), finder.values(), counts, finder.hasBinaryData());
   }
 
   private void add(String value, String kind) {
@@ -62,17 +74,25 @@ final class DocumentPseudonyms {
     if (kind.equals(SensitiveValueFinder.FULL_NAME)) {
       // In lower case a single word is often no name, but the whole name still is one.
       for (String joint : List.of(" ", ".", "_", "-")) {
-        replacer.add(value.toLowerCase(Locale.ROOT).replace(" ", joint), pseudonym.toLowerCase(Locale.ROOT).replace(" ", joint), false);
+        replacer.add(
+            value.toLowerCase(Locale.ROOT).replace(" ", joint),
+            pseudonym.toLowerCase(Locale.ROOT).replace(" ", joint),
+            false);
       }
       return;
     }
     addSpellings(value, pseudonym, !kind.equals("name") && !kind.equals("secret"));
     if (kind.equals("name") && value.length() > 2) {
-      String capitalized = Character.toUpperCase(value.charAt(0)) + value.substring(1).toLowerCase(Locale.ROOT);
-      Stream.of(capitalized, value.toUpperCase(Locale.ROOT)).forEach(it -> addSpellings(it, formats.of(kind, it), false));
+      String capitalized =
+          Character.toUpperCase(value.charAt(0)) + value.substring(1).toLowerCase(Locale.ROOT);
+      Stream.of(capitalized, value.toUpperCase(Locale.ROOT))
+          .forEach(it -> addSpellings(it, formats.of(kind, it), false));
     }
     if (Set.of("phone", "card", "iban", "national-id").contains(kind)) {
-      replacer.add(SEPARATOR.matcher(value).replaceAll(""), SEPARATOR.matcher(pseudonym).replaceAll(""), true);
+      replacer.add(
+          SEPARATOR.matcher(value).replaceAll(""),
+          SEPARATOR.matcher(pseudonym).replaceAll(""),
+          true);
     }
   }
 
@@ -84,7 +104,11 @@ final class DocumentPseudonyms {
             it -> URLEncoder.encode(it, StandardCharsets.UTF_8),
             it -> URLEncoder.encode(it, StandardCharsets.UTF_8).replace("+", "%20"),
             DocumentPseudonyms::quote,
-            it -> quote(it).chars().mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c)).collect(Collectors.joining()));
+            it ->
+                quote(it)
+                    .chars()
+                    .mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c))
+                    .collect(Collectors.joining()));
     spellings.forEach(it -> replacer.add(it.apply(value), it.apply(pseudonym), ignoresCase));
   }
 
@@ -99,7 +123,9 @@ final class DocumentPseudonyms {
       return copy;
     }
     if (node.isArray()) {
-      return Json.MAPPER.createArrayNode().addAll(node.valueStream().map(it -> replace(it, "", nesting)).toList());
+      return Json.MAPPER
+          .createArrayNode()
+          .addAll(node.valueStream().map(it -> replace(it, "", nesting)).toList());
     }
     if (node.isIntegralNumber() && !COUNTER_FIELDS.contains(field)) {
       String digits = replacer.replaceIn(node.asText());
@@ -107,12 +133,16 @@ final class DocumentPseudonyms {
           ? node
           : digits.matches("-?\\d+") ? Json.tree(new BigInteger(digits)) : TextNode.valueOf(digits);
     }
-    return !node.isTextual() || (KEYWORD_FIELDS.contains(field) && KEYWORD.matcher(node.textValue()).matches())
+    return !node.isTextual()
+            || (KEYWORD_FIELDS.contains(field) && KEYWORD.matcher(node.textValue()).matches())
         ? node
         : TextNode.valueOf(replaceText(node.textValue(), nesting));
   }
 
-  /** A name that the caller asks to replace in any case must not rename a field such as {@code role}. */
+  /**
+   * A name that the caller asks to replace in any case must not rename a field such as {@code
+   * role}.
+   */
   private String replaceKey(String name) {
     return PLAIN_KEY.matcher(name).matches() ? name : replacer.replaceIn(name);
   }
@@ -122,7 +152,11 @@ final class DocumentPseudonyms {
     String replaced = replacer.replaceIn(text);
     return NestedJson.parse(text, nesting)
         .map(it -> replace(it, "", nesting + 1))
-        .filter(it -> NestedJson.parse(replaced, nesting).filter(plain -> JsonDigest.of(plain).equals(JsonDigest.of(it))).isEmpty())
+        .filter(
+            it ->
+                NestedJson.parse(replaced, nesting)
+                    .filter(plain -> JsonDigest.of(plain).equals(JsonDigest.of(it)))
+                    .isEmpty())
         .map(JsonNode::toString)
         .orElse(replaced);
   }

@@ -1,11 +1,11 @@
 package io.signalbox.agents.guardrail.export;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.signalbox.protocol.encryption.ContentCipher;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Derives the pseudonym of a value from a key. A pseudonym has the form of its value, with valid
@@ -13,8 +13,9 @@ import java.util.Locale;
  */
 record PseudonymFormats(ContentCipher key) {
   private static final int SUBSCRIBER_DIGITS = 7;
-private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{Nd}][\\p{L}\\p{M}\\p{Nd}'’-]*");
-private static final Pattern DAY_OR_MONTH = Pattern.compile("(?<!\\d)\\d\\d?(?!\\d)|(?<=^\\d{4}|^\\d{6})\\d\\d");
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{Nd}][\\p{L}\\p{M}\\p{Nd}'’-]*");
+  private static final Pattern DAY_OR_MONTH =
+      Pattern.compile("(?<!\\d)\\d\\d?(?!\\d)|(?<=^\\d{4}|^\\d{6})\\d\\d");
   private static final BigInteger IBAN_MODULUS = BigInteger.valueOf(97);
 
   String of(String kind, String value) {
@@ -22,37 +23,51 @@ private static final Pattern DAY_OR_MONTH = Pattern.compile("(?<!\\d)\\d\\d?(?!\
       case "email" -> "person-" + letters(value.toLowerCase(Locale.ROOT), 10) + "@example.com";
       case "user" -> "user:" + letters(value, 10);
       case "name" -> word(value);
-// Each word has a pseudonym of its own, so that a part of the value matches too.
-case "custom", "address", SensitiveValueFinder.FULL_NAME -> words(value);
-case "birth-date" -> date(value);
+      // Each word has a pseudonym of its own, so that a part of the value matches too.
+      case "custom", "address", SensitiveValueFinder.FULL_NAME -> words(value);
+      case "birth-date" -> date(value);
       case "ip" -> address(value);
       // Only the end is replaced, so that a number matches with and without its country code.
       case "phone" -> scramble(value, Math.max(0, symbols(value).length() - SUBSCRIBER_DIGITS));
       case "card" -> withLuhnDigit(scramble(value, 2));
       case "iban" -> withIbanDigits(scramble(value, 4));
       case "national-id" -> scramble(value, 0);
-      default -> value.chars().allMatch(Character::isDigit) ? scramble(value, 0) : "removed-" + letters(value, 12);
+      default ->
+          value.chars().allMatch(Character::isDigit)
+              ? scramble(value, 0)
+              : "removed-" + letters(value, 12);
     };
   }
 
   private String words(String value) {
-  String replaced = WORD.matcher(value).replaceAll(it -> Matcher.quoteReplacement(SensitiveCues.STREET_TYPE.matcher(it.group()).matches() ? it.group() : word(it.group())));
-  return replaced.equals(value) ? word(value) : replaced;
-}
+    String replaced =
+        WORD.matcher(value)
+            .replaceAll(
+                it ->
+                    Matcher.quoteReplacement(
+                        SensitiveCues.STREET_TYPE.matcher(it.group()).matches()
+                            ? it.group()
+                            : word(it.group())));
+    return replaced.equals(value) ? word(value) : replaced;
+  }
 
-/** The year stays, and numbers up to 12 are a valid day and month in any order. */
-private String date(String value) {
-  byte[] hash = key.hmac(value);
-  return DAY_OR_MONTH.matcher(value).replaceAll(it -> "%02d".formatted(1 + (hash[it.start() % hash.length] & 0xff) % 12));
-}
+  /** The year stays, and numbers up to 12 are a valid day and month in any order. */
+  private String date(String value) {
+    byte[] hash = key.hmac(value);
+    return DAY_OR_MONTH
+        .matcher(value)
+        .replaceAll(it -> "%02d".formatted(1 + (hash[it.start() % hash.length] & 0xff) % 12));
+  }
 
-private String word(String value) {
+  private String word(String value) {
     if (value.chars().noneMatch(Character::isLetter) && !symbols(value).isEmpty()) {
       return scramble(value, 0);
     }
     String letters = letters(value.toLowerCase(Locale.ROOT), 8);
-    if (value.length() > 1 && value.chars().allMatch(Character::isUpperCase)) { return letters.toUpperCase(Locale.ROOT); }
-return Character.isUpperCase(value.charAt(0))
+    if (value.length() > 1 && value.chars().allMatch(Character::isUpperCase)) {
+      return letters.toUpperCase(Locale.ROOT);
+    }
+    return Character.isUpperCase(value.charAt(0))
         ? Character.toUpperCase(letters.charAt(0)) + letters.substring(1)
         : letters;
   }

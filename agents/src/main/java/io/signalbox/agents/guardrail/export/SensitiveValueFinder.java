@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /**
  * Finds the secrets and personal data of one document. It adds the names of fields, and the forms
  * that values have in URLs and quoted text, to what the guardrails' detectors know. A missed value
@@ -28,9 +29,11 @@ final class SensitiveValueFinder {
   private static final Pattern NAME_WORD = Pattern.compile("\\p{Lu}[\\p{L}'’-]+");
   private static final Pattern ANY_WORD = Pattern.compile("\\p{L}[\\p{L}'’-]+");
   private static final Pattern POSSESSIVE = Pattern.compile("['’]s?$");
-  private static final Pattern BINARY = Pattern.compile("(data:[\\w/+.;=-]{0,100},)?[A-Za-z0-9+/_=-]{4096,}+");
+  private static final Pattern BINARY =
+      Pattern.compile("(data:[\\w/+.;=-]{0,100},)?[A-Za-z0-9+/_=-]{4096,}+");
   private static final Pattern BASE64 = Pattern.compile("(?<![\\w+/-])[\\w+/-]{24,}+");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\[nrt\"']|\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})++");
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\[nrt\"']|\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})++");
   private static final Pattern NEXT_PARAMETER = Pattern.compile("&[\\w.-]+=.*");
 
   /** These characters are allowed in an email address, but they nearly always surround one. */
@@ -38,7 +41,20 @@ final class SensitiveValueFinder {
 
   /** An object with one of these fields has the name of a tool or a check, not that of a person. */
   private static final List<String> TOOL_FIELDS =
-      List.of("parameters", "input_schema", "inputSchema", "arguments", "input", "args", "response", "tool_call_id", "tool", "expression", "criteria", "dollars", "turns");
+      List.of(
+          "parameters",
+          "input_schema",
+          "inputSchema",
+          "arguments",
+          "input",
+          "args",
+          "response",
+          "tool_call_id",
+          "tool",
+          "expression",
+          "criteria",
+          "dollars",
+          "turns");
 
   private final Map<String, String> kindsByValue = new LinkedHashMap<>();
   private final Set<String> scanned = new HashSet<>();
@@ -72,7 +88,8 @@ final class SensitiveValueFinder {
     } else if (node.isTextual()) {
       NestedJson.parse(node.textValue(), nesting)
           .ifPresentOrElse(it -> find(it, field, nesting + 1), () -> scan(node.textValue(), field));
-    } else if (node.isIntegralNumber() && SensitiveCues.NUMBER_FIELD.matcher(labelOf(field)).matches()) {
+    } else if (node.isIntegralNumber()
+        && SensitiveCues.NUMBER_FIELD.matcher(labelOf(field)).matches()) {
       scan(node.asText(), field);
     }
   }
@@ -84,7 +101,10 @@ final class SensitiveValueFinder {
   /** The name of the field is put before the text, because it often says what the value is. */
   private void scan(String text, String field) {
     String label = labelOf(field);
-    String prefix = label.isEmpty() ? "" : (SensitiveCues.NAME_FIELD.matcher(label).matches() ? "name" : label) + ": ";
+    String prefix =
+        label.isEmpty()
+            ? ""
+            : (SensitiveCues.NAME_FIELD.matcher(label).matches() ? "name" : label) + ": ";
     if (!scanned.add(label + ": " + text)) {
       return;
     }
@@ -92,11 +112,16 @@ final class SensitiveValueFinder {
       hasBinaryData = true;
       return;
     }
-    hasBinaryData = hasBinaryData || text.contains(";base64,") || BASE64.matcher(text).results().anyMatch(it -> hidesValue(it.group()));
+    hasBinaryData =
+        hasBinaryData
+            || text.contains(";base64,")
+            || BASE64.matcher(text).results().anyMatch(it -> hidesValue(it.group()));
     if (USER.matcher(text).matches()) {
       add("user", text);
     }
-    if (SensitiveCues.PERSON_FIELD.matcher(label).matches() && text.length() <= 100 && !keep.contains(text)) {
+    if (SensitiveCues.PERSON_FIELD.matcher(label).matches()
+        && text.length() <= 100
+        && !keep.contains(text)) {
       addName(text, ANY_WORD);
     }
     SensitiveCues.findKind(label, text).ifPresent(it -> add(it, text));
@@ -109,14 +134,19 @@ final class SensitiveValueFinder {
     for (DetectorMatch it : matches) {
       if (it.kind().equals("secret") && it.start() >= from) {
         String value = text.substring(it.start(), it.end());
-        value = it.rule().equals("named-secret") ? NEXT_PARAMETER.matcher(value).replaceFirst("") : value;
+        value =
+            it.rule().equals("named-secret")
+                ? NEXT_PARAMETER.matcher(value).replaceFirst("")
+                : value;
         add("secret", value);
         rest.replace(it.start(), it.start() + value.length(), " ".repeat(value.length()));
       }
     }
     SensitiveCues.findSecrets(rest).forEach(it -> add("secret", it));
-    String plain = ESCAPE.matcher(rest).replaceAll(it -> Matcher.quoteReplacement(unescape(it.group())));
-    for (DetectorMatch it : plain.equals(text) ? matches : PiiScanner.find(plain, Set.of("personal", "name"), "")) {
+    String plain =
+        ESCAPE.matcher(rest).replaceAll(it -> Matcher.quoteReplacement(unescape(it.group())));
+    for (DetectorMatch it :
+        plain.equals(text) ? matches : PiiScanner.find(plain, Set.of("personal", "name"), "")) {
       String value = plain.substring(it.start(), it.end());
       if (it.start() >= from && !keep.contains(value)) {
         switch (it.kind()) {
@@ -127,9 +157,12 @@ final class SensitiveValueFinder {
       }
     }
     String separated = AROUND_EMAIL.matcher(plain).replaceAll(" ");
-    PiiScanner.find(separated, Set.of("email"), "").forEach(it -> add("email", plain.substring(it.start(), it.end())));
+    PiiScanner.find(separated, Set.of("email"), "")
+        .forEach(it -> add("email", plain.substring(it.start(), it.end())));
     SensitiveCues.STREET.matcher(plain).results().forEach(it -> add("address", it.group()));
-    SensitiveCues.QUOTED_FIELD.matcher(plain).results()
+    SensitiveCues.QUOTED_FIELD
+        .matcher(plain)
+        .results()
         // In a prompt, a single word after "name" is usually the name of a tool.
         .filter(it -> !it.group(1).equals("name") || it.group(2).contains(" "))
         .forEach(it -> scan(it.group(2), it.group(1)));
@@ -146,19 +179,25 @@ final class SensitiveValueFinder {
     };
   }
 
-  /** Returns whether the text is long, or is the Base64 form of a text in which a detector finds something. */
+  /**
+   * Returns whether the text is long, or is the Base64 form of a text in which a detector finds
+   * something.
+   */
   private static boolean hidesValue(String encoded) {
     if (BINARY.matcher(encoded).matches()) {
       return true;
     }
-    String whole = encoded.substring(0, encoded.length() / 4 * 4).replace('-', '+').replace('_', '/');
+    String whole =
+        encoded.substring(0, encoded.length() / 4 * 4).replace('-', '+').replace('_', '/');
     String decoded = new String(Base64.getDecoder().decode(whole), StandardCharsets.UTF_8);
-    return decoded.chars().filter(it -> it == 0xfffd).count() <= 1 && !PiiScanner.find(decoded, DETECTORS, "").isEmpty();
+    return decoded.chars().filter(it -> it == 0xfffd).count() <= 1
+        && !PiiScanner.find(decoded, DETECTORS, "").isEmpty();
   }
 
   private void addName(String name, Pattern word) {
     List<String> words =
-        word.matcher(name).results()
+        word.matcher(name)
+            .results()
             .map(it -> POSSESSIVE.matcher(it.group()).replaceFirst(""))
             .filter(it -> it.length() > 1 && !SensitiveCues.isCommonWord(it) && !keep.contains(it))
             .toList();

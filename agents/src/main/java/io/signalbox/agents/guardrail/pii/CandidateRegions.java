@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /**
  * The parts of a text in which a detector's formats can occur. A detector with dozens of formats
  * searches only these, which skips most of any prose.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -34,12 +33,14 @@ final class NationalIdDetector implements PiiDetector {
   }
 
   /** Every format has a digit, except an Italian code in which letters replace all of them. */
-private static final Pattern CLUE = Pattern.compile("\\d++|[LMNPQRSTUV]{2}[ABCDEHLMPRST][LMNPQRSTUV]{2}", Pattern.CASE_INSENSITIVE);
+  private static final Pattern CLUE =
+      Pattern.compile(
+          "\\d++|[LMNPQRSTUV]{2}[ABCDEHLMPRST][LMNPQRSTUV]{2}", Pattern.CASE_INSENSITIVE);
 
-/** No format is longer than this. */
-private static final int MAX_LENGTH = 24;
+  /** No format is longer than this. */
+  private static final int MAX_LENGTH = 24;
 
-private static final String GENERIC_ID_KEYWORDS =
+  private static final String GENERIC_ID_KEYWORDS =
       "|national (?:id|identity|identification)(?: (?:number|no|card))?|identity (?:number|card)|id"
           + " (?:number|no|card)|personal (?:number|code|id)|tax"
           + " (?:id|number|no)|tin|citizen\\w*|identification";
@@ -264,13 +265,18 @@ private static final String GENERIC_ID_KEYWORDS =
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
     CandidateRegions candidates = CandidateRegions.around(CLUE, MAX_LENGTH, text);
-for (IdFormat id : FORMATS) { candidates.forEachMatch(id.form(), form -> {
-        boolean context =
-            id.context()
-                .map(it -> ContextKeywords.occurNear(text, form.start(), form.end(), it))
-                .orElse(true);
-        if (context && id.valid().test(form.group())) {
-          hits.add(new DetectorMatch("national-id", id.rule(), form.start(), form.end(), 0.95)); } });
+    for (IdFormat id : FORMATS) {
+      candidates.forEachMatch(
+          id.form(),
+          form -> {
+            boolean context =
+                id.context()
+                    .map(it -> ContextKeywords.occurNear(text, form.start(), form.end(), it))
+                    .orElse(true);
+            if (context && id.valid().test(form.group())) {
+              hits.add(new DetectorMatch("national-id", id.rule(), form.start(), form.end(), 0.95));
+            }
+          });
     }
     return hits;
   }

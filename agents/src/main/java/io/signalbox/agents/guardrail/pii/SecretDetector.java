@@ -83,12 +83,14 @@ final class SecretDetector implements PiiDetector {
               "azure-key",
               "(?:AccountKey|SharedAccessKey)=([A-Za-z0-9+/]{42,86}={1,2})|[A-Za-z0-9_~.-]{3}8Q~[A-Za-z0-9_~.-]{34}"),
           format("age-key", "AGE-SECRET-KEY-1[0-9QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L]{58}"),
-          format("signalbox-key", "sb[ks]_[A-Za-z0-9_-]{43}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
+          format(
+              "signalbox-key", "sb[ks]_[A-Za-z0-9_-]{43}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
 
   /** Every format is at least eight characters without a space, and is not an ordinary word. */
-private static final Pattern TOKEN = Pattern.compile("(?<!\\S)(?![A-Za-z][a-z]{0,18}+[.,:;]?(?!\\S))\\S{8,}+");
+  private static final Pattern TOKEN =
+      Pattern.compile("(?<!\\S)(?![A-Za-z][a-z]{0,18}+[.,:;]?(?!\\S))\\S{8,}+");
 
-private static final Pattern KEY_BLOCK =
+  private static final Pattern KEY_BLOCK =
       Pattern.compile(
           "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]|-(?!----))*(?:-----END"
               + " (?:[A-Z0-9]+ )*PRIVATE KEY(?:"
@@ -108,7 +110,7 @@ private static final Pattern KEY_BLOCK =
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
     CandidateRegions tokens = CandidateRegions.around(TOKEN, 0, text);
-FORMATS.forEach((rule, format) -> findFormat(tokens, rule, format, hits));
+    FORMATS.forEach((rule, format) -> findFormat(tokens, rule, format, hits));
     findAll(KEY_BLOCK, text, "private-key", hits);
     Matcher jwt = JWT.matcher(text);
     while (jwt.find()) {
@@ -126,18 +128,24 @@ FORMATS.forEach((rule, format) -> findFormat(tokens, rule, format, hits));
     return hits;
   }
 
-  private static void findFormat(CandidateRegions tokens, String rule, Pattern format, List<DetectorMatch> hits) { tokens.forEachMatch(format, matcher -> {
-      boolean grouped = matcher.groupCount() > 0 && matcher.group(1) != null;
-      String value = grouped ? matcher.group(1) : matcher.group();
-      if (!SecretHeuristics.isPlaceholder(value)) {
-        boolean checksumValid = TokenChecksums.isValid(rule, value);
-        hits.add(
-            new DetectorMatch(
-                "secret",
-                rule,
-                grouped ? matcher.start(1) : matcher.start(),
-                grouped ? matcher.end(1) : matcher.end(),
-                checksumValid ? 1 : 0.9)); } });
+  private static void findFormat(
+      CandidateRegions tokens, String rule, Pattern format, List<DetectorMatch> hits) {
+    tokens.forEachMatch(
+        format,
+        matcher -> {
+          boolean grouped = matcher.groupCount() > 0 && matcher.group(1) != null;
+          String value = grouped ? matcher.group(1) : matcher.group();
+          if (!SecretHeuristics.isPlaceholder(value)) {
+            boolean checksumValid = TokenChecksums.isValid(rule, value);
+            hits.add(
+                new DetectorMatch(
+                    "secret",
+                    rule,
+                    grouped ? matcher.start(1) : matcher.start(),
+                    grouped ? matcher.end(1) : matcher.end(),
+                    checksumValid ? 1 : 0.9));
+          }
+        });
   }
 
   private static void findAll(Pattern pattern, String text, String rule, List<DetectorMatch> hits) {

@@ -1,11 +1,5 @@
 package io.signalbox.agents.guardrail.export;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,8 +8,14 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.suite.Pseudonymizer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DocumentPseudonymsTest {
   private static JsonNode apply(String json, Set<String> keep, Set<String> replace)
@@ -51,11 +51,15 @@ class DocumentPseudonymsTest {
   }
 
   private static JsonNode apply(JsonNode document) throws IOException {
-  return apply(document.toString(), Set.of(), Set.of());
-}
+    return apply(document.toString(), Set.of(), Set.of());
+  }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
     url           | https://crm.example/users/ada@shop.example/orders  | ada@shop
     url           | https://crm.example/find?q=ada%40shop.example      | shop.example
     url           | https://files.example/a?sig=Zk3qLw9TnB2xVd7R&v=1   | Zk3qLw9T
@@ -74,39 +78,61 @@ class DocumentPseudonymsTest {
     text          | Got {"note": "Hi\\nZo\\u00eb"} back                | 00eb
     text          | Dear Ada Lovelace, user ada.lovelace, LOVELACE A.  | lovelace
     """)
-void aValueIsFoundByItsFieldOrInsideOtherSyntax(String field, String text, String value) throws IOException {
-  assertThat(apply(Json.object().put(field, text)).path(field).asText()).doesNotContainIgnoringCase(value);
-}
+  void aValueIsFoundByItsFieldOrInsideOtherSyntax(String field, String text, String value)
+      throws IOException {
+    assertThat(apply(Json.object().put(field, text)).path(field).asText())
+        .doesNotContainIgnoringCase(value);
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {"/find?email=%s&page=2", "Mail(to='%s')", "|%s|", "Said {\"text\": \"Hi\\n%s\"}"})
-void theTextAroundAnAddressStays(String form) throws IOException {
-  JsonNode result = apply(Json.object().put("text", form.formatted("ada@shop.example")).put("to", "ada@shop.example"));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"/find?email=%s&page=2", "Mail(to='%s')", "|%s|", "Said {\"text\": \"Hi\\n%s\"}"})
+  void theTextAroundAnAddressStays(String form) throws IOException {
+    JsonNode result =
+        apply(
+            Json.object()
+                .put("text", form.formatted("ada@shop.example"))
+                .put("to", "ada@shop.example"));
 
-  assertThat(result.path("text").asText()).isEqualTo(form.formatted(result.path("to").asText())).doesNotContain("ada@");
-}
+    assertThat(result.path("text").asText())
+        .isEqualTo(form.formatted(result.path("to").asText()))
+        .doesNotContain("ada@");
+  }
 
-@Test
-void ordinaryWordsAndTheStructureOfARecordingStay() throws IOException {
-  JsonNode result = apply("""
-      {"text": "Dear Customer, hello. Hi, How are you?", "password": "user", "role": "user", "shared": 12, "amount": 12}""", Set.of(), Set.of("12"));
+  @Test
+  void ordinaryWordsAndTheStructureOfARecordingStay() throws IOException {
+    JsonNode result =
+        apply(
+            """
+      {"text": "Dear Customer, hello. Hi, How are you?", "password": "user", "role": "user", "shared": 12, "amount": 12}""",
+            Set.of(),
+            Set.of("12"));
 
-  assertThat(result.toString()).contains("Dear Customer, hello. Hi, How", "\"role\":\"user\"", "\"shared\":12");
-  assertThat(result.path("password").asText()).startsWith("removed-");
-  assertThat(result.path("amount").asInt()).isNotEqualTo(12);
-}
+    assertThat(result.toString())
+        .contains("Dear Customer, hello. Hi, How", "\"role\":\"user\"", "\"shared\":12");
+    assertThat(result.path("password").asText()).startsWith("removed-");
+    assertThat(result.path("amount").asInt()).isNotEqualTo(12);
+  }
 
-@Test
-void encodedPersonalDataIsReported() {
-  SensitiveValueFinder finder = new SensitiveValueFinder(Set.of());
-  finder.find(Json.object().put("id", "call_Zk3qLw9TnB2xVd7RZk3qLw9T"), "", 0);
-  assertThat(finder.hasBinaryData()).isFalse();
+  @Test
+  void encodedPersonalDataIsReported() {
+    SensitiveValueFinder finder = new SensitiveValueFinder(Set.of());
+    finder.find(Json.object().put("id", "call_Zk3qLw9TnB2xVd7RZk3qLw9T"), "", 0);
+    assertThat(finder.hasBinaryData()).isFalse();
 
-  finder.find(Json.object().put("raw", Base64.getEncoder().encodeToString("To: ada@shop.example\nSubject: Hi".getBytes(StandardCharsets.UTF_8))), "", 0);
-  assertThat(finder.hasBinaryData()).isTrue();
-}
+    finder.find(
+        Json.object()
+            .put(
+                "raw",
+                Base64.getEncoder()
+                    .encodeToString(
+                        "To: ada@shop.example\nSubject: Hi".getBytes(StandardCharsets.UTF_8))),
+        "",
+        0);
+    assertThat(finder.hasBinaryData()).isTrue();
+  }
 
-@Test
+  @Test
   void pseudonymsOfCardsAndAccountsAreValid() throws IOException {
     JsonNode result =
         apply(
