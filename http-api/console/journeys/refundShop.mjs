@@ -68,7 +68,7 @@ export async function startRefundShop(env, name) {
   /** Runs the agent in a job, ends the job, and returns its run. */
   async function runAgent(job, order, opening = {}, instructions = 'You handle refunds for a shop.') {
     const run = await env.request('PUT', `/jobs/${job}`, opening)
-    const messages = [{ role: 'system', content: instructions }, { role: 'user', content: `The kettle of order ${order} arrived broken. Please refund it. <b>Thanks!</b>` }]
+    const messages = [{ role: 'system', content: instructions }, { role: 'user', content: `The kettle of order ${order} arrived broken. Please refund it.` }]
     for (;;) {
       const { choices: [{ message }] } = await env.request('POST', `/jobs/${job}/v1/chat/completions`, { model: `${name}/large`, messages, tools })
       const [call] = message.tool_calls ?? []
@@ -79,5 +79,5 @@ export async function startRefundShop(env, name) {
     await env.request('DELETE', `/jobs/${job}`)
     return run
   }
-  return { requests, runAgent, callTool, tools: Object.keys(risks).map((tool) => `${name}.${tool}`) }
+  return { requests, runAgent, tools: Object.keys(risks).map((tool) => `${name}.${tool}`) }
 }

@@ -16,17 +16,18 @@ export const replayJourneys = {
   async 'the comparison of a replay opens at the first divergence and tells a changed amount from other words'({ env, user, open, name }) {
     const shop = await startRefundShop(env, name)
     await shop.runAgent(name, 4711)
-    const { id } = await shop.runAgent(`${name}-replay`, 4711, { replay: name }, 'You handle refunds for a shop. Round up.')
+    const { id } = await shop.runAgent(`${name}-replay`, 4711, { replay: name }, 'You handle refunds for a shop. <b>Round up.</b>')
     const page = await open(`/runs/${id}`)
     await user.press(page, 'link', 'Compare with the recording')
     const step = await focusedStep(page, /refund effect First divergence Changed/)
     await page.getByRole('heading', { level: 1, name: 'The replay has different effects' }).waitFor()
     assert.deepEqual(await step.locator('[data-change=value] mark').allInnerTexts(), ['42.5', '43'])
     assert.deepEqual(await step.locator('[data-change=wording] dt').allInnerTexts(), ['reason', 'reason'])
-    assert.equal(await page.getByText('<b>Thanks!</b>').count(), 2)
     await assertAccessible(page, 'replay')
     await user.press(page, 'button', 'Next difference')
     await focusedStep(page, /mail effect Reworded/)
+    await page.getByText('System prompt (differs)').last().click()
+    await page.locator('mark', { hasText: '<b>Round up.</b>' }).waitFor()
     assert.deepEqual(shop.requests, ['/order', '/refund', '/mail'])
   },
 }

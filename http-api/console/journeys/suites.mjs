@@ -1,6 +1,8 @@
-// Journeys for suites, evaluations, drafts and model comparisons. Only the long tier runs them.
+// Journeys for suites, evaluations, drafts, model comparisons, and the files and live words of conversations. Only the long tier runs them.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { assertAccessible } from './accessibility.mjs'
@@ -176,6 +178,44 @@ export const suiteJourneys = {
     await assertAccessible(page, 'crew-draft')
     await user.fill(page, 'Publish …', [], /^Publish$/)
     assert.equal((await env.request('GET', `/v1/crews/${name}`)).description, 'Paints fences')
+  },
+
+  async 'a running evaluation is cancelled, and a reader is offered no change'({ env, user, open, name }) {
+    await (await startRefundShop(env, name)).runAgent(name, 4711)
+    await env.request('POST', `/v1/suites/${name}/cases`, { jobs: [name] })
+    const { id } = await env.request('POST', `/v1/suites/${name}/evaluations`, { subject: { kind: 'external' }, repeats: 2 })
+    const { secret } = await env.request('POST', '/v1/keys', { principal: `user:${name}`, roles: ['member'], scopes: ['suite:read'] })
+    const reader = await open(`/suites/${name}`, secret)
+    await reader.getByRole('row', { name: /An external agent Running/ }).waitFor()
+    assert.deepEqual(await reader.getByRole('main').getByRole('button').allInnerTexts(), [])
+    const page = await open(`/evaluations/${id}`)
+    await title(page, 'The evaluation is running')
+    await user.fill(page, 'Cancel evaluation …', [], /^Cancel evaluation$/)
+    await title(page, 'The evaluation was cancelled')
+    await page.getByRole('row', { name: /repeat 2 Skipped/ }).waitFor()
+  },
+
+  async 'the reply of a crew’s member appears while it is written'({ env, open, name }) {
+    let finish
+    const chunk = (delta, reason = null) => `data: ${JSON.stringify({ id: 'chunk', object: 'chat.completion.chunk', model: 'slow', choices: [{ index: 0, delta, finish_reason: reason }] })}\n\n`
+    const provider = createServer((request, response) => {
+      request.resume()
+      response.writeHead(200, { 'Content-Type': 'text/event-stream' })
+      response.write(chunk({ role: 'assistant', content: 'The fence will be ' }))
+      finish = () => response.end(`${chunk({ content: 'green.' }, 'stop')}data: [DONE]\n\n`)
+    }).listen(0, '127.0.0.1').unref()
+    await once(provider, 'listening')
+    await env.request('PUT', `/v1/providers/${name}`, { kind: 'openai', baseUrl: `http://127.0.0.1:${provider.address().port}/v1`, apis: ['chat'] })
+    await env.request('PUT', `/v1/agents/${name}`, { model: `${name}/slow`, stream: true })
+    await env.request('PUT', `/v1/crews/${name}`, { members: [name], tasks: [{ name: 'paint', description: 'Choose a colour', member: name }] })
+    const { id } = await env.request('POST', '/v1/runs', { workflow: { namespace: 'crews', name }, input: { topic: 'The fence' } })
+    const page = await open(`/runs/${id}`)
+    const writing = page.getByRole('list', { name: 'Replies in progress' })
+    await writing.getByText('The fence will be').waitFor()
+    await assertAccessible(page, 'crew-words')
+    finish()
+    await page.getByRole('list', { name: 'Transcript' }).getByText('The fence will be green.').waitFor()
+    assert.equal(await writing.count(), 0)
   },
 
   async 'a cheaper model is compared on a thread'({ env, user, open, name }) {

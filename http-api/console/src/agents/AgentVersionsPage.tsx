@@ -2,6 +2,7 @@ import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { stringify } from 'yaml'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { saveDraft, useRequiredSuite } from '../drafts/api'
 import { Diff } from '../editor/Diff'
 import { definitionOf } from '../forms/draft'
@@ -57,6 +58,7 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
   const [base, setBase] = useState(others[0]?.version ?? '')
   const [before, after] = [others.find((other) => other.version === base), shown].map(toYaml)
   const navigate = useNavigate()
+  const may = usePermissions()
   const required = useRequiredSuite({ kind: 'agent', name })
   const rollBack = () => unwrap(gateway.POST('/v1/agents/{name}/rollback', { params: { path: { name } }, body: { version } }))
   return (
@@ -65,7 +67,7 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
         <h2>{base ? `Changes from version ${base} to version ${version}` : `Version ${version}`}</h2>
         {!shown.current && (
           <div className={css.tools}>
-            {versions.some(({ current }) => current) && (
+            {may('agent:write') && versions.some(({ current }) => current) && (
               <FormDialog button="Save as draft …" title={`Save version ${version} as the draft?`} act="Save as draft" fields={[]}
                 send={() => saveDraft({ kind: 'agent', name }, toDefinition(shown))} done={() => void navigate({ to: '/agents/$name', params: { name } })}>
                 <p>You can then run it against a suite and publish it. It replaces the agent’s draft, if there is one.</p>

@@ -2,6 +2,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { isSuiteNotPassed, saveDraft } from '../drafts/api'
 import { Button } from '../ui/Button'
 import { splitList } from '../ui/Form'
@@ -19,13 +20,21 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
   const agents = useQuery(read('/v1/agents', { query: { limit: 500 } })).data?.items.map((it) => it.name).sort() ?? []
   const cache = useQueryClient()
   const go = useNavigate()
+  const may = usePermissions()
   const keep = useMutation({
     mutationFn: async (asDraft: boolean) => {
       if (asDraft) return saveDraft({ kind: 'crew', name }, toRequest(crew)).then(() => 'Saved as the draft.')
       const { version } = await unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) }))
       return `Saved as version ${version}.`
     },
-    onSuccess: async () => { await cache.invalidateQueries(); await go({ to: '/crews/$name', params: { name } }) },
+    onSuccess: async (_, asDraft) => {
+      await cache.invalidateQueries()
+      await go({ to: '/crews/$name', params: { name } })
+      if (!asDraft) return
+      // The draft's changes and its next steps are at the top of the page.
+      document.getElementById('content')?.focus({ preventScroll: true })
+      scrollTo(0, 0)
+    },
   })
   const set = (more: Partial<Crew>) => { keep.reset(); change({ ...crew, ...more }) }
   const faults = keep.error instanceof ApiError ? keep.error.problem.errors : undefined
@@ -57,7 +66,7 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
       {isSuiteNotPassed(keep.error) && <p>Select “Save as draft”, and then “Run against a suite” at the top of this page.</p>}
       <p className={css.acts}>
         <Button type="submit" look="main" isDisabled={keep.isPending}>{draft ? 'Save draft' : 'Save crew'}</Button>
-        {kept && !draft && <Button isDisabled={keep.isPending} onPress={() => keep.mutate(true)}>Save as draft</Button>}
+        {kept && !draft && may('workflow:write') && <Button isDisabled={keep.isPending} onPress={() => keep.mutate(true)}>Save as draft</Button>}
         <span role="status" className="quiet">{keep.data}</span>
       </p>
     </form>

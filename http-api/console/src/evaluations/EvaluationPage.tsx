@@ -30,14 +30,14 @@ export default function EvaluationPage() {
   const evaluation = useSuspenseQuery({
     ...read('/v1/evaluations/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000,
   }).data
-  const { suite, subject, model, status, passed, detail, trials } = evaluation
+  const { suite, subject, model, status, detail, trials } = evaluation
   const title = status === 'completed' ? `${trials.passed.toLocaleString('en')} of ${countOf(trials.total, 'trial')} passed` : `The evaluation ${TITLES[status]}`
   const withModel = subject.kind === 'recording' || model === 'live' ? '' : `, with ${model === 'recorded' ? 'the recorded replies' : model}`
   return (
     <Page title={title} actions={<Actions evaluation={evaluation} />}
       lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.</>}>
       <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
-        {detail && !passed && <p>{detail}</p>}
+        {detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
         <Progress label="Trials that have ended" shares={[
           { label: 'passed', count: trials.passed, tone: 'good' }, { label: 'failed', count: trials.failed, tone: 'bad' },
           { label: 'with an error', count: trials.error, tone: 'warning' }, { label: 'skipped', count: trials.skipped, tone: 'neutral' },

@@ -46,7 +46,8 @@ export default function ModelComparisonPage() {
       <div className={replayCss.cards}>
         <Card title="Agreement" lead="A turn agrees if the tool calls are the same or only reworded. Two replies without a tool call agree. The band is the 95% interval.">
           <Progress label="Turns that have been compared" shares={[
-            { label: 'same', count: counts.same, tone: 'good' }, { label: 'reworded', count: counts.reworded, tone: 'good' }, { label: 'different', count: counts.different, tone: 'bad' },
+            { label: counts.reworded > 0 ? `in agreement (${counts.reworded} reworded)` : 'in agreement', count: agreed, tone: 'good' },
+            { label: 'different', count: counts.different, tone: 'bad' },
             { label: 'with an error', count: counts.error, tone: 'warning' }, { label: 'skipped', count: counts.skipped, tone: 'neutral' }, { label: 'remaining', count: counts.pending },
           ]} />
           <RateChart label="Agreement" rows={[{ key: 'all', name: 'All turns', rate: agreement }, { key: 'tools', name: 'Turns with a tool call', rate: toolAgreement }]} />

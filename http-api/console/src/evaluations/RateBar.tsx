@@ -10,7 +10,7 @@ export function RateBar({ rate: { rate, low, high }, required, compact }: { rate
       <span className={css.scale} aria-hidden style={{ '--rate': rate, '--low': low, '--high': high, '--required': required } as CSSProperties}>
         <i />{required !== undefined && <u />}<b />
       </span>
-      <span><b>{percent(rate)}</b> <span className="quiet"><span className="hidden">with an interval of </span>{percent(low)} to {percent(high)}</span></span>
+      <span><b>{percent(rate)}</b> <span className="quiet">(<span className="hidden">interval </span>{percent(low)} to {percent(high)})</span></span>
     </span>
   )
 }

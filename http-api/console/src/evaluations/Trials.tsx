@@ -4,6 +4,7 @@ import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { cost } from '../conversation/usage'
+import { CHECK_TYPES, type Check } from '../suites/checks'
 import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Card, Table } from '../ui/Table'
@@ -48,15 +49,18 @@ export function Trials({ evaluation: { id, status, repeats, trials: { total } } 
   )
 }
 
+/** A check without a name of its own is named after its type, which the console writes out. */
+const nameOf = (type: string, name: string) => (name.split(' ')[0] === type && CHECK_TYPES[type as Check['type']]) || name
+
 /** Lists the failed checks. A model's verdict is also listed if it passed, because it is only an opinion. */
 export function Findings({ trial: { checks = [], detail, warnings = [] } }: { trial: Trial }) {
   const shown = checks.filter(({ passed, opinionOf }) => !passed || opinionOf)
   return (
     <ul className={css.findings}>
       {detail && shown.every(({ passed }) => passed) && <li>{withVisibleCodes(detail.replaceAll('\n', ' '))}</li>}
-      {shown.map(({ name, passed, opinionOf, detail: text }, i) => (
+      {shown.map(({ type, name, passed, opinionOf, detail: text }, i) => (
         <li key={i}>
-          <b>{name}{passed && ' (passed)'}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
+          <b>{passed ? 'Passed' : 'Failed'}: {nameOf(type, name)}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
           <p>{withVisibleCodes(text.replaceAll('\n', ' '))}</p>
         </li>
       ))}

@@ -54,7 +54,7 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
   return (
     <Table label="Documents" rows={documents.slice(0, shown)} of={(document) => document.name} empty="There are no documents yet."
       more={documents.length > shown ? () => setShown(shown * 4) : undefined} columns={[
-        { name: 'Document', show: (document) => document.name },
+        { name: 'Document', wraps: true, show: (document) => document.name },
         { name: 'Content', show: (document) => <Content document={document} /> },
         { name: 'Last read', show: ({ readAt }) => moment(readAt) },
         ...(mayWrite ? [actions] : []),
@@ -62,11 +62,12 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
   )
 }
 
-function Content({ document: { passages, trouble, skipped = [], encoding, encodingDetected } }: { document: Schemas['KnowledgeDocument'] }) {
+function Content({ document: { passages, trouble, skipped = [], encoding, encodingDetected, outdated } }: { document: Schemas['KnowledgeDocument'] }) {
   if (trouble) return <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div>
   return (
     <div>
       {countOf(passages, 'passage')}{skipped.length > 0 && `, ${countOf(skipped.length, 'part')} skipped`}
+      {outdated && <p className="quiet">An earlier version read this document. If it was uploaded, upload it again.</p>}
       {encodingDetected && <p className="quiet">The encoding was detected as {encoding}.</p>}
     </div>
   )
@@ -83,7 +84,7 @@ function Skipped({ knowledge: { documents, skipped = [] } }: { knowledge: Schema
     <Card title="Skipped" lead="Agents do not find these files and parts of documents.">
       <Table label="Skipped files and parts" rows={rows.slice(0, shown)} of={({ id }) => id} empty="Nothing was skipped."
         more={rows.length > shown ? () => setShown(shown * 4) : undefined} columns={[
-          { name: 'File', show: ({ file }) => file },
+          { name: 'File', wraps: true, show: ({ file }) => file },
           { name: 'Part', show: ({ part }) => part },
           { name: 'Reason', show: ({ reason }) => reason },
         ]} />

@@ -77,10 +77,14 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const isJob = isBuiltIn && run.workflow.name === 'job'
   const replay = run.labels[REPLAY_LABEL]
   const isCrew = run.workflow.namespace === 'crews'
+  // A crew's steps are generated and full of expressions, so its conversation takes their place unless the run has failed.
+  const [wantsSteps, setWantsSteps] = useState<boolean>()
+  const showsSteps = !isCrew || (wantsSteps ?? run.status === 'faulted')
   const named = history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : []))
   // The stream of the main conversation also has the words of the crews that a workflow starts.
   const conversations = [...new Set([...(isCrew || STARTS_CREW.test(text) ? ['main'] : []), ...named])].slice(0, 3)
   const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
+  const spoken = conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} events={history.events} />)
   const note = (block: Block) => {
     const step = history.steps.get(pointer(block))
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
@@ -97,20 +101,24 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
       <Suspense>
-        {conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} events={history.events} />)}
+        {!isCrew && spoken}
         {isBuiltIn && modelCalls}
       </Suspense>
       <div className={css.layout}>
         <div className={css.side}>
-          <section className={css.board} aria-label="Steps" data-theme="dark">
-            {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
-              selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
-          </section>
+          <Suspense>{isCrew && spoken}</Suspense>
+          {isCrew && <div><Button aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the crew’s workflow</Button></div>}
+          {showsSteps && (
+            <section className={css.board} aria-label="Steps" data-theme="dark">
+              {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
+                selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
+            </section>
+          )}
           <Suspense>{!isBuiltIn && modelCalls}</Suspense>
         </div>
         <div className={css.side}>
-          <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)) }} />
-          {selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
+          <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)); setWantsSteps(true) }} />
+          {showsSteps && selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
           <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {named.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
           <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />

@@ -8,7 +8,7 @@ export type Check = Schemas['SuiteCheck']
 
 export const CHECK_TYPES: Record<Check['type'], string> = {
   sameEffects: 'The effects are the same', toolCalled: 'A tool is called', toolNotCalled: 'A tool is not called', expression: 'An expression holds for the result',
-  maxCost: 'The cost has a limit', maxTurns: 'The model calls have a limit', judge: 'A model judges the result',
+  maxCost: 'The cost is within a limit', maxTurns: 'The turns are within a limit', judge: 'A model accepts the result',
 }
 
 /** A check while it is edited. Its values stay text, so that a typing error is reported when it is saved. */

@@ -82,7 +82,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             required.minRepeats());
     if (latest.isEmpty()) {
       return Optional.of(
-          "%s This definition has no completed evaluation of all current cases with its own model%s. Save it as a draft, evaluate it and publish it."
+          "%s This definition has no completed evaluation of all current cases with its own model%s. Evaluate it as a draft, and then publish it."
               .formatted(
                   rule,
                   required.minRepeats() > 1
