@@ -55,6 +55,7 @@ export const suiteJourneys = {
     await shop.runAgent(`${name}-4712`, 4712)
     const page = await open(`/runs/${id}`)
     await page.getByText(`signalbox replay ${name}-4711 -- YOUR_COMMAND`).waitFor()
+    await assertAccessible(page, 'recorded-job')
     await saveToSuite(page, user, name, '1 case')
     await until('both jobs are listed', async () => (await env.request('GET', `/v1/runs?q=${name}-`)).items.length === 2, 30_000)
     await page.goto(`${env.url}/runs?q=${name}-`)
@@ -236,17 +237,20 @@ export const suiteJourneys = {
   async 'a session shows a raster image, and offers every other file only for download'({ env, open, name }) {
     const page = await open('/agents')
     const png = (await page.screenshot({ clip: { x: 0, y: 0, width: 640, height: 300 } })).toString('base64')
+    const large = Buffer.alloc(500_000, 0xfe)
     const svg = '<svg xmlns="http://www.w3.org/2000/svg"><text>Chart</text></svg>'
-    await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', script: [{ reply: 'I have three files.' }] })
+    await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', script: [{ reply: 'I have the files.' }] })
     await env.request('POST', `/v1/agents/${name}/sessions/desk/messages`, { content: 'What is wrong here?', attachments: [
       { name: 'screen.png', mediaType: 'image/png', data: png },
       { name: '<b>chart</b>.svg', mediaType: 'image/svg+xml', data: btoa(svg) },
+      { name: 'large.bin', mediaType: 'application/octet-stream', data: large.toString('base64') },
       { name: 'remote.png', mediaType: 'image/png', url: 'https://shop.example/remote.png' },
     ] })
     await page.goto(`${env.url}/agents/${name}?session=desk`)
     await until('the image is drawn', () => page.getByRole('img', { name: 'screen.png' }).evaluate((image) => image.naturalWidth === 640), 30_000)
     assert.equal(await page.getByRole('list', { name: 'Transcript' }).locator('img').count(), 1)
     assert.equal(String(await downloaded(page, 'Download <b>chart</b>.svg')), svg)
+    assert.ok(large.equals(await downloaded(page, 'Download large.bin')))
     await assertAccessible(page, 'session-files')
   },
 }

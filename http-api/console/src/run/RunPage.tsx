@@ -9,6 +9,7 @@ import { formatRequester } from '../pages/decision'
 import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
+import { CommandLine } from '../ui/CommandLine'
 import { useNow } from '../ui/now'
 import { about, BUILT_IN_NAMESPACE, REPLAY_LABEL } from '../ui/runs'
 import { Page } from '../ui/Shell'
@@ -30,7 +31,7 @@ import { pointer, describeStatus, type Run } from './describe'
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
 const RunConversation = lazy(() => import('../conversation/RunConversation'))
-const ReplayPanel = lazy(() => import('../replay/ReplayPanel'))
+const ReplayActions = lazy(() => import('../replay/ReplayActions'))
 
 const by = (starter: string) => { const who = formatRequester(starter); return who.startsWith('The ') || who.startsWith('An ') ? who.charAt(0).toLowerCase() + who.slice(1) : who }
 const STARTS_CREW = /\b(namespace\W+crews|call\W+crew)\b/
@@ -94,12 +95,18 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
       {replay && (
         <div className={css.replay}>
-          <p><b>This run is a replay.</b> Its tool calls are answered from a recording, so they have no effect, and no one is notified.</p>
+          <p><b>This run is a replay.</b> A recording answers its calls of gateway tools, so they have no effect, and no one is notified.</p>
           <ButtonLink look="main" href={`/runs/${encodeURIComponent(replay)}/comparison`}>Compare with the recording</ButtonLink>
         </div>
       )}
       {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
+      {isJob && !replay && run.labels.job && (
+        <div className={css.command}>
+          <p><b>Test a changed agent against this job.</b> No gateway tool is executed, but the agent’s own tools are.</p>
+          <CommandLine words={['signalbox', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
+        </div>
+      )}
       <Suspense>
         {!isCrew && spoken}
         {isBuiltIn && modelCalls}
@@ -122,7 +129,6 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {named.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
           <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
-          <Suspense>{!replay && <ReplayPanel run={run} />}</Suspense>
           <RunDetails run={run} />
         </div>
       </div>
@@ -147,7 +153,8 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   return (
     <>
       {error && <p role="alert" className={css.fault}>{error.message}</p>}
-      {!run.labels[REPLAY_LABEL] && <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>}
+      <ButtonLink look="quiet" href={`/runs/${run.id}/compare`}>Compare …</ButtonLink>
+      <Suspense>{!run.labels[REPLAY_LABEL] && <ReplayActions run={run} />}</Suspense>
       {canMigrate && <MigrateButton run={run} />}
       {run.status === 'suspended' ? <ResumeButton id={run.id} /> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (

@@ -27,7 +27,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'running': case 'waiting': break
   }
   const isJob = run.workflow.namespace === BUILT_IN_NAMESPACE && run.workflow.name === 'job'
-  if (!hold) return { title: isJob ? `${subject(run)} is open` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
+  if (!hold) return { title: isJob ? `${subject(run)} is open` : run.workflow.namespace === 'crews' ? `${subject(run)} is running` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
     case 'approval': {

@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { toBatches } from './batches'
 import { toCheck, toDraft, type Check } from './checks'
 import { caseSearchOf } from './sources'
-import { toBatches } from './suiteFiles'
 import { zip } from './zip'
 
 test('a check that is opened and saved stays as it was', () => {

@@ -1,3 +1,4 @@
+import { Fragment } from 'react'
 import css from './CommandLine.module.css'
 import { CopyButton } from './CopyButton'
 
@@ -5,6 +6,11 @@ const quote = (word: string) => (/^[\w./:=-]+$/.test(word) ? word : `'${word.rep
 
 /** Shows a shell command with a button that copies it. Each word is quoted if the shell would interpret it. */
 export function CommandLine({ words }: { words: string[] }) {
-  const text = words.map(quote).join(' ')
-  return <div className={css.command}><code>{text}</code><CopyButton icon text={text} label="Copy the command" /></div>
+  const quoted = words.map(quote)
+  return (
+    <div className={css.command}>
+      <code>{quoted.map((word, i) => <Fragment key={i}>{i > 0 && ' '}<span>{word}</span></Fragment>)}</code>
+      <CopyButton icon text={quoted.join(' ')} label="Copy the command" />
+    </div>
+  )
 }

@@ -38,10 +38,16 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
   return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
 }
 
+/** The names that the gateway reserves for the jobs of evaluations. */
+const TRIAL_JOB = /^eval-[0-9a-f]{24}-(?:b\d+-)?t(\d+)/
+
 /** Returns the title and subtitle of a run in a list. All jobs share one workflow, so a job's title is its name. */
 export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definition?: Definition): { title: string; subtitle: string } {
   const { job, ...labels } = line.labels
-  if (job && line.workflow.namespace === BUILT_IN_NAMESPACE && line.workflow.name === 'job') return { title: job, subtitle: about({ id: line.id, labels }) }
+  if (job && line.workflow.namespace === BUILT_IN_NAMESPACE && line.workflow.name === 'job') {
+    const trial = labels[REPLAY_LABEL] && TRIAL_JOB.exec(job)?.[1]
+    return { title: trial ? `Trial ${trial} of an evaluation` : job, subtitle: about({ id: line.id, labels }) }
+  }
   return { title: definition?.document?.title ?? heading(line.workflow.name), subtitle: about(line) }
 }
 
