@@ -9,10 +9,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -126,7 +123,7 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
 
   @Override
   public List<Tally> tally(String id) {
-    return database.callOrRefuse(it -> tally(it, id));
+    return database.callOrRefuse(it -> TrialQueries.tally(it, id));
   }
 
   @Override
@@ -142,18 +139,6 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
         .getFirst();
   }
 
-  static List<Tally> tally(Connection connection, String id) throws SQLException {
-    return Sql.query(
-        connection,
-        "select case_name, status, count(*), sum(cost_micros) from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
-        row -> new Tally(row.getString(1), status(row.getString(2)), row.getInt(3), row.getLong(4)),
-        id);
-  }
-
-  private static Trial.Status status(String text) {
-    return Trial.Status.valueOf(text.toUpperCase(Locale.ROOT));
-  }
-
   @Override
   public List<Trial> listTrials(String id, int after, int limit) {
     return database.callOrRefuse(
@@ -163,47 +148,15 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
                 "select t.*, k.master, k.wrapped from evaluation_trial t left join content_key k"
                     + " on t.result is not null and k.persistence_id = 'suite-case|' || t.case_id"
                     + " where evaluation = ? and number > ? order by number limit ?",
-                this::readTrial,
+                row -> TrialQueries.readTrial(row, keys),
                 id,
                 after,
                 limit));
   }
 
-  private Trial readTrial(ResultSet row) throws SQLException {
-    CaseContentCodec codec =
-        new CaseContentCodec(
-            keys.unwrap(
-                String.valueOf(row.getString("master")),
-                Optional.ofNullable(row.getBytes("wrapped"))));
-    Optional<Instant> end = Sql.optionalInstant(row, "ended_at");
-    return new Trial(
-        row.getInt("number"),
-        row.getString("case_id"),
-        row.getString("case_name"),
-        row.getInt("repeat"),
-        row.getInt("attempt"),
-        new Trial.Result(
-            status(row.getString("status")),
-            Optional.ofNullable(row.getString("detail")),
-            row.getLong("cost_micros"),
-            Optional.ofNullable(row.getBytes("result")).flatMap(codec::decode)),
-        Sql.optionalInstant(row, "started_at")
-            .flatMap(start -> end.map(it -> Duration.between(start, it))));
-  }
-
   @Override
   public List<Integer> listNumbers(String id, Trial.Status status) {
-    return database.callOrRefuse(it -> listNumbers(it, id, status));
-  }
-
-  private static List<Integer> listNumbers(Connection connection, String id, Trial.Status status)
-      throws SQLException {
-    return Sql.query(
-        connection,
-        "select number from evaluation_trial where evaluation = ? and status = ? order by number",
-        row -> row.getInt(1),
-        id,
-        status.text());
+    return database.callOrRefuse(it -> TrialQueries.listNumbers(it, id, status));
   }
 
   @Override
@@ -306,7 +259,7 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
     return database.callOrRefuse(
         connection -> {
           lock(connection, id);
-          List<Integer> running = listNumbers(connection, id, Trial.Status.RUNNING);
+          List<Integer> running = TrialQueries.listNumbers(connection, id, Trial.Status.RUNNING);
           Sql.update(
               connection,
               "update evaluation set status = 'cancelled', detail = ?, ended_at = now() where id = ? and status = 'running'",

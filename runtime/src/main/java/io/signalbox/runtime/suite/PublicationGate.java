@@ -90,7 +90,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
                       : ""));
     }
     TrialCounts counts = TrialCounts.NONE;
-    for (EvaluationStore.Tally it : PostgresEvaluationStore.tally(connection, latest.getFirst())) {
+    for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.getFirst())) {
       counts = counts.plus(it.status(), it.trials());
     }
     return counts
