@@ -29,6 +29,9 @@ public final class TextDocumentReader {
     String text = decoded.text().replace("\r\n", "\n").replace('\r', '\n');
     String extension = DocumentKind.extension(name);
     SkippedParts skipped = new SkippedParts();
+    if (text.isBlank()) {
+      skipped.add("whole file", "The file is empty. Check the program that wrote it.");
+    }
     BiFunction<String, List<DocumentBlock>, ExtractedDocument> result =
         (format, blocks) -> ExtractedDocument.of(format, Optional.of(decoded), blocks, skipped);
     boolean calledTable = extension.matches("[ct]sv|tab") || contentType.startsWith("text/csv");

@@ -41,6 +41,13 @@ class TextDocumentReaderTest {
   }
 
   @Test
+  void anEmptyFileIsListedAsSkipped() {
+    assertThat(TextDocumentReader.read("a.csv", "", new byte[0]).report().skipped())
+        .singleElement()
+        .matches(it -> it.part().equals("whole file"));
+  }
+
+  @Test
   void aTableBelowAnotherHasItsOwnHeader() {
     String rows = "Zone,%1$d,%1$d\n";
     List<Passage> passages =
