@@ -84,6 +84,7 @@ class AgentCapabilitiesJourney {
   void memoriesAreRecalledWithoutAToolCallAndUnderTheControlsOfASearch() throws Exception {
     MemoryRecallScenarios recall = new MemoryRecallScenarios(client, MODEL);
     recall.factsStayWithTheirPerson();
+    recall.earlierQuestionsDoNotDisplaceADocument();
     recall.controlsApply();
     recall.untrustedMemoriesCannotSteer();
   }

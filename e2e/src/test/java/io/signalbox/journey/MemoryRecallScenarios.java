@@ -46,6 +46,30 @@ record MemoryRecallScenarios(Client client, StubOpenAiModel model) {
         .isEqualTo("Known: FACT-1");
   }
 
+  void earlierQuestionsDoNotDisplaceADocument() throws Exception {
+    crews().put("knowledge/lockers", "{}");
+    String agent =
+        "{model: openai/m, memory: [agent], knowledge: [lockers], record: agent, recall: %d}";
+    crews().put("agents/warden", agent.formatted(1));
+    crews().reply("warden", "w1", QUESTION);
+    crews().reply("warden", "w2", "What was my locker code again?");
+    client
+        .send("PUT", "/v1/knowledge/lockers/documents/site.txt", "Lockers open with FACT-4.")
+        .expect(200);
+    assertThat(crews().reply("warden", "w3", QUESTION)).isEqualTo("Known: FACT-4");
+
+    // The exchange above now holds the old code, and two long memories surround the passage.
+    for (String word : List.of("lost", "forgotten")) {
+      String text = "My locker code is %s. ".formatted(word).repeat(500);
+      client.post("/v1/memory/agent:warden", "text: " + text).expect(201);
+    }
+    client
+        .send("PUT", "/v1/knowledge/lockers/documents/site.txt", "Lockers open with FACT-5.")
+        .expect(200);
+    crews().put("agents/warden", agent.formatted(10));
+    assertThat(crews().reply("warden", "w4", QUESTION)).contains("FACT-5");
+  }
+
   void controlsApply() throws Exception {
     crews().put("agents/usher", "{model: openai/m, memory: [agent], recall: 3}");
     client.post("/v1/memory/agent:usher", "text: The locker code is FACT-3.").expect(201);

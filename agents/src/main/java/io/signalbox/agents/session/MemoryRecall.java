@@ -21,6 +21,8 @@ final class MemoryRecall {
   /** This keeps a query within the 2,000 characters that the tool accepts. */
   private static final int MAX_QUERY_TOKENS = 450;
 
+  private static final int MIN_HIT_TOKENS = 50;
+
   private MemoryRecall() {}
 
   /** Returns whether the exchange must wait for its search before the first model call. */
@@ -64,6 +66,23 @@ final class MemoryRecall {
         .map(it -> ((SessionEvent.ToolSettled) it).outcome())
         .map(it -> it instanceof Outcome.Succeeded ok ? ok.result() : unavailable())
         .filter(it -> !it.equals(noItems()));
+  }
+
+  /** Shortens the longest texts first, so that a long memory does not displace the other hits. */
+  static String render(JsonNode recalled, int maxTokens) {
+    String text = recalled.toString();
+    for (int limit = maxTokens;
+        PromptTokens.of(text) > maxTokens && limit >= MIN_HIT_TOKENS;
+        limit = limit * 3 / 4) {
+      JsonNode shortened = recalled.deepCopy();
+      for (JsonNode hit : shortened.path("items")) {
+        if (hit instanceof ObjectNode it && it.path("text").isTextual()) {
+          it.put("text", PromptTokens.shorten(it.path("text").asText(), limit));
+        }
+      }
+      text = shortened.toString();
+    }
+    return PromptTokens.shorten(text, maxTokens);
   }
 
   /** The reason is left out, because it may quote content that a guardrail has rejected. */

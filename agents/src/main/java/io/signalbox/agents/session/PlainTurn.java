@@ -51,7 +51,7 @@ record PlainTurn(String message, String input, String calls, String reply, List<
             .map(
                 it ->
                     "\nMemories that may be relevant: "
-                        + PromptTokens.shorten(it.toString(), input.maxMemoryTokens()))
+                        + MemoryRecall.render(it, input.maxMemoryTokens()))
             .orElse("");
   }
 

@@ -20,7 +20,8 @@ import java.util.Set;
 /** Measures what searches find, on a gateway with the models that the options name. */
 final class SearchQualityEvaluation {
   /** The LoCoMo conversations on which the reranker's input and weight were chosen. */
-  private static final Set<String> TUNING = Set.of("conv-26", "conv-30", "conv-41");
+  private static final Set<String> TUNING =
+      Set.of("conv-26", "conv-30", "conv-41", "conv-42", "conv-49");
 
   private static final int TARGET_PERCENT = 72;
   private static final int RERANKED_TARGET_PERCENT = 84;

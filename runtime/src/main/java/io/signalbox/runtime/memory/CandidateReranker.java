@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reorders the best candidates of a search with a reranker. The candidates that it reads exchange
@@ -18,7 +20,16 @@ import java.util.stream.IntStream;
  */
 record CandidateReranker(TextReranker model) {
   /** The weight of the model's logit against the search's own score. */
-  private static final double MODEL_WEIGHT = 0.3;
+  private static final double MODEL_WEIGHT = 0.6;
+
+  /**
+   * The weight of a memory's new terms, by their logarithm. The model favours messages that repeat
+   * the query, although an answer adds something to it.
+   */
+  private static final double NOVELTY_WEIGHT = 0.5;
+
+  /** The model hardly tells a message by a person from a message to that person. */
+  private static final double AUTHOR_WEIGHT = 0.4;
 
   /**
    * The share of that weight that goes to the best logit of the episode. The model reads a message
@@ -48,10 +59,17 @@ record CandidateReranker(TextReranker model) {
       return Optional.of(ranked);
     }
     List<SearchCandidate> chosen = places.stream().map(ranked::get).toList();
+    List<String> stems = MemoryTextAnalyzer.stems(query);
+    boolean thirdPerson =
+        TextLanguage.of(query).kind() != TextLanguage.Kind.OTHER
+            && chosen.stream()
+                .flatMap(it -> Stream.concat(Stream.of(it.shown().note()), it.previous().stream()))
+                .anyMatch(it -> !isPassage(it) && SpeakerNames.isNamed(it, stems));
+    double[] own = chosen.stream().mapToDouble(it -> ownScore(it, stems)).toArray();
     return model
         .score(
             start(query, MAX_QUERY_CHARACTERS),
-            chosen.stream().map(CandidateReranker::textOf).toList())
+            chosen.stream().map(it -> textOf(it, thirdPerson)).toList())
         .map(
             logits -> {
               List<Integer> order =
@@ -59,7 +77,7 @@ record CandidateReranker(TextReranker model) {
                       .boxed()
                       .sorted(
                           Comparator.comparingDouble(
-                              i -> -(chosen.get(i).score() + modelScore(chosen, logits, i))))
+                              i -> -(own[i] + modelScore(chosen, logits, i))))
                       .toList();
               List<SearchCandidate> result = new ArrayList<>(ranked);
               for (int i = 0; i < places.size(); i++) {
@@ -68,6 +86,13 @@ record CandidateReranker(TextReranker model) {
               }
               return result;
             });
+  }
+
+  private static double ownScore(SearchCandidate candidate, List<String> queryStems) {
+    MemoryNote note = candidate.shown().note();
+    return candidate.score()
+        + NOVELTY_WEIGHT * Math.log1p(candidate.newTerms())
+        + (!isPassage(note) && SpeakerNames.isNamed(note, queryStems) ? AUTHOR_WEIGHT : 0);
   }
 
   private static double modelScore(List<SearchCandidate> chosen, float[] logits, int index) {
@@ -139,21 +164,22 @@ record CandidateReranker(TextReranker model) {
   }
 
   /** A message often makes sense only between its neighbours. A passage stands alone. */
-  private static String textOf(SearchCandidate candidate) {
+  private static String textOf(SearchCandidate candidate, boolean thirdPerson) {
     MemoryNote note = candidate.shown().note();
-    String text = start(MemoryTextAnalyzer.searchableText(note), MAX_TEXT_CHARACTERS);
     if (isPassage(note)) {
-      return text;
+      return line(note, MAX_TEXT_CHARACTERS, false);
     }
+    Function<MemoryNote, String> neighbour = it -> line(it, MAX_NEIGHBOUR_CHARACTERS, thirdPerson);
     return MemoryTextAnalyzer.day(note)
         + ". "
-        + candidate.previous().map(it -> neighbourText(it) + " ").orElse("")
-        + text
-        + candidate.next().map(it -> " " + neighbourText(it)).orElse("");
+        + candidate.previous().map(neighbour).map(it -> it + " ").orElse("")
+        + line(note, MAX_TEXT_CHARACTERS, thirdPerson)
+        + candidate.next().map(neighbour).map(it -> " " + it).orElse("");
   }
 
-  private static String neighbourText(MemoryNote note) {
-    return start(MemoryTextAnalyzer.searchableText(note), MAX_NEIGHBOUR_CHARACTERS);
+  private static String line(MemoryNote note, int length, boolean thirdPerson) {
+    String text = start(MemoryTextAnalyzer.searchableText(note), length);
+    return thirdPerson ? SpeakerNames.inThirdPerson(text, note) : text;
   }
 
   private static String start(String text, int length) {

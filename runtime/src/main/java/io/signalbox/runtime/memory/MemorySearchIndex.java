@@ -12,22 +12,21 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
- * Ranks all memories of one scope by embedding similarity (cosine), by terms (BM25), by the terms
- * of their episode, and by the scores of their neighbours, because an answer seldom repeats its
- * question. It is not thread-safe.
+ * Ranks all memories of one scope by embedding similarity (cosine), by {@link KeywordScores}, by
+ * the author and the date that a query names, and by the scores of their neighbours, because an
+ * answer seldom repeats its question. It is not thread-safe.
  */
 final class MemorySearchIndex {
-  private static final float TERM_WEIGHT = 1.2f;
   private static final float PREVIOUS_WEIGHT = 0.4f;
   private static final float NEXT_WEIGHT = 0.2f;
-  private static final float EPISODE_WEIGHT = 2f;
   private static final float IMPORTANCE_WEIGHT = 0.4f;
+  private static final float AUTHOR_WEIGHT = 0.2f;
 
-  /** The fraction of an occurrence that a compound or an inflection of a term counts as. */
-  private static final float VARIANT_FREQUENCY = 0.5f;
+  /** The score that a question passes on to the next memory, which is likely to answer it. */
+  private static final float ANSWER_WEIGHT = 0.15f;
 
   /** The similarity that a memory without a vector is assumed to gain with its term score. */
   private static final float SIMILARITY_PER_TERM_SCORE = 0.5f;
@@ -35,12 +34,15 @@ final class MemorySearchIndex {
   /** A passage must answer by itself, so its neighbours and its section count less. */
   private static final float PASSAGE_CONTEXT_SHARE = 0.25f;
 
-  private static final float MONTH_SECONDS = 30 * 86_400f;
+  private static final int DAY_SECONDS = 86_400;
+  private static final float MONTH_SECONDS = 30f * DAY_SECONDS;
   private final List<Slot> slots = new ArrayList<>();
   private final VectorBlocks vectors = new VectorBlocks();
-  private final Map<String, Term> terms = new HashMap<>();
+  private final Map<String, PostingList> terms = new HashMap<>();
   private final TermVariants variants = new TermVariants();
-  private final Map<String, Episode> episodes = new HashMap<>();
+  private final EpisodeLayout layout = new EpisodeLayout();
+  private final BitSet questions = new BitSet();
+  private final BitSet removed = new BitSet();
   private final BitSet trusted = new BitSet();
 
   /** The live slots whose stored vector is from another model. */
@@ -48,20 +50,15 @@ final class MemorySearchIndex {
 
   // These are arrays by slot instead of fields of Slot, because a search reads them all and would
   // otherwise follow a reference for each.
-  private int[] episodeOf = new int[0];
-  private int[] previousSlot = new int[0];
-  private int[] nextSlot = new int[0];
-  private int[] lengths = new int[0];
   private float[] scales = new float[0];
   private float[] weights = new float[0];
   private long[] times = new long[0];
   private long[] fingerprints = new long[0];
 
-  private int[] episodeLengths = new int[0];
-  private int episodeCount;
-  private int liveCount;
+  /** The hash code of the first term of each author's name. */
+  private int[] authors = new int[0];
+
   private boolean holdsPassages;
-  private long totalLength;
 
   /**
    * Equal memories and their best score.
@@ -69,40 +66,15 @@ final class MemorySearchIndex {
    * @param ids the first few of them, trusted ones first and then by score
    * @param previous the memory before the first one in its episode, or the first one itself
    * @param next the memory after the first one in its episode, or the first one itself
+   * @param newTerms the number of their terms that neither the query nor an earlier memory has
    */
-  record Hit(List<Long> ids, int count, long previous, long next, float score) {}
+  record Hit(List<Long> ids, int count, long previous, long next, float score, int newTerms) {}
 
-  /** An index slot. It has no episode if its memory was removed. */
-  private record Slot(long id, @Nullable Episode episode, List<Term> terms) {}
-
-  /** A term and its posting list, in which a slot appears once per occurrence. */
-  private static final class Term {
-    final String text;
-    int[] slots = new int[1];
-    int size;
-    int memories;
-
-    Term(String text) {
-      this.text = text;
-    }
-  }
-
-  private static final class Episode {
-    final String name;
-    final int number;
-    int last;
-    int memories;
-
-    Episode(String name, int number, int last) {
-      this.name = name;
-      this.number = number;
-      this.last = last;
-    }
-  }
+  private record Slot(long id, List<PostingList> terms) {}
 
   /** Returns whether so many memories were removed that the index should be rebuilt. */
   boolean needsRebuild() {
-    return slots.size() > 2 * liveCount + 1_000;
+    return slots.size() > 2 * layout.liveCount() + 1_000;
   }
 
   /** Returns whether some memories wait to be embedded by the current model. */
@@ -124,97 +96,77 @@ final class MemorySearchIndex {
     int slot = slots.size();
     holdsPassages = note.source().has("document");
     List<String> stems = MemoryTextAnalyzer.stems(note);
-    List<Term> own = new ArrayList<>();
-    for (String stem : stems) {
-      Term term = terms.computeIfAbsent(stem, Term::new);
-      if (term.size == 0 || term.slots[term.size - 1] != slot) {
-        if (term.memories++ == 0) {
-          variants.add(stem);
+    List<PostingList> own = new ArrayList<>();
+    for (int i = 0; i < stems.size(); i++) {
+      PostingList term = terms.computeIfAbsent(stems.get(i), PostingList::new);
+      if (term.add(slot, i + 1 < stems.size() ? stems.get(i + 1) : "")) {
+        if (term.memories() == 1) {
+          variants.add(term.term);
         }
         own.add(term);
       }
-      if (term.size == term.slots.length) {
-        term.slots = Arrays.copyOf(term.slots, term.size * 3 / 2 + 1);
-      }
-      term.slots[term.size++] = slot;
     }
-    Episode episode =
-        note.episode()
-            .map(
-                name ->
-                    episodes.computeIfAbsent(name, _ -> new Episode(name, episodeCount++, slot)))
-            .orElseGet(() -> new Episode("", episodeCount++, slot));
-    slots.add(new Slot(id, episode, List.copyOf(own)));
-    if (slot == previousSlot.length) {
+    slots.add(new Slot(id, List.copyOf(own)));
+    layout.add(note.episode(), stems.size());
+    if (slot == scales.length) {
       grow(slot * 3 / 2 + 1);
     }
-    episodeOf[slot] = episode.number;
-    previousSlot[slot] = episode.last; // The first memory of an episode refers to itself.
-    nextSlot[slot] = slot;
-    nextSlot[episode.last] = slot;
-    lengths[slot] = stems.size();
     scales[slot] = QuantizedVectors.inverseNorm(vector);
     weights[slot] =
         (float) (IMPORTANCE_WEIGHT * (note.importance() - MemoryNote.DEFAULT_IMPORTANCE));
+    if (!holdsPassages) {
+      weights[slot] += answerWeight(slot, note.text());
+      authors[slot] =
+          IrregularForms.normalize(MemoryTextAnalyzer.stems(note.by())).stream()
+              .findFirst()
+              .orElse("")
+              .hashCode();
+    }
     times[slot] = note.at().getEpochSecond();
     fingerprints[slot] = EqualMemories.fingerprint(note);
     trusted.set(slot, note.trust().equals(MemoryNote.TRUSTED));
     withoutVector.set(slot, vector.length == 0);
     vectors.set(slot, vector);
-    episode.last = slot;
-    episode.memories++;
-    episodeLengths[episode.number] += stems.size();
-    totalLength += stems.size();
-    liveCount++;
+  }
+
+  /** The opening of an episode often tells news and then asks back, so it counts as a statement. */
+  private float answerWeight(int slot, String text) {
+    boolean opens = layout.previous(slot) == slot;
+    boolean answers = !opens && questions.get(layout.previous(slot));
+    questions.set(slot, MemoryTextAnalyzer.endsWithQuestion(text));
+    boolean asks = opens ? MemoryTextAnalyzer.isOnlyQuestion(text) : questions.get(slot);
+    return (answers ? ANSWER_WEIGHT : 0) - (asks ? ANSWER_WEIGHT : 0);
   }
 
   private void grow(int size) {
-    episodeOf = Arrays.copyOf(episodeOf, size);
-    previousSlot = Arrays.copyOf(previousSlot, size);
-    nextSlot = Arrays.copyOf(nextSlot, size);
-    lengths = Arrays.copyOf(lengths, size);
+    authors = Arrays.copyOf(authors, size);
     scales = Arrays.copyOf(scales, size);
     weights = Arrays.copyOf(weights, size);
     times = Arrays.copyOf(times, size);
     fingerprints = Arrays.copyOf(fingerprints, size);
-    episodeLengths = Arrays.copyOf(episodeLengths, size);
   }
 
   /** Removes a memory. Its vector is wiped, and terms that no other memory has are dropped. */
   void remove(long id) {
     int slot = findSlot(id);
-    Episode episode = slot < 0 ? null : slots.get(slot).episode;
-    if (episode == null) {
+    if (slot < 0 || removed.get(slot)) {
       return;
     }
-    Slot it = slots.set(slot, new Slot(id, null, List.of()));
+    removed.set(slot);
     weights[slot] = Float.NEGATIVE_INFINITY;
-    previousSlot[slot] = slot;
     fingerprints[slot] = 0;
+    authors[slot] = 0;
+    questions.clear(slot);
     withoutVector.clear(slot);
     vectors.set(slot, new byte[0]);
-    for (Term term : it.terms) {
-      int from = Arrays.binarySearch(term.slots, 0, term.size, slot);
-      int to = from;
-      while (from > 0 && term.slots[from - 1] == slot) {
-        from--;
-      }
-      while (to < term.size && term.slots[to] == slot) {
-        to++;
-      }
-      System.arraycopy(term.slots, to, term.slots, from, term.size - to);
-      term.size -= to - from;
-      if (--term.memories == 0) {
-        terms.remove(term.text);
-        variants.remove(term.text);
+    layout.remove(slot);
+    for (PostingList term : slots.set(slot, new Slot(id, List.of())).terms) {
+      term.remove(slot);
+      if (term.memories() == 0) {
+        terms.remove(term.term);
+        variants.remove(term.term);
       }
     }
-    if (--episode.memories == 0) {
-      episodes.remove(episode.name, episode);
-    }
-    episodeLengths[episode.number] -= lengths[slot];
-    totalLength -= lengths[slot];
-    liveCount--;
   }
 
   private int findSlot(long id) {
@@ -231,8 +183,10 @@ final class MemorySearchIndex {
         variants.find(stem).forEach(it -> inflections.putIfAbsent(it, stem));
       }
       inflections.put(stem, stem);
-      Term term = terms.get(stem);
-      shares.put(stem, Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount));
+      PostingList term = terms.get(stem);
+      shares.put(
+          stem,
+          Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories(), layout.liveCount()));
     }
     float sum = shares.values().stream().reduce(0f, Float::sum);
     shares.replaceAll((_, it) -> it / sum);
@@ -243,33 +197,41 @@ final class MemorySearchIndex {
   List<Hit> search(MemoryService.Query query, byte[] vector, Instant now) {
     float context = holdsPassages ? PASSAGE_CONTEXT_SHARE : 1;
     int count = slots.size();
-    float[] own = new float[count];
-    float[] episodeScores = new float[episodeCount];
-    scoreByTerms(query.text(), own, episodeScores);
+    KeywordScores keywords =
+        holdsPassages
+            ? KeywordScores.ofPassages(query.text(), terms, variants, layout)
+            : KeywordScores.ofMemories(query.text(), terms, variants, layout);
+    float[] own = keywords.own;
     addSimilarities(vector, own);
     // Each element holds the score of the next memory first, and then the total.
     float[] scores = new float[count];
     for (int i = 0; i < count; i++) {
       scores[i] = own[i];
-      scores[previousSlot[i]] = own[i];
+      scores[layout.previous(i)] = own[i];
     }
     for (int i = 0; i < count; i++) {
       scores[i] =
           own[i]
-              + context * PREVIOUS_WEIGHT * own[previousSlot[i]]
+              + context * PREVIOUS_WEIGHT * own[layout.previous(i)]
               + context * NEXT_WEIGHT * scores[i]
-              + context * episodeScores[episodeOf[i]]
+              + context * keywords.ofContext(i)
               + weights[i]
               + (float) query.recency()
                   * MONTH_SECONDS
                   / (MONTH_SECONDS + Math.max(0, now.getEpochSecond() - times[i]));
     }
+    Set<String> asked =
+        Set.copyOf(IrregularForms.normalize(MemoryTextAnalyzer.stems(query.text())));
+    if (!holdsPassages) {
+      addNamedAuthors(asked, scores);
+      QueryPeriod.find(query.text()).ifPresent(it -> addPeriod(it, scores));
+    }
     return EqualMemories.bestGroups(scores, fingerprints, query.limit()).stream()
-        .map(group -> toHit(group, scores[group.getFirst()]))
+        .map(group -> toHit(group, scores[group.getFirst()], asked))
         .toList();
   }
 
-  private Hit toHit(List<Integer> group, float score) {
+  private Hit toHit(List<Integer> group, float score, Set<String> asked) {
     List<Integer> named =
         group.stream()
             .sorted(Comparator.comparing(it -> !trusted.get(it)))
@@ -278,9 +240,17 @@ final class MemorySearchIndex {
     return new Hit(
         named.stream().map(it -> slots.get(it).id).toList(),
         group.size(),
-        slots.get(previousSlot[named.getFirst()]).id,
-        slots.get(nextSlot[named.getFirst()]).id,
-        score);
+        slots.get(layout.previous(named.getFirst())).id,
+        slots.get(layout.next(named.getFirst())).id,
+        score,
+        holdsPassages ? 0 : countNewTerms(Collections.min(group), asked));
+  }
+
+  private int countNewTerms(int slot, Set<String> asked) {
+    return (int)
+        slots.get(slot).terms.stream()
+            .filter(it -> it.firstSlot() == slot && !asked.contains(it.term))
+            .count();
   }
 
   /**
@@ -296,61 +266,25 @@ final class MemorySearchIndex {
       own[i] += cosine;
       sum += cosine;
     }
-    float mean = sum / Math.max(1, liveCount - withoutVector.cardinality());
+    float mean = sum / Math.max(1, layout.liveCount() - withoutVector.cardinality());
     withoutVector.stream().forEach(i -> own[i] += mean + SIMILARITY_PER_TERM_SCORE * own[i]);
   }
 
-  /**
-   * Computes term scores as fractions of the query's maximum, so that scores from different scopes
-   * are comparable.
-   */
-  private void scoreByTerms(String text, float[] own, float[] episodeScores) {
-    TextLanguage language = TextLanguage.of(text);
-    List<String> query = MemoryTextAnalyzer.queryStems(text, language);
-    float maxTermScore = 0;
-    for (String stem : query) {
-      Term term = terms.get(stem);
-      maxTermScore += Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories, liveCount);
-    }
-    float maxEpisodeScore = 0;
-    TermFrequencies inSlots = new TermFrequencies(own.length);
-    TermFrequencies inEpisodes = new TermFrequencies(episodeCount);
-    for (String stem : query) {
-      countOccurrences(stem, 1, inSlots);
-      // English has a stemmer, and writes its compounds as separate words.
-      if (language.kind() != TextLanguage.Kind.ENGLISH) {
-        variants.find(stem).forEach(it -> countOccurrences(it, VARIANT_FREQUENCY, inSlots));
-      }
-      Term exact = terms.get(stem);
-      int matching = exact == null ? inSlots.size() : exact.memories;
-      float weight =
-          TERM_WEIGHT * Bm25.inverseDocumentFrequency(matching, liveCount) / maxTermScore;
-      inSlots.drain(
-          (slot, times) -> {
-            own[slot] +=
-                weight
-                    * Bm25.termFrequencyWeight(
-                        times, (float) lengths[slot] * liveCount / totalLength);
-            inEpisodes.add(episodeOf[slot], times);
-          });
-      float idf = Bm25.inverseDocumentFrequency(Math.max(1, inEpisodes.size()), episodeCount);
-      maxEpisodeScore += idf;
-      inEpisodes.drain(
-          (it, times) ->
-              episodeScores[it] +=
-                  idf
-                      * Bm25.termFrequencyWeight(
-                          times, (float) episodeLengths[it] * episodeCount / totalLength));
-    }
-    for (int i = 0; i < episodeScores.length && maxEpisodeScore > 0; i++) {
-      episodeScores[i] *= EPISODE_WEIGHT / maxEpisodeScore;
+  private void addNamedAuthors(Set<String> asked, float[] scores) {
+    int[] named = asked.stream().mapToInt(String::hashCode).sorted().toArray();
+    for (int i = 0; i < scores.length; i++) {
+      scores[i] += Arrays.binarySearch(named, authors[i]) >= 0 ? AUTHOR_WEIGHT : 0;
     }
   }
 
-  private void countOccurrences(String stem, float each, TermFrequencies inSlots) {
-    Term term = terms.get(stem);
-    for (int i = 0; term != null && i < term.size; i++) {
-      inSlots.add(term.slots[i], each);
+  private void addPeriod(QueryPeriod period, float[] scores) {
+    long lastDay = Long.MIN_VALUE;
+    float score = 0;
+    for (int i = 0; i < scores.length; i++) {
+      long day = Math.floorDiv(times[i], DAY_SECONDS);
+      score = day == lastDay ? score : period.score(day);
+      lastDay = day;
+      scores[i] += score;
     }
   }
 }

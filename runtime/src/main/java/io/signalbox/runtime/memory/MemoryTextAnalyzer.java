@@ -48,6 +48,7 @@ final class MemoryTextAnalyzer {
           "_|(?<=\\d)[,;](?=\\d)|(?<=\\p{L})[.:'’](?=\\p{L}{3})|(?<=\\p{Ll})(?=\\p{Lu})");
   private static final Pattern GROUPED_NUMBER =
       Pattern.compile("\\d{1,3}(?:,\\d{3}){1,6}(?:\\.\\d+)?");
+  private static final Pattern STATEMENT_END = Pattern.compile("[.!]\\s|[。！]");
   private static final Analyzer ANALYZER = createAnalyzer();
 
   private MemoryTextAnalyzer() {}
@@ -71,7 +72,17 @@ final class MemoryTextAnalyzer {
   static List<String> stems(MemoryNote note) {
     return note.source().has("document")
         ? passageStems(searchableText(note))
-        : stems(searchableText(note) + " " + day(note));
+        : IrregularForms.normalize(stems(searchableText(note) + " " + day(note)));
+  }
+
+  static boolean endsWithQuestion(String text) {
+    String stripped = text.stripTrailing();
+    return stripped.endsWith("?") || stripped.endsWith("？") || stripped.endsWith("؟");
+  }
+
+  /** Returns whether a text asks something and states nothing. */
+  static boolean isOnlyQuestion(String text) {
+    return endsWithQuestion(text) && !STATEMENT_END.matcher(text).find();
   }
 
   /**

@@ -147,13 +147,15 @@ public final class PostgresMemoryStore implements MemoryService {
     byte[] vector = embed(scopes.getFirst(), Stream.of(query.text())).getFirst();
     int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
     Query pool = new Query(query.text(), poolSize, query.recency());
+    boolean withNeighbours =
+        reranker.isPresent() || scopes.stream().anyMatch(MemoryScope::isKnowledge);
     List<ScopeResult> found =
-        scopes.stream().distinct().map(it -> search(it, pool, vector)).toList();
-    List<SearchCandidate> ranked =
-        SearchCandidate.merge(found.stream().flatMap(it -> it.candidates().stream()).toList());
-    Optional<List<SearchCandidate>> reranked =
-        reranker.map(it -> it.rerank(query.text(), ranked)).orElse(Optional.of(ranked));
-    boolean provisional = reranked.isEmpty() || found.stream().anyMatch(ScopeResult::lacksVectors);
+        scopes.stream().distinct().map(it -> search(it, pool, vector, withNeighbours)).toList();
+    SearchRanking ranking =
+        SearchRanking.of(
+            query.text(),
+            found.stream().flatMap(it -> it.candidates().stream()).toList(),
+            reranker);
     return new PassageExpander(
             settings.hitLength(),
             (name, first, last) ->
@@ -161,12 +163,11 @@ public final class PostgresMemoryStore implements MemoryService {
                     scopes.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow(),
                     "id >= ? and id <= " + last,
                     first))
-        .expand(
-            reranked.orElse(ranked).stream().map(it -> it.toHit(provisional)).toList(),
-            query.limit());
+        .expand(ranking.hits(found.stream().anyMatch(ScopeResult::lacksVectors)), query.limit());
   }
 
-  private ScopeResult search(MemoryScope scope, Query query, byte[] vector) {
+  private ScopeResult search(
+      MemoryScope scope, Query query, byte[] vector, boolean withNeighbours) {
     CachedIndex cached = indexes.computeIfAbsent(scope, _ -> new CachedIndex());
     // Lock before taking a connection, so that a waiting thread does not hold one.
     synchronized (cached) {
@@ -180,7 +181,7 @@ public final class PostgresMemoryStore implements MemoryService {
               reembedding.request(scope);
             }
             return new ScopeResult(
-                SearchCandidate.find(rows.get(), cached.index, query, vector, reranker.isPresent()),
+                SearchCandidate.find(rows.get(), cached.index, query, vector, withNeighbours),
                 cached.index.lacksVectors());
           });
     }

@@ -19,13 +19,15 @@ import java.util.stream.Stream;
  *
  * @param copies some of the equal memories, of which the first is shown
  * @param count the number of all equal memories
- * @param previous the memory before the shown one in its episode, if a reranker will read it
+ * @param newTerms the number of its terms that neither the query nor an earlier memory has
+ * @param previous the memory before the shown one in its episode, if the search needs it
  * @param next the memory after the shown one, likewise
  */
 record SearchCandidate(
     List<Memory> copies,
     int count,
     double score,
+    int newTerms,
     Optional<MemoryNote> previous,
     Optional<MemoryNote> next) {
   /** The most equal memories that one hit names, including itself. */
@@ -36,7 +38,7 @@ record SearchCandidate(
   }
 
   SearchCandidate withScore(double changed) {
-    return new SearchCandidate(copies, count, changed, previous, next);
+    return new SearchCandidate(copies, count, changed, newTerms, previous, next);
   }
 
   /** Searches one scope. Passages are rescored, and a reranker reads them without a neighbour. */
@@ -79,6 +81,7 @@ record SearchCandidate(
                     hit.ids().stream().flatMap(it -> Stream.ofNullable(stored.get(it))).toList(),
                     hit.count(),
                     hit.score(),
+                    hit.newTerms(),
                     neighbour(stored, hit, hit.previous()).filter(_ -> withNeighbours),
                     neighbour(stored, hit, hit.next()).filter(_ -> withNeighbours)))
         .filter(it -> !it.copies.isEmpty())
@@ -112,6 +115,7 @@ record SearchCandidate(
         Stream.concat(first.copies.stream(), second.copies.stream()).limit(MAX_COPIES).toList(),
         count + worse.count,
         score,
+        first.newTerms,
         first.previous,
         first.next);
   }

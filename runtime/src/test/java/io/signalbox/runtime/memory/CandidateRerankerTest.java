@@ -83,6 +83,7 @@ class CandidateRerankerTest {
             ranked.getFirst().copies(),
             1,
             1,
+            0,
             Optional.of(note("Have you the key?", "a")),
             Optional.of(note("Good.", "a"))));
     order(QUERY, 2, false);
@@ -90,6 +91,31 @@ class CandidateRerankerTest {
         .containsExactly(
             "4 March 2026. ada: Have you the key? ada: Yes. ada: Good.",
             "4 March 2026. ada: The key is lost.");
+  }
+
+  @Test
+  void theModelReadsTheThirdPersonOnlyIfTheQueryNamesAnAuthor() {
+    add("I’ve lost my key.", "a");
+    add("It is with me, I think.", "b");
+    order("Where is my key?", 2, false);
+    order("Where is Ada's key?", 2, false);
+    assertThat(read)
+        .map(it -> it.replace("4 March 2026. ada: ", ""))
+        .containsExactly(
+            "I’ve lost my key.",
+            "It is with me, I think.",
+            "ada has lost ada's key.",
+            "It is with ada, ada think.");
+  }
+
+  @Test
+  void aMessageThatAddsNewWordsPrecedesOneThatRepeatsTheQuery() {
+    add("The key is there.", "a");
+    add("The key is under the blue pot.", "b");
+    ranked.set(
+        1,
+        new SearchCandidate(ranked.get(1).copies(), 1, 0.9, 3, Optional.empty(), Optional.empty()));
+    assertThat(order(QUERY, 2, true)).containsExactly(1L, 0L);
   }
 
   @Test

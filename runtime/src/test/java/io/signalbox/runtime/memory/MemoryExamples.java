@@ -42,6 +42,6 @@ final class MemoryExamples {
             Optional.empty(),
             Optional.empty(),
             false);
-    return new SearchCandidate(List.of(memory), 1, score, Optional.empty(), Optional.empty());
+    return new SearchCandidate(List.of(memory), 1, score, 0, Optional.empty(), Optional.empty());
   }
 }

@@ -105,6 +105,72 @@ class MemorySearchIndexTest {
     assertThat(search("goodbye", 1).getFirst().next()).isEqualTo(after);
   }
 
+  private long first(String query) {
+    return search(query, 1).getFirst().ids().getFirst();
+  }
+
+  @Test
+  void wordsInTheOrderOfTheQueryCountMoreAlsoAfterADeletion() {
+    long deleted = add(note("Support is rare.", ""));
+    long adjacent = add(note("The support group met in town.", ""));
+    add(note("The group met in support town.", ""));
+    index.remove(deleted);
+    assertThat(first("support group")).isEqualTo(adjacent);
+  }
+
+  @Test
+  void anIrregularFormMatchesItsBaseForm() {
+    long bought = add(note("I bought figurines.", ""));
+    add(note("I like figurines.", ""));
+    assertThat(first("What did she buy?")).isEqualTo(bought);
+  }
+
+  @Test
+  void termsInNearbyMessagesCountMoreThanScatteredOnes() {
+    Stream.of("flight", "one", "delayed", "two", "three", "four")
+        .forEach(it -> add(note(it, "near")));
+    long lastNear = lastId;
+    Stream.of("flights", "five", "six", "seven", "eight", "delays")
+        .forEach(it -> add(note(it, "far")));
+    assertThat(first("delayed flight")).isLessThan(lastNear);
+  }
+
+  @Test
+  void anAnswerPrecedesAnEqualStatementAndAQuestion() {
+    add(note("Well?", "a"));
+    long answer = add(note("Dog Rex.", "a"));
+    add(note("Fine.", "b"));
+    add(note("Dog Max.", "b"));
+    add(note("Good.", "c"));
+    add(note("Dog food?", "c"));
+    assertThat(search("dog", 3))
+        .map(it -> it.ids().getFirst())
+        .containsExactly(answer, answer + 2, lastId);
+  }
+
+  @Test
+  void onlyTermsBeyondTheQueryAndEarlierMemoriesAreNew() {
+    add(note("The blue pot.", ""));
+    add(note("The key is under the blue pot.", ""));
+    assertThat(search("key", 1).getFirst().newTerms()).isEqualTo(1);
+  }
+
+  @Test
+  void theNamedAuthorPrecedesAMentionOfTheName() {
+    long own = add(note("Bob paints.", "", "eve", MemoryNote.UNTRUSTED));
+    add(note("Eve paints.", "", "bob", MemoryNote.UNTRUSTED));
+    assertThat(first("Eve")).isEqualTo(own);
+  }
+
+  @Test
+  void aChanceWordYieldsToMeaningButAnIdentifierDoesNot() {
+    byte[] farther = {8, 2, 3, 4, 5, 6, 7, 1};
+    long allergy = add(note("The customer has a peanut allergy.", ""));
+    index.put(++lastId, note("Make a copy of 4711.", ""), farther);
+    assertThat(first("Which food could make the client ill?")).isEqualTo(allergy);
+    assertThat(first("Which food could harm client 4711?")).isEqualTo(lastId);
+  }
+
   @Test
   void keywordsMatchWithoutAccentsInCompoundsAndInChinese() {
     long cafe = add(note("Das Café öffnet früh.", ""));
