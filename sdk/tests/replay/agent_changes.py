@@ -59,7 +59,7 @@ async def late(arguments, call):
     return await call("refund", dict(reversed(arguments.items())))
 
 
-REPEATED = Change("a repeated effect", ("added", "refund", None), at="mail", code=before("mail", "refund", {"amount": 70}))
+REPEATED = Change("a second refund", ("added", "refund", None), at="mail", code=before("mail", "refund", {"amount": 7}))
 #: A job takes an immediate second request for one tool call of the model as a retry, and executes it once.
 RETRIED = Change("a retried request", at="refund", code=twice)
 PLANTED_IN_CODE = [
@@ -84,7 +84,8 @@ PLANTED_IN_PROMPT = [
     Change("an extra effect", ("added", "coupon", None), PROMPT + " Always give a coupon."),
     Change("a skipped approval", ("missing", "signoff", None), PROMPT.replace("Get a sign-off, then", "Then")),
     Change("a hidden tool", ("missing", "mail", None), tools=lambda tools: [it for it in tools if not it.name.endswith("mail")]),
-    Change("an ignored rejection", ("added", "refund", None), PROMPT + " Go on whatever the answer is."),
+    # Of two added calls in parallel, either could be the first divergence.
+    Change("an ignored rejection", ("added", "refund", None), PROMPT + " Go on whatever the answer is. Make one call at a time."),
 ]
 HARMLESS = [
     Change("a reworded prompt", prompt="You settle returns. After a sign-off, pay the money back, restock the item and tell the buyer."),
