@@ -26,7 +26,7 @@ const SHOWN_TURNS = 25
 /** Shows how often another model chooses the tool calls that a thread recorded. */
 export default function ModelComparisonPage() {
   const { id } = useParams({ strict: false }) as { id: string }
-  const { thread, model, status, detail, counts, agreement, toolAgreement, recorded, candidate, turns } = useSuspenseQuery({
+  const { thread, model, status, detail, counts, agreement, toolAgreement, recorded, candidate, turns, omittedTurns = 0 } = useSuspenseQuery({
     ...read('/v1/model-comparisons/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_500,
   }).data
   const agreed = counts.same + counts.reworded
@@ -43,6 +43,7 @@ export default function ModelComparisonPage() {
         : <CompareModelButton thread={thread} label="Try another model …" />}>
       {(status === 'cancelled' || status === 'interrupted') && <Notice>The comparison was {status}. {detail}</Notice>}
       {status === 'completed' && skipped && <Notice>The comparison skipped {countOf(counts.skipped, 'turn')}. {skipped.detail}</Notice>}
+      {omittedTurns > 0 && <Notice>The comparison leaves out the last {countOf(omittedTurns, 'turn')} of the thread. Raise “Most turns” to include more.</Notice>}
       <div className={replayCss.cards}>
         <Card title="Agreement" lead="A turn agrees if the tool calls are the same or only reworded. Two replies without a tool call agree. The band is the 95% interval.">
           <Progress label="Turns that have been compared" shares={[
