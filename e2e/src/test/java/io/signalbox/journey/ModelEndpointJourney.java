@@ -23,9 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks that the OpenAI-compatible endpoint has the same governance as the gateway's own agents.
- */
+/** Checks that the OpenAI-compatible endpoint is governed like the gateway's own agents. */
 class ModelEndpointJourney {
   private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(MODEL.settings());
