@@ -12,7 +12,7 @@ export const CHECK_TYPES: Record<Check['type'], string> = {
 }
 
 /** A check while it is edited. Its values stay text, so that a typing error is reported when it is saved. */
-export interface CheckDraft { type: Check['type']; name: string; tool: string; arguments: [string, string][]; amount: string; expression: string; model: string; criteria: string }
+export interface CheckDraft { type: Check['type']; name: string; tool: string; arguments: [string, string][]; amount: string; expression: string; model: string; criteria: string; exactText?: boolean }
 
 /** Reads text as a number, a flag, a list or an object if it is written as one. Anything else is text. */
 export function parseValue(text: string): unknown {
@@ -26,8 +26,8 @@ export function parseValue(text: string): unknown {
 /** Writes a value so that `parseValue` returns it. Only a text that looks like another value gets quotes. */
 export const valueText = (value: unknown): string => (typeof value === 'string' && parseValue(value) === value && !value.includes('\n') ? value : JSON.stringify(value))
 
-export const toDraft = ({ type, name = '', tool = '', arguments: given = {}, times, dollars: money, turns, expression = '', model = '', criteria = '' }: Check): CheckDraft => ({
-  type, name, tool, expression, model, criteria, amount: amountText(times ?? money ?? turns), arguments: Object.entries(given).map(([key, value]) => [key, valueText(value)]),
+export const toDraft = ({ type, name = '', tool = '', arguments: given = {}, times, dollars: money, turns, expression = '', model = '', criteria = '', exactText }: Check): CheckDraft => ({
+  type, name, tool, expression, model, criteria, exactText, amount: amountText(times ?? money ?? turns), arguments: Object.entries(given).map(([key, value]) => [key, valueText(value)]),
 })
 
 /** Returns the check with the fields of its type, or throws an error that names the check and the field. */
@@ -43,7 +43,7 @@ export function toCheck(draft: CheckDraft, index: number): Check {
     return { ...common, tool: need('Tool', draft.tool), arguments: given.length > 0 ? (Object.fromEntries(given) as Check['arguments']) : undefined }
   }
   switch (draft.type) {
-    case 'sameEffects': return common
+    case 'sameEffects': return { ...common, exactText: draft.exactText }
     case 'toolCalled': return { ...toolCall(), times: parseAmount('Number of calls', draft.amount, 'whole') }
     case 'toolNotCalled': return toolCall()
     case 'expression': return { ...common, expression: need('Expression', draft.expression) }
@@ -57,7 +57,7 @@ export function describeCheck(check: Check): string {
   const given = Object.entries(check.arguments ?? {}).map(([key, value]) => `${key} = ${valueText(value)}`).join(', ')
   const call = given && ` with ${given}`
   switch (check.type) {
-    case 'sameEffects': return 'The effects are the same as in the recording.'
+    case 'sameEffects': return `The effects are the same as in the recording${check.exactText ? ', word for word' : ''}.`
     case 'toolCalled': return `The agent calls ${check.tool}${call}${check.times === undefined ? '' : ` exactly ${check.times === 1 ? 'once' : `${check.times} times`}`}.`
     case 'toolNotCalled': return `The agent does not call ${check.tool}${call}.`
     case 'expression': return `The result meets the expression ${check.expression}`

@@ -167,7 +167,9 @@ def _import(folder: Path, url: str, key: str) -> str:
 
 
 def _describe(trial: dict[str, Any]) -> str:
-    lines = [f"The case {trial['case']} has the status {trial['status']}: {trial.get('detail', '')}"]
+    # The detail of a failed trial repeats its first failed check.
+    detail = "" if trial["status"] == "failed" and trial.get("checks") else f" {trial.get('detail', '')}"
+    lines = [f"The case {trial['case']} has the status {trial['status']}:{detail}"]
     for check in trial.get("checks", []):
         if not check["passed"]:
             opinion = f" (the opinion of the model {check['opinionOf']})" if "opinionOf" in check else ""

@@ -4658,7 +4658,7 @@ components:
       type: object
       required: [code, message]
       properties:
-        code: {type: string, description: "`local-tools`, `empty-sessions`, `inexact-requests`, `not-recorded` or `no-calls`."}
+        code: {type: string, description: "`local-tools`, `empty-sessions`, `inexact-requests`, `not-recorded`, `reordered`, `unused-stand-ins`, `model-failed` or `no-calls`."}
         message: {type: string}
     Recording:
       type: object
@@ -4735,7 +4735,7 @@ components:
       type: object
       required: [same, effects, reads, reworded, cost, latency, warnings, steps]
       properties:
-        same: {type: boolean, description: Whether the replay had the same effects.}
+        same: {type: boolean, description: Whether the replay had the same effects. It is false too if only the replay ended on a failed model call.}
         source: {type: object, description: "The replayed work. It is absent for a trial, as is `model`.", required: [kind, id], properties: {kind: {type: string}, id: {type: string}, run: {type: string}}}
         model: {type: string, description: The replay's option `model`.}
         firstDivergence: {$ref: "#/components/schemas/Divergence"}
@@ -4969,6 +4969,7 @@ components:
       properties:
         type: {enum: [sameEffects, toolCalled, toolNotCalled, expression, maxCost, maxTurns, judge]}
         name: {type: string, description: The check's name in reports.}
+        exactText: {type: boolean, description: "For `sameEffects`, whether reworded free text fails the check."}
         tool: {type: string, description: "For `toolCalled` and `toolNotCalled`. `*` matches any text."}
         arguments: {type: object, description: Only calls that have these arguments count.}
         times: {type: integer, description: "For `toolCalled`, the exact number of calls."}
@@ -5058,6 +5059,7 @@ components:
             required: [type, name, passed, detail]
             properties: {type: {type: string}, name: {type: string}, passed: {type: boolean}, detail: {type: string}, opinionOf: {type: string, description: The model whose opinion this result is.}}
         warnings: {type: array, items: {type: string}}
+        reworded: {type: integer, description: The number of effects whose free text has other words.}
         costMicros: {type: integer}
         durationMs: {type: integer}
     ModelComparison:

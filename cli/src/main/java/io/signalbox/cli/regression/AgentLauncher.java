@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
+import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import java.io.IOException;
@@ -19,9 +20,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Runs the user's command in replay jobs. It can run several at once. */
 final class AgentLauncher {
+  private static final Pattern EMBEDDED_PLACEHOLDER = Pattern.compile("(?<!\\$)\\{(job|task)}");
+
   private final GatewayClient gateway;
   private final List<String> command;
   private final ReplayCliOptions options;
@@ -44,6 +48,15 @@ final class AgentLauncher {
     this.gateway = gateway;
     this.command = List.copyOf(command);
     this.options = options;
+    ComparisonPrinter.printWarnings(
+        command.stream()
+            .filter(it -> EMBEDDED_PLACEHOLDER.matcher(it).find() && !it.matches("\\{(job|task)}"))
+            .<JsonNode>map(
+                it ->
+                    TextNode.valueOf(
+                        "The argument %s is passed as it is. {job} and {task} are replaced only as whole arguments."
+                            .formatted(DisplayFormat.truncate(it, 80))))
+            .toList());
   }
 
   /** Runs the command to its end. Fails if the command cannot be started. */

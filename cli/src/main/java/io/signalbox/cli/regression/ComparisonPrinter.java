@@ -6,6 +6,7 @@ import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.StyledText;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,8 @@ record ComparisonPrinter(TerminalWriter out) {
     JsonNode effects = comparison.path("effects");
     if (comparison.path("same").booleanValue()) {
       out.println("The effects are the same.");
+    } else if (effects.valueStream().allMatch(JsonNode::isEmpty)) {
+      out.println("No effect differs, but the agent did not get its last model reply.");
     } else {
       out.println(
           "The effects differ: %d added, %d missing, %d changed."
@@ -90,15 +93,20 @@ record ComparisonPrinter(TerminalWriter out) {
     for (JsonNode change : difference.path("changes")) {
       String place = change.path("path").asText("");
       String name = place.isEmpty() ? change.path("kind").asText() : place;
-      printValue(AnsiStyle.RED, "  - " + name, change.path("recorded"));
-      printValue(AnsiStyle.GREEN, "  + " + name, change.path("replayed"));
+      String before = change.path("recorded").toString();
+      String now = change.path("replayed").toString();
+      // A long value is shown from shortly before its first difference.
+      int common = Arrays.mismatch(before.codePoints().toArray(), now.codePoints().toArray());
+      int skipped = common > VALUE_WIDTH / 2 ? common - VALUE_WIDTH / 4 : 0;
+      printValue(AnsiStyle.RED, "  - " + name, before, skipped);
+      printValue(AnsiStyle.GREEN, "  + " + name, now, skipped);
     }
   }
 
-  private void printValue(AnsiStyle style, String label, JsonNode value) {
-    if (!value.isMissingNode()) {
-      out.println(
-          style.apply(label + ": " + DisplayFormat.truncate(value.toString(), VALUE_WIDTH)));
+  private void printValue(AnsiStyle style, String label, String value, int skipped) {
+    if (!value.isEmpty()) {
+      String rest = (skipped > 0 ? "..." : "") + value.substring(value.offsetByCodePoints(0, skipped));
+      out.println(style.apply(label + ": " + DisplayFormat.truncate(rest, VALUE_WIDTH)));
     }
   }
 

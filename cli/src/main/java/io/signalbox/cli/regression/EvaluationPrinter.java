@@ -10,11 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Prints the result of an evaluation: the trials that did not pass, and the pass rates. */
 record EvaluationPrinter(TerminalWriter out) {
   private static final int MAX_TRIALS = 50;
   private static final int MAX_WARNINGS = 10;
+  private static final Pattern PSEUDONYM = Pattern.compile("was \"person-\\w+@example\\.com\"");
 
   void print(JsonNode evaluation, List<JsonNode> trials) {
     boolean hasRepeats = evaluation.path("repeats").asInt() > 1;
@@ -48,7 +50,30 @@ record EvaluationPrinter(TerminalWriter out) {
         .distinct()
         .limit(MAX_WARNINGS)
         .forEach(it -> out.println("The result includes the check " + it + "."));
+    printNotes(evaluation, trials);
     printSummary(evaluation, trials);
+  }
+
+  private void printNotes(JsonNode evaluation, List<JsonNode> trials) {
+    List<JsonNode> reworded = trials.stream().filter(it -> it.path("reworded").asInt() > 0).toList();
+    if (!reworded.isEmpty()) {
+      out.println(
+          "Reworded effects: %d, first in %s. They fail only the check sameEffects with exactText."
+              .formatted(
+                  reworded.stream().mapToInt(it -> it.path("reworded").asInt()).sum(),
+                  reworded.getFirst().path("case").asText()));
+    }
+    if (trials.stream().anyMatch(it -> PSEUDONYM.matcher(it.path("detail").asText()).find())) {
+      out.println(
+          "A recorded value is a pseudonym. If the real one is a constant of the agent, export the"
+              + " suite with --keep VALUE.");
+    }
+    if (evaluation.at("/subject/kind").asText().equals("recording")) {
+      out.println(
+          AnsiStyle.YELLOW.apply(
+              "No agent was run. The recorded calls were sent again. To test an agent, add"
+                  + " -- COMMAND, --agent or --crew."));
+    }
   }
 
   private void printTrial(JsonNode trial, boolean hasRepeats) {
@@ -63,8 +88,9 @@ record EvaluationPrinter(TerminalWriter out) {
     if (failedChecks.isEmpty() || trial.path("status").asText().equals("error")) {
       out.println("  " + trial.path("detail").asText(""));
     }
-    failedChecks.forEach(
-        it -> out.println("  " + checkName(it) + ": " + it.path("detail").asText()));
+    failedChecks.stream()
+        .filter(it -> !it.path("detail").equals(trial.path("detail")))
+        .forEach(it -> out.println("  " + checkName(it) + ": " + it.path("detail").asText()));
   }
 
   private void printSummary(JsonNode evaluation, List<JsonNode> trials) {

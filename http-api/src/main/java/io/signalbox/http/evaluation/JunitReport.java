@@ -35,6 +35,7 @@ final class JunitReport {
             "status",
             "passed",
             "model",
+            "subject/kind",
             "passRate/rate",
             "passRate/low",
             "passRate/high",
@@ -45,7 +46,9 @@ final class JunitReport {
           .append(escape(evaluation.at("/" + pointer).asText()))
           .append("\"/>\n");
     }
-    xml.append("    </properties>\n");
+    xml.append("      <property name=\"reworded\" value=\"")
+        .append(trials.stream().mapToInt(it -> it.path("reworded").asInt()).sum())
+        .append("\"/>\n    </properties>\n");
     for (JsonNode trial : trials) {
       String name =
           trial.path("case").asText()

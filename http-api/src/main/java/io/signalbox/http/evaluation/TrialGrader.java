@@ -11,6 +11,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.recording.ReplayWarning;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.Trial;
@@ -38,7 +39,11 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
       Optional<String> failure) {
     ObjectNode content = Json.object();
     ArrayNode results = content.putArray("checks");
-    work.comparison().warnings().forEach(it -> content.withArray("warnings").add(it.message()));
+    // A failed model call is the trial's error, so a warning would only repeat it.
+    work.comparison().warnings().stream()
+        .filter(it -> !it.code().equals(ReplayWarning.MODEL_FAILED))
+        .forEach(it -> content.withArray("warnings").add(it.message()));
+    content.put("reworded", work.comparison().rewordedTexts().size());
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =
@@ -122,7 +127,7 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
 
   private Optional<CheckResult> check(ApiCall call, SuiteCheck check, TrialWork work) {
     return switch (check.rule()) {
-      case SuiteCheck.SameEffects _ -> Optional.of(work.checkEffects(check));
+      case SuiteCheck.SameEffects it -> Optional.of(work.checkEffects(check, it));
       case SuiteCheck.ToolCalls it -> Optional.of(work.checkCalls(check, it));
       case SuiteCheck.MaxCost it -> Optional.of(work.checkCost(check, it));
       case SuiteCheck.MaxTurns it -> Optional.of(work.checkTurns(check, it));

@@ -14,8 +14,12 @@ import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayComparison;
 import io.signalbox.protocol.run.Outcome;
 import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What an agent did in a trial, and the checks that need nothing else. All methods are pure.
@@ -28,16 +32,33 @@ record TrialWork(
     Recording replayed,
     ReplayComparison comparison,
     JsonNode result) {
-  CheckResult checkEffects(SuiteCheck check) {
+  CheckResult checkEffects(SuiteCheck check, SuiteCheck.SameEffects rule) {
+    if (!comparison.same()) {
+      // The first divergence may be a read, which alone does not explain the verdict.
+      ReplayComparison.Differences effects = comparison.effects();
+      Optional<ReplayComparison.Divergence> firstEffect =
+          Stream.of(effects.added(), effects.missing(), effects.changed())
+              .flatMap(List::stream)
+              .min(Comparator.comparingInt(ReplayComparison.Divergence::step));
+      return CheckResult.of(
+          check,
+          false,
+          Stream.concat(comparison.firstDivergence().stream(), firstEffect.stream())
+              .distinct()
+              .map(ReplayComparison.Divergence::summary)
+              .collect(Collectors.joining(" ")));
+    }
+    List<ReplayComparison.Divergence> reworded = comparison.rewordedTexts();
     return CheckResult.of(
         check,
-        comparison.same(),
-        comparison.same()
+        reworded.isEmpty() || !rule.exactText(),
+        reworded.isEmpty()
             ? "The effects are the same."
-            : comparison
-                .firstDivergence()
-                .map(ReplayComparison.Divergence::summary)
-                .orElse("The effects differ."));
+            : "%d %s reworded. %s"
+                .formatted(
+                    reworded.size(),
+                    reworded.size() == 1 ? "effect is" : "effects are",
+                    reworded.getFirst().summary()));
   }
 
   /** A call that a policy denied counts too, because the agent attempted it. */

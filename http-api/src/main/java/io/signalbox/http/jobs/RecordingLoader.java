@@ -34,7 +34,16 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
   private static final int MAX_UNUSED_TOOLS = 200;
 
   public Recording ofJob(ApiCall call, String name) {
-    return ofRun(call, JobService.runId(call.tenant(), name).id());
+    try {
+      return ofRun(call, JobService.runId(call.tenant(), name).id());
+    } catch (ProblemException problem) {
+      if (problem.status() != 404) {
+        throw problem;
+      }
+      String hint = name.endsWith(".job") ? " A job's name is its run's id without \".job\"." : "";
+      throw ProblemException.notFound("There is no job \"" + name + "\"." + hint)
+          .withCode(ErrorCode.RUN_NOT_FOUND);
+    }
   }
 
   /** Reads any run with its child runs. */

@@ -27,8 +27,12 @@ public record SuiteCheck(String type, String name, Rule rule) {
   /** What a check requires. */
   public sealed interface Rule {}
 
-  /** The replay has the effects of the recording. */
-  public record SameEffects() implements Rule {}
+  /**
+   * The replay has the effects of the recording.
+   *
+   * @param exactText whether reworded free text fails the check too
+   */
+  public record SameEffects(boolean exactText) implements Rule {}
 
   /**
    * A tool is called with these arguments.
@@ -90,7 +94,7 @@ public record SuiteCheck(String type, String name, Rule rule) {
                       .orElse(0L));
           case "maxTurns" -> new MaxTurns(require(fields, "turns").integer("turns", 0, 0, 10_000));
           case "judge" -> new Judge(text(fields, "model"), text(fields, "criteria"));
-          default -> new SameEffects();
+          default -> new SameEffects(fields.flag("exactText", false));
         };
     return new SuiteCheck(
         type,

@@ -222,7 +222,11 @@ public final class ArgumentComparator {
                   && SENTENCE.matcher(one).find()
                   && SENTENCE.matcher(other).find();
         };
-    return isProse && !first.contradicts(second);
+    return isProse
+        && !TextDefects.isDamaged(one, other)
+        && !TextDefects.areUnrelated(first, second)
+        && !TextDefects.swapsParties(first, second)
+        && !first.contradicts(second);
   }
 
   /** A search for something else is another call, even if it has no number and no name. */

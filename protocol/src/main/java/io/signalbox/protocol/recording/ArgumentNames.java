@@ -19,7 +19,7 @@ final class ArgumentNames {
   private static final Pattern UNORDERED =
       Pattern.compile("to|cc|bcc|recipient|tag|label|assignee|reviewer|attendee");
   private static final Pattern IDENTIFYING =
-      Pattern.compile("id|key|path|file|order|ticket|account|table|branch|folder|resource");
+      Pattern.compile("id|key|path|file|order|invoice|ticket|account|table|branch|folder|resource");
   private static final Pattern SCOPE =
       Pattern.compile("(?i)(tenant|org|organi[sz]ation|workspace|project|team|store|shop).?id");
 

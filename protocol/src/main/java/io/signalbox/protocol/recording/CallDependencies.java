@@ -5,6 +5,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.signalbox.protocol.recording.CallPairing.Pair;
 import io.signalbox.protocol.run.Outcome;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,13 +21,17 @@ import java.util.stream.Stream;
 /**
  * Finds the effects that a replay has moved before a call on which they depend. A call depends on
  * an earlier one if both use the same identifier, or if it uses one that the earlier result
- * introduced. Calls that were made together are independent. It is pure.
+ * introduced. Between effects, an identifier in free text counts too. Calls that were made together are independent. It is pure.
  */
 final class CallDependencies {
   private static final int MAX_ID_LENGTH = 300;
   private static final Pattern IDENTIFYING = Pattern.compile("[^\\s\\d@]*+[\\d@]\\S*+");
   private static final Pattern DATE_OR_AMOUNT =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\d(T.*)?|-?\\p{Sc}?[\\d,]++\\.\\d++");
+
+  /** Free text shows that such a word is an identifier, and not an amount, a time or an ordinal. */
+  private static final Pattern CODE = Pattern.compile("\\p{L}[\\p{L}_-]*+\\d[\\w-]*+|\\p{XDigit}{8}-[\\w-]{27}");
+
   private static final Splitter TOKENS =
       Splitter.on(CharMatcher.whitespace().or(CharMatcher.anyOf("\"',:;(){}[]")));
 
@@ -39,6 +44,7 @@ final class CallDependencies {
     for (Pair it : pairs) {
       if (it.recorded().isEffect()) {
         identifiers("", it.recorded().arguments()).forEach(used::add);
+        mentions("", it.recorded().arguments()).filter(CODE.asMatchPredicate()).forEach(used::add);
       } else {
         firstReads.putIfAbsent(readKey(it), it.replayed().index());
       }
@@ -53,11 +59,14 @@ final class CallDependencies {
       Set<String> ids =
           identifiers("", call.arguments()).filter(used::contains).collect(Collectors.toSet());
       if (call.isEffect()) {
+        Set<String> own = Set.copyOf(ids);
+        mentions("", call.arguments()).filter(used::contains).forEach(ids::add);
         ids.stream()
-            .flatMap(it -> Stream.ofNullable(earlier.get(it)))
             .flatMap(
-                it ->
-                    it.tailMap(index, false).values().stream().limit(CallComparator.MAX_CANDIDATES))
+                id ->
+                    earlier.getOrDefault(id, new TreeMap<>()).tailMap(index, false).values().stream()
+                        .limit(CallComparator.MAX_CANDIDATES)
+                        .filter(it -> own.contains(id) || it.recorded().isEffect()))
             .filter(it -> !areParallel(it, pair))
             .min(Comparator.comparingInt(it -> it.replayed().index()))
             .ifPresent(it -> overtaken.put(index, it.recorded()));
@@ -75,18 +84,40 @@ final class CallDependencies {
     return pair.recorded().tool() + " " + pair.recorded().digest();
   }
 
+  /** Describes each other effect that now comes before one that it followed in the recording. */
+  static List<String> describeReordered(List<Pair> pairs, Set<Integer> overtaking) {
+    List<String> moves = new ArrayList<>();
+    NavigableMap<Integer, IndexedCall> later = new TreeMap<>();
+    for (Pair pair : pairs.reversed()) {
+      IndexedCall call = pair.recorded();
+      if (call.isEffect()) {
+        later.headMap(call.index()).values().stream()
+            .limit(CallComparator.MAX_CANDIDATES)
+            .filter(it -> !wereParallel(it.step(), call.step()))
+            .findFirst()
+            .filter(_ -> !overtaking.contains(pair.replayed().index()))
+            .ifPresent(
+                it -> moves.add(StepSummaries.name(call, it) + " now comes before " + StepSummaries.name(it, call)));
+        later.put(call.index(), call);
+      }
+    }
+    return moves.reversed();
+  }
+
   private static boolean areParallel(Pair earlier, Pair later) {
-    RecordedStep.ToolStep first = earlier.recorded().step();
-    RecordedStep.ToolStep second = later.recorded().step();
+    return wereParallel(earlier.recorded().step(), later.recorded().step())
+        || areParallel(earlier.replayed().step(), later.replayed().step());
+  }
+
+  /** Returns whether two steps of one recording, in its order, were made together. */
+  static boolean wereParallel(RecordedStep.ToolStep first, RecordedStep.ToolStep second) {
     boolean overlapped =
         first.startMs().isPresent()
             && second
                 .startMs()
                 .filter(it -> it < first.startMs().get() + first.latencyMs())
                 .isPresent();
-    return overlapped
-        || areParallel(first, second)
-        || areParallel(earlier.replayed().step(), later.replayed().step());
+    return overlapped || areParallel(first, second);
   }
 
   /** The gateway's agents may work at the same time, so the order among them is accidental. */
@@ -107,6 +138,21 @@ final class CallDependencies {
         : Stream.concat(
             Stream.of(value.asText()),
             TOKENS.splitToStream(value.asText()).map(CharMatcher.is('.')::trimTrailingFrom));
+  }
+
+  /** Returns the words of the arguments' free text that could be identifiers. */
+  private static Stream<String> mentions(String field, JsonNode value) {
+    if (value.isContainerNode()) {
+      return value.isObject()
+          ? value.propertyStream().flatMap(it -> mentions(it.getKey(), it.getValue()))
+          : value.valueStream().flatMap(it -> mentions(field, it));
+    }
+    return CharMatcher.whitespace().matchesNoneOf(value.asText()) || GeneratedValues.canHold(field)
+        ? Stream.empty()
+        : TOKENS
+            .splitToStream(value.asText().replaceAll("</?\\w{1,20}>", " "))
+            .map(CharMatcher.anyOf(".!?#*`")::trimFrom)
+            .filter(it -> it.length() > 1 && IDENTIFYING.matcher(it).matches());
   }
 
   private static Stream<String> identifiers(String field, JsonNode value) {

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.recording;
 
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.run.Outcome;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,6 +34,7 @@ final class CallPairing {
   /** Returns the pairs in the order of the replay. */
   static List<Pair> of(CallComparator comparator, Recording recorded, Recording replayed) {
     CallPairing pairing = new CallPairing(comparator.calls(recorded), comparator.calls(replayed));
+    pairing.pairEach(CallPairing::digestWithResult, (_, candidates) -> candidates.findFirst());
     pairing.pairEach(IndexedCall::digest, (_, candidates) -> candidates.findFirst());
     pairing.pairEach(
         it -> ArgumentComparator.digestOfFacts(it.arguments()),
@@ -45,6 +48,13 @@ final class CallPairing {
                 .min(Comparator.comparingLong(Map.Entry::getValue))
                 .map(Map.Entry::getKey));
     return List.copyOf(pairing.pairs.values());
+  }
+
+  /** Of several equal reads, a read belongs to the one whose result it got. */
+  private static String digestWithResult(IndexedCall call) {
+    return !call.isEffect() && call.step().outcome().orElse(null) instanceof Outcome.Succeeded it
+        ? call.digest() + JsonDigest.of(it.result())
+        : call.digest();
   }
 
   private static long distance(List<ReplayComparison.Change> changes) {

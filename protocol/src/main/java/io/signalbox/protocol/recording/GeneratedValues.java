@@ -10,21 +10,22 @@ import java.util.regex.Pattern;
 
 /**
  * Recognizes the arguments for which an agent makes up a new value in every run: idempotency keys,
- * random ids and readings of its clock. An id or a time that the agent was given is never one of
- * them. Thread-safe and pure.
+ * trace ids and readings of its clock. An id that can name an object is never one of them, and
+ * neither is a trace id or a time that the agent was given. Thread-safe and pure.
  */
 final class GeneratedValues {
   /** Knows of no value that the agent was given. */
   static final GeneratedValues WITHOUT_RECORDING = new GeneratedValues(Map::of);
 
   private static final Pattern KEY_FIELD =
-      Pattern.compile("(?i)idempotency.?(key|token|id)|nonce|(trace|correlation|span).?id");
-  private static final Pattern ID_FIELD =
-      Pattern.compile(
-          "(?i)(x.|client.?)?(request|message|event|operation|run|call).?(uu)?id|[ug]uid");
+      Pattern.compile("(?i)(x.)?(idempotency.?(key|token|id)|nonce)");
+  private static final Pattern TRACE_FIELD =
+      Pattern.compile("(?i)(x.)?(trace|correlation|span).?id");
+
+  /** The name "ts" is left out, because chat services name a message by it. */
   private static final Pattern TIME_FIELD =
-      Pattern.compile(
-          "(?i)timestamp|ts|now|(creat|updat|request|generat|logg|record)ed.?at|sent.?at");
+      Pattern.compile("(?i)timestamp|now|(creat|updat|request|generat|logg|record)ed.?at|sent.?at");
+
   private static final Pattern RANDOM_ID =
       Pattern.compile("\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
   private static final Pattern TIME =
@@ -72,32 +73,34 @@ final class GeneratedValues {
         .forEach(it -> origins.putIfAbsent(it.group(), isGiven));
   }
 
-  /** Returns whether every value of an argument with this name is generated. */
-  static boolean isKey(String field) {
+  /** Returns whether a service drops a second call with the same value of this argument. */
+  static boolean isIdempotencyKey(String field) {
     return KEY_FIELD.matcher(field).matches();
+  }
+
+  /** Returns whether an argument with this name labels the call itself, and not its object. */
+  static boolean isKey(String field) {
+    return isIdempotencyKey(field) || TRACE_FIELD.matcher(field).matches();
   }
 
   /** Returns whether an argument with this name can hold a generated value. */
   static boolean canHold(String field) {
-    return isKey(field) || ID_FIELD.matcher(field).matches() || TIME_FIELD.matcher(field).matches();
+    return isKey(field) || TIME_FIELD.matcher(field).matches();
   }
 
   /** Returns whether both runs have generated their values of this argument. */
   boolean areGenerated(String field, String one, String other) {
     if (isKey(field)) {
-      return true;
-    }
-    if (ID_FIELD.matcher(field).matches()) {
-      return isNew(RANDOM_ID, one) && isNew(RANDOM_ID, other);
+      return isIdempotencyKey(field) || !given.get().getOrDefault(one, false);
     }
     return TIME_FIELD.matcher(field).matches()
-        && isNew(TIME, one)
-        && isNew(TIME, other)
+        && isNewTime(one)
+        && isNewTime(other)
         && !(FULL_MINUTE.matcher(one).matches() && FULL_MINUTE.matcher(other).matches());
   }
 
-  private boolean isNew(Pattern form, String value) {
-    return form.matcher(value)
+  private boolean isNewTime(String value) {
+    return TIME.matcher(value)
         .results()
         .findFirst()
         .filter(it -> !given.get().getOrDefault(it.group(), false))

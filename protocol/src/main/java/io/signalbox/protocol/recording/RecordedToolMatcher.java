@@ -30,6 +30,7 @@ public final class RecordedToolMatcher {
   private static final int MAX_EXCERPT = 200;
 
   private final CallComparator comparator;
+  private final RecordedReadSelector reads;
   private final List<ReplayOptions.StandIn> standIns;
   private final Map<String, ToolCalls> tools = new LinkedHashMap<>();
 
@@ -61,7 +62,9 @@ public final class RecordedToolMatcher {
   public RecordedToolMatcher(Recording recording, List<ReplayOptions.StandIn> standIns) {
     this.comparator = new CallComparator(recording, List.of());
     this.standIns = List.copyOf(standIns);
-    comparator.calls(recording).stream()
+    List<IndexedCall> recorded = comparator.calls(recording);
+    this.reads = new RecordedReadSelector(recording, recorded);
+    recorded.stream()
         .collect(Collectors.groupingBy(IndexedCall::tool, LinkedHashMap::new, Collectors.toList()))
         .forEach((tool, calls) -> tools.put(tool, ToolCalls.of(calls)));
   }
@@ -76,11 +79,12 @@ public final class RecordedToolMatcher {
     ToolCalls ofTool = callsOf(call.tool());
     String digest = JsonDigest.of(arguments);
     Optional<IndexedCall> found =
-        find(
+        reads.select(ofTool.byDigest.getOrDefault(digest, List.of()), used)
+            .or(() -> find(
                 ofTool,
                 arguments,
                 digest,
-                all -> all.stream().filter(it -> !used.contains(it.index())))
+                all -> all.stream().filter(it -> !used.contains(it.index()))))
             .or(
                 () ->
                     find(
@@ -170,14 +174,20 @@ public final class RecordedToolMatcher {
     return recorded.outcome().isPresent() && !(call.isGoverned() && wasStopped);
   }
 
-  private Optional<Outcome> findStandIn(ReplayedCall call) {
+  /** Returns the first of these stand-ins that applies to a call. */
+  static Optional<ReplayOptions.StandIn> findStandIn(
+      List<ReplayOptions.StandIn> standIns, String tool, JsonNode arguments) {
     return standIns.stream()
         .filter(
             it ->
-                RecordedToolNames.isSame(it.tool(), call.tool())
+                RecordedToolNames.isSame(it.tool(), tool)
                     && new ModelToolCall("", it.tool(), it.arguments().orElseGet(Json::object))
-                        .matches(it.tool(), call.arguments()))
-        .findFirst()
+                        .matches(it.tool(), arguments))
+        .findFirst();
+  }
+
+  private Optional<Outcome> findStandIn(ReplayedCall call) {
+    return findStandIn(standIns, call.tool(), call.arguments())
         .map(
             it ->
                 it.result()

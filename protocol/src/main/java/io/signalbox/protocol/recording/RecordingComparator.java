@@ -1,11 +1,12 @@
 package io.signalbox.protocol.recording;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.run.RecordedApproval;
-import io.signalbox.protocol.run.ReplayMatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Compares a recording with that of its replay. They are the same if they have the same effects,
- * with the same approvals, and with dependent ones in the same order. It is pure.
+ * with the same approvals, and with dependent ones in the same order. A replay whose last model
+ * call failed is not the same, unless that of the recording failed too. It is pure.
  */
 public final class RecordingComparator {
   private static final String SAME = "same";
@@ -38,6 +40,7 @@ public final class RecordingComparator {
 
   private final Map<Integer, List<ReplayComparison.Change>> changes = new HashMap<>();
   private final List<ReplayComparison.Row> rows = new ArrayList<>();
+  private final List<String> reordered = new ArrayList<>();
 
   private RecordingComparator(Recording recorded, Recording replayed) {
     this.recorded = recorded;
@@ -47,12 +50,18 @@ public final class RecordingComparator {
   }
 
   public static ReplayComparison compare(Recording recorded, Recording replayed) {
+    return compare(recorded, replayed, List.of());
+  }
+
+  /** Compares, and also warns about those of the replay's stand-ins that answered no call. */
+  public static ReplayComparison compare(
+      Recording recorded, Recording replayed, List<ReplayOptions.StandIn> standIns) {
     RecordingComparator comparator = new RecordingComparator(recorded, replayed);
     comparator.pairCalls();
     comparator.pairReplies(StepSummaries::replyDigest);
     comparator.pairReplies(it -> it.path("agent").asText());
     comparator.align();
-    return comparator.result();
+    return comparator.result(standIns);
   }
 
   private static List<ObjectNode> summaries(Recording recording) {
@@ -65,11 +74,17 @@ public final class RecordingComparator {
     CallComparator calls = new CallComparator(recorded, replayed.calledGatewayTools());
     List<CallPairing.Pair> pairs = CallPairing.of(calls, recorded, replayed);
     Map<Integer, IndexedCall> overtaken = CallDependencies.findOvertaken(pairs);
+    reordered.addAll(CallDependencies.describeReordered(pairs, overtaken.keySet()));
+    IdempotencyKeys keys = new IdempotencyKeys();
     for (CallPairing.Pair pair : pairs) {
       RecordedStep.ToolStep before = pair.recorded().step();
       RecordedStep.ToolStep now = pair.replayed().step();
       List<ReplayComparison.Change> found =
           calls.compare(pair.recorded(), pair.replayed().arguments());
+      for (ReplayComparison.Change key : keys.check(pair)) {
+        found.removeIf(it -> it.path().equals(key.path()));
+        found.add(key);
+      }
       // A thread does not show the decisions on the calls that it knows only as local ones.
       if (before.local() == now.local()) {
         if (before.refusedBy().isPresent() != now.refusedBy().isPresent()) {
@@ -80,7 +95,7 @@ public final class RecordingComparator {
       }
       Optional.ofNullable(overtaken.get(pair.replayed().index()))
           .ifPresent(
-              it -> found.add(change("order", Optional.of(it.step().tool()), Optional.empty())));
+              it -> found.add(change("order", Optional.of(StepSummaries.name(it, pair.recorded())), Optional.empty())));
       partners.put(pair.replayed().index(), pair.recorded().index());
       changes.put(pair.replayed().index(), found);
     }
@@ -176,24 +191,30 @@ public final class RecordingComparator {
         now.map(changes::get).orElse(List.of()));
   }
 
-  private ReplayComparison result() {
+  private ReplayComparison result(List<ReplayOptions.StandIn> standIns) {
     List<Integer> differing =
         IntStream.range(0, rows.size())
             .filter(it -> rows.get(it).kind().equals("tool"))
             .filter(it -> !Set.of(SAME, REWORDED).contains(rows.get(it).status()))
             .boxed()
             .toList();
-    boolean same = differing.stream().noneMatch(it -> rows.get(it).effect());
+    Optional<ReplayComparison.Divergence> failure = findModelFailure();
+    boolean same = failure.isEmpty() && differing.stream().noneMatch(it -> rows.get(it).effect());
+    Optional<ReplayComparison.Divergence> firstCall =
+        differing.stream().filter(it -> !same && canMislead(it)).findFirst().map(this::divergence);
+    List<ReplayWarning> warnings = ComparisonWarnings.of(recorded, replayed, standIns, reordered);
+    failure.ifPresent(it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
     return new ReplayComparison(
         same,
-        differing.stream().filter(it -> !same && canMislead(it)).findFirst().map(this::divergence),
+        Stream.concat(firstCall.stream(), failure.stream())
+            .min(Comparator.comparingInt(ReplayComparison.Divergence::step)),
         differences(true),
         differences(false),
         select(REWORDED, true),
         new ReplayComparison.Cost(recorded.usage().costMicros(), replayed.usage().costMicros()),
         new ReplayComparison.Latency(
             recorded.durationMs(), replayed.durationMs(), modelMs(recorded), modelMs(replayed)),
-        warnings(),
+        warnings,
         rows);
   }
 
@@ -233,39 +254,28 @@ public final class RecordingComparator {
         row.changes());
   }
 
-  private List<ReplayWarning> warnings() {
-    List<ReplayWarning> warnings = new ArrayList<>();
-    ReplayWarning.ofLocalTools(
-            Stream.concat(recorded.localTools().stream(), replayed.localTools().stream())
-                .distinct()
-                .toList())
-        .ifPresent(warnings::add);
-    long inexact = count(replayed.modelSteps(), ReplayMatch.SIMILAR);
-    if (inexact > 0) {
-      warnings.add(
-          new ReplayWarning(
-              "inexact-requests",
-              "%d of %d model requests differ from the recorded ones and got the recorded replies. Use a live model to test a changed prompt."
-                  .formatted(inexact, replayed.modelSteps().count())));
+  /** An agent that got no last reply has not finished its work, whatever its effects were. */
+  private Optional<ReplayComparison.Divergence> findModelFailure() {
+    if (recorded.modelSteps().reduce((_, last) -> last).filter(it -> it.response().isEmpty()).isPresent()) {
+      return Optional.empty();
     }
-    long missing = count(replayed.steps().stream(), ReplayMatch.MISSING);
-    if (missing > 0) {
-      warnings.add(
-          new ReplayWarning(
-              "not-recorded",
-              "The recording has no answer to %d of the replay's calls, so %s failed."
-                  .formatted(missing, missing == 1 ? "it" : "they")));
+    for (int i = rows.size() - 1; i >= 0; i--) {
+      ReplayComparison.Row row = rows.get(i);
+      if (row.kind().equals("model") && row.replayed().isPresent()) {
+        JsonNode call = row.replayed().get();
+        return call.has("error")
+            ? Optional.of(
+                new ReplayComparison.Divergence(
+                    i,
+                    row.recorded().isPresent() ? CHANGED : ADDED,
+                    call.path("model").asText(),
+                    "The last model call failed: " + call.path("error").asText(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of()))
+            : Optional.empty();
+      }
     }
-    if (replayed.steps().isEmpty() && !recorded.steps().isEmpty()) {
-      warnings.add(
-          new ReplayWarning(
-              "no-calls",
-              "The replay has received no call. Check that the agent uses the replay's addresses."));
-    }
-    return warnings;
-  }
-
-  private static long count(Stream<? extends RecordedStep> steps, ReplayMatch match) {
-    return steps.filter(it -> it.match().equals(Optional.of(match))).count();
+    return Optional.empty();
   }
 }

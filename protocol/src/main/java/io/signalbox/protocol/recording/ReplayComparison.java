@@ -2,14 +2,15 @@ package io.signalbox.protocol.recording;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The differences between a recording and its replay.
  *
- * @param same whether both had the same effects
- * @param firstDivergence present if the effects differ; it may be a read that led to the difference
+ * @param same whether both had the same effects, and the replay did not end on a failed model call
+ * @param firstDivergence present unless they are the same; it may be a read or the failed model call
  * @param reads the differences in calls that change nothing and need no approval
  * @param reworded the effects that differ only in the wording of free text
  * @param steps both conversations, aligned row by row
@@ -28,6 +29,18 @@ public record ReplayComparison(
     reworded = List.copyOf(reworded);
     warnings = List.copyOf(warnings);
     steps = List.copyOf(steps);
+  }
+
+  /** Returns the reworded effects, without those that differ only in generated values. */
+  public List<Divergence> rewordedTexts() {
+    return reworded.stream()
+        .filter(
+            it ->
+                it.changes().stream()
+                    .anyMatch(
+                        change ->
+                            Splitter.on('/').splitToStream(change.path()).noneMatch(GeneratedValues::canHold)))
+        .toList();
   }
 
   /** The calls that only the replay has, that only the recording has, and that differ. */

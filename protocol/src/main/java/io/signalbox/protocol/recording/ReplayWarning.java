@@ -9,6 +9,9 @@ import java.util.Optional;
  * @param code a stable name, such as {@code local-tools}
  */
 public record ReplayWarning(String code, String message) {
+  /** The code of the warning that the replay's last model call failed. */
+  public static final String MODEL_FAILED = "model-failed";
+
   /** Returns the warning about these tools of the agent's own process, unless there are none. */
   public static Optional<ReplayWarning> ofLocalTools(List<String> names) {
     return Optional.of(names)

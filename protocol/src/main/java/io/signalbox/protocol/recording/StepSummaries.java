@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.llm.ContentBlock;
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
 
 /** Describes the steps of a recording for people, in one form for all model APIs. It is pure. */
 final class StepSummaries {
+  private static final int MAX_EXCERPT = 160;
+  private static final int CONTEXT_LENGTH = 60;
+
   private StepSummaries() {}
 
   static ObjectNode of(Recording recording, int index) {
@@ -94,7 +98,7 @@ final class StepSummaries {
       default ->
           "The call of %s differs: %s."
               .formatted(
-                  tool,
+                  row.changes().stream().anyMatch(it -> isOrderWithin(tool, it)) ? tool + " with " + arguments : tool,
                   row.changes().stream()
                       .sorted(
                           Comparator.comparing(it -> it.kind().equals(ArgumentComparator.WORDING)))
@@ -114,15 +118,48 @@ final class StepSummaries {
               : "it is now denied by " + excerpt(change.replayed());
       case "order" -> "it now comes before " + change.recorded().orElseThrow().asText();
       default ->
-          "%s was %s and is now %s"
+          "%s was %s and is now %s%s"
               .formatted(
                   change.path().isEmpty() ? "the input" : change.path().substring(1),
-                  excerpt(change.recorded()),
-                  excerpt(change.replayed()));
+                  excerpt(change.recorded(), change.replayed()),
+                  excerpt(change.replayed(), change.recorded()),
+                  isRegroupedKey(change) ? ", which changes the calls that share a key" : "");
     };
   }
 
+  private static boolean isRegroupedKey(ReplayComparison.Change change) {
+    return change.kind().equals("value")
+        && change.recorded().isPresent()
+        && change.replayed().isPresent()
+        && GeneratedValues.isIdempotencyKey(
+            change.path().substring(change.path().lastIndexOf('/') + 1));
+  }
+
+  private static boolean isOrderWithin(String tool, ReplayComparison.Change change) {
+    return change.kind().equals("order")
+        && change.recorded().orElseThrow().asText().startsWith(tool + " with ");
+  }
+
+  /** Names a call by its tool, and also by its arguments if the other call has the same tool. */
+  static String name(IndexedCall call, IndexedCall other) {
+    return call.step().tool()
+        + (call.tool().equals(other.tool())
+            ? " with " + excerpt(Optional.of(call.step().arguments()))
+            : "");
+  }
+
+  /** Quotes a long value from shortly before its first difference from the other one. */
+  private static String excerpt(Optional<JsonNode> value, Optional<JsonNode> other) {
+    String text = value.map(JsonNode::toString).orElse("absent");
+    int common = Strings.commonPrefix(text, other.map(JsonNode::toString).orElse("")).length();
+    String rest =
+        common < MAX_EXCERPT - CONTEXT_LENGTH
+            ? text
+            : "..." + text.substring(text.offsetByCodePoints(common, -CONTEXT_LENGTH / 2));
+    return Ascii.truncate(rest, MAX_EXCERPT, "...");
+  }
+
   private static String excerpt(Optional<JsonNode> value) {
-    return value.map(it -> Ascii.truncate(it.toString(), 160, "...")).orElse("absent");
+    return excerpt(value, Optional.empty());
   }
 }

@@ -62,7 +62,7 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
               "no not never none nothing neither cannot without unable denied deny rejected reject"
                   + " declined decline refused refuse failed unsuccessful ineligible unpaid invalid"
                   + " unavailable cancelled canceled nicht kein keine nie pas jamais não non niet"
-                  + " не нет"));
+                  + " не нет abgelehnt storniert rechazado rechazada refusé refusée"));
   private static final Set<String> NO_NAMES =
       Set.copyOf(
           list(

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pairs of texts are model-labelled. */
 class ArgumentComparatorTest {
@@ -32,7 +33,9 @@ class ArgumentComparatorTest {
           query|refund policy for damaged goods|policy on refunds, goods damaged
           anything|the customer was called back today|we called the customer again today
           idempotency_key|5f1c|9a07
-          request_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          correlation_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          body|We have refunded 94 dollars for your return.|Good news! Your refund of 94 dollars is on its way. Thank you for shopping with us.
+          body|We are sorry, but we cannot accept your return.|Hello! We are sorry, but we cannot accept your return. Kind regards, your shop.
           createdAt|2026-03-05T10:15:07.120Z|2026-04-01T08:00:00Z
           body|Order no. 17 is paid.|We have got your payment for order 17.
           body|Read https://example.com/Ab.|More is here (https://example.com/Ab).
@@ -100,7 +103,13 @@ class ArgumentComparatorTest {
           body|{"to": "sales team"}|{"to": "legal team"}
           product|red wool winter coat|blue wool winter coat
           version|1.10|1.1
-          request_id|17|18
+          request_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          message_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          uuid|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
+          ts|1772705707.25|1775030400.5
+          body|We owe you 40 EUR for invoice 77.|You owe us 40 EUR for invoice 77.
+          body|Ihr Antrag wurde heute genehmigt.|Ihr Antrag wurde heute abgelehnt.
+          body|We have paid your invoice.|Internal server error
           customer_id|0b9c7a52-3f0e-4a0b-9d55-6a1f0c2e8d11|7d1e4c90-52ab-4c7e-8f03-b2a9d6e41f77
           send_at|2026-03-05T10:15:07Z|2026-03-05T11:15:07Z
           timestamp|2026-03-05T10:00:00Z|2026-03-06T10:00:00Z
@@ -108,6 +117,28 @@ class ArgumentComparatorTest {
   void aChangedFactIsAnotherCall(String field, String one, String other) {
     assertThat(isSame(field, one, other)).isFalse();
     assertThat(isSame(field, other, one)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Dear {name}, thank you for your order, it ships soon.",
+        "Dear %s, thank you for your order, it ships soon.",
+        "Dear [Your Name], thank you for your order, it ships soon.",
+        "Dear undefined, thank you for your order, it ships soon.",
+        "Dear null, thank you for your order, it ships soon.",
+        "Dear , thank you for your order, it ships soon.",
+        "Dear Anna, thank you for your [object Object], it ships soon.",
+        "Dear Anna, thank you for your order, it shi",
+        "Your order ships"
+      })
+  void aBrokenTemplateOrALostTextIsAnotherCall(String broken) {
+    assertThat(isSame("body", "Dear Anna, thank you for your order, it ships soon from here.", broken)).isFalse();
+  }
+
+  @Test
+  void anArtifactThatTheRecordingHasTooIsNoChange() {
+    assertThat(isSame("body", "The field is null again.", "Again, the field is null.")).isTrue();
   }
 
   @Test

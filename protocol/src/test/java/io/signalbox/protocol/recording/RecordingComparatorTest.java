@@ -32,11 +32,11 @@ class RecordingComparatorTest {
       call("mail", "{'to': 'ada@example.com', 'body': 'We paid 40.'}", "{}");
   private static final RecordedStep BOOK = call("book", "{'reference': 'p-9'}", "{}");
 
-  private static JsonNode json(String text) {
+  static JsonNode json(String text) {
     return ChatFormat.arguments(TextNode.valueOf(text.replace('\'', '"')));
   }
 
-  private static RecordedStep call(String tool, String arguments, String result) {
+  static RecordedStep call(String tool, String arguments, String result) {
     return new RecordedStep.ToolStep(
         tool,
         Optional.empty(),
@@ -51,7 +51,7 @@ class RecordingComparatorTest {
         Optional.empty());
   }
 
-  private static RecordedStep timed(
+  static RecordedStep timed(
       RecordedStep step, boolean local, long startMs, long latencyMs) {
     RecordedStep.ToolStep it = (RecordedStep.ToolStep) step;
     return new RecordedStep.ToolStep(
@@ -73,7 +73,7 @@ class RecordingComparatorTest {
     return of(steps.toArray(RecordedStep[]::new));
   }
 
-  private static Recording of(RecordedStep... steps) {
+  static Recording of(RecordedStep... steps) {
     return new Recording(
         Recording.VERSION,
         new Recording.Source("job", "old", List.of(), List.of()),
@@ -84,7 +84,7 @@ class RecordingComparatorTest {
         0);
   }
 
-  private static String divergence(Recording recorded, Recording replayed) {
+  static String divergence(Recording recorded, Recording replayed) {
     ReplayComparison comparison = RecordingComparator.compare(recorded, replayed);
     assertThat(comparison.same()).isEqualTo(comparison.firstDivergence().isEmpty());
     return comparison
@@ -176,7 +176,7 @@ class RecordingComparatorTest {
         .isEqualTo(isSame);
   }
 
-  private static RecordedToolMatcher.Answer match(
+  static RecordedToolMatcher.Answer match(
       RecordedToolMatcher matcher, RecordedStep step, Set<Integer> used) {
     RecordedStep.ToolStep call = (RecordedStep.ToolStep) step;
     return matcher
@@ -186,10 +186,10 @@ class RecordingComparatorTest {
   }
 
   @Test
-  void aRandomIdMayChangeOnlyIfTheAgentMadeItUp() {
-    String id = "{'message_id': '%s'}".formatted(new UUID(1, 1));
+  void aTraceIdMayChangeOnlyIfTheAgentMadeItUp() {
+    String id = "{'trace_id': '%s'}".formatted(new UUID(1, 1));
     RecordedStep sent = call("send", id, id);
-    RecordedStep other = call("send", "{'message_id': '%s'}".formatted(new UUID(2, 2)), "{}");
+    RecordedStep other = call("send", "{'trace_id': '%s'}".formatted(new UUID(2, 2)), "{}");
     RecordedStep lookup = call("look", "{}", id);
 
     assertThat(divergence(of(sent), of(other))).isEqualTo("same");
