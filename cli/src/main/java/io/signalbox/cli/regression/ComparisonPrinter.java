@@ -105,7 +105,8 @@ record ComparisonPrinter(TerminalWriter out) {
 
   private void printValue(AnsiStyle style, String label, String value, int skipped) {
     if (!value.isEmpty()) {
-      String rest = (skipped > 0 ? "..." : "") + value.substring(value.offsetByCodePoints(0, skipped));
+      String rest =
+          (skipped > 0 ? "..." : "") + value.substring(value.offsetByCodePoints(0, skipped));
       out.println(style.apply(label + ": " + DisplayFormat.truncate(rest, VALUE_WIDTH)));
     }
   }

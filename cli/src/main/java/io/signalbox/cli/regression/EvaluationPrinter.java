@@ -55,7 +55,8 @@ record EvaluationPrinter(TerminalWriter out) {
   }
 
   private void printNotes(JsonNode evaluation, List<JsonNode> trials) {
-    List<JsonNode> reworded = trials.stream().filter(it -> it.path("reworded").asInt() > 0).toList();
+    List<JsonNode> reworded =
+        trials.stream().filter(it -> it.path("reworded").asInt() > 0).toList();
     if (!reworded.isEmpty()) {
       out.println(
           "Reworded effects: %d, first in %s. They fail only the check sameEffects with exactText."

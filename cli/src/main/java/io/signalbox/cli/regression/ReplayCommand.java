@@ -153,8 +153,12 @@ public final class ReplayCommand extends ServerCommand {
       new ComparisonPrinter(out).print(report);
       List<JsonNode> known = opened.at("/replay/warnings").valueStream().toList();
       ComparisonPrinter.printWarnings(
-          report.path("warnings").valueStream().filter(it -> !known.contains(it))
-              .filter(it -> !it.path("message").equals(report.at("/firstDivergence/summary"))).toList());
+          report
+              .path("warnings")
+              .valueStream()
+              .filter(it -> !known.contains(it))
+              .filter(it -> !it.path("message").equals(report.at("/firstDivergence/summary")))
+              .toList());
       problems.forEach(it -> out.println(AnsiStyle.RED.apply(it)));
       out.println(hasPassed ? AnsiStyle.GREEN.apply("PASSED") : AnsiStyle.RED.apply("FAILED"));
     }

@@ -299,7 +299,8 @@ public record ReplayService(JobService jobs) {
   /** Compares a replay with its recording. It checks no permissions. */
   public ReplayComparison compare(String tenant, String id) {
     ReplayStore.Replay replay = require(tenant, id);
-    return RecordingComparator.compare(replay.recording(), replayed(tenant, replay), replay.options().standIns());
+    return RecordingComparator.compare(
+        replay.recording(), replayed(tenant, replay), replay.options().standIns());
   }
 
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
@@ -313,7 +314,10 @@ public record ReplayService(JobService jobs) {
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
     ObjectNode json =
-        (ObjectNode) Json.tree(RecordingComparator.compare(replay.recording(), replayed, replay.options().standIns()));
+        (ObjectNode)
+            Json.tree(
+                RecordingComparator.compare(
+                    replay.recording(), replayed, replay.options().standIns()));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
     source.runs().stream().findFirst().ifPresent(it -> origin.put("run", it));

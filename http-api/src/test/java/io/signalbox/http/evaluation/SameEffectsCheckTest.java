@@ -16,19 +16,40 @@ class SameEffectsCheckTest {
   private static final RecordedStep MAIL = call("mail", "We have paid your invoice.");
 
   private static RecordedStep call(String tool, String body) {
-    return new RecordedStep.ToolStep(tool, Optional.empty(), Json.object().put("body", body), !tool.equals("look"), false,
-        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Optional.empty());
+    return new RecordedStep.ToolStep(
+        tool,
+        Optional.empty(),
+        Json.object().put("body", body),
+        !tool.equals("look"),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        Optional.empty());
   }
 
   private static Recording of(RecordedStep... steps) {
-    return new Recording(Recording.VERSION, new Recording.Source("job", "old", List.of(), List.of()),
-        Json.object(), List.of(), List.of(steps), Optional.empty(), 0);
+    return new Recording(
+        Recording.VERSION,
+        new Recording.Source("job", "old", List.of(), List.of()),
+        Json.object(),
+        List.of(),
+        List.of(steps),
+        Optional.empty(),
+        0);
   }
 
   private static CheckResult check(boolean exactText, Recording recorded, Recording replayed) {
     ObjectNode json = Json.object().put("type", "sameEffects").put("exactText", exactText);
     SuiteCheck check = SuiteCheck.parse(Json.MAPPER.createArrayNode().add(json)).getFirst();
-    return new TrialWork(Json.object(), recorded, replayed, RecordingComparator.compare(recorded, replayed), Json.object())
+    return new TrialWork(
+            Json.object(),
+            recorded,
+            replayed,
+            RecordingComparator.compare(recorded, replayed),
+            Json.object())
         .checkEffects(check, (SuiteCheck.SameEffects) check.rule());
   }
 

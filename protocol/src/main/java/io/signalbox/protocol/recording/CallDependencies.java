@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /**
  * Finds the effects that a replay has moved before a call on which they depend. A call depends on
  * an earlier one if both use the same identifier, or if it uses one that the earlier result
- * introduced. Between effects, an identifier in free text counts too. Calls that were made together are independent. It is pure.
+ * introduced. Between effects, an identifier in free text counts too. Calls that were made together
+ * are independent. It is pure.
  */
 final class CallDependencies {
   private static final int MAX_ID_LENGTH = 300;
@@ -30,7 +31,8 @@ final class CallDependencies {
       Pattern.compile("\\d{4}-\\d\\d-\\d\\d(T.*)?|-?\\p{Sc}?[\\d,]++\\.\\d++");
 
   /** Free text shows that such a word is an identifier, and not an amount, a time or an ordinal. */
-  private static final Pattern CODE = Pattern.compile("\\p{L}[\\p{L}_-]*+\\d[\\w-]*+|\\p{XDigit}{8}-[\\w-]{27}");
+  private static final Pattern CODE =
+      Pattern.compile("\\p{L}[\\p{L}_-]*+\\d[\\w-]*+|\\p{XDigit}{8}-[\\w-]{27}");
 
   private static final Splitter TOKENS =
       Splitter.on(CharMatcher.whitespace().or(CharMatcher.anyOf("\"',:;(){}[]")));
@@ -64,7 +66,11 @@ final class CallDependencies {
         ids.stream()
             .flatMap(
                 id ->
-                    earlier.getOrDefault(id, new TreeMap<>()).tailMap(index, false).values().stream()
+                    earlier
+                        .getOrDefault(id, new TreeMap<>())
+                        .tailMap(index, false)
+                        .values()
+                        .stream()
                         .limit(CallComparator.MAX_CANDIDATES)
                         .filter(it -> own.contains(id) || it.recorded().isEffect()))
             .filter(it -> !areParallel(it, pair))
@@ -97,7 +103,11 @@ final class CallDependencies {
             .findFirst()
             .filter(_ -> !overtaking.contains(pair.replayed().index()))
             .ifPresent(
-                it -> moves.add(StepSummaries.name(call, it) + " now comes before " + StepSummaries.name(it, call)));
+                it ->
+                    moves.add(
+                        StepSummaries.name(call, it)
+                            + " now comes before "
+                            + StepSummaries.name(it, call)));
         later.put(call.index(), call);
       }
     }

@@ -26,7 +26,10 @@ final class IdempotencyKeys {
   }
 
   private void check(
-      CallPairing.Pair pair, JsonPointer path, JsonNode value, List<ReplayComparison.Change> found) {
+      CallPairing.Pair pair,
+      JsonPointer path,
+      JsonNode value,
+      List<ReplayComparison.Change> found) {
     for (int i = 0; value.isArray() && i < value.size(); i++) {
       if (value.get(i).isContainerNode()) {
         check(pair, path.appendIndex(i), value.get(i), found);

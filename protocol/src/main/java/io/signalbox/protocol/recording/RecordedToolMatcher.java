@@ -79,12 +79,15 @@ public final class RecordedToolMatcher {
     ToolCalls ofTool = callsOf(call.tool());
     String digest = JsonDigest.of(arguments);
     Optional<IndexedCall> found =
-        reads.select(ofTool.byDigest.getOrDefault(digest, List.of()), used)
-            .or(() -> find(
-                ofTool,
-                arguments,
-                digest,
-                all -> all.stream().filter(it -> !used.contains(it.index()))))
+        reads
+            .select(ofTool.byDigest.getOrDefault(digest, List.of()), used)
+            .or(
+                () ->
+                    find(
+                        ofTool,
+                        arguments,
+                        digest,
+                        all -> all.stream().filter(it -> !used.contains(it.index()))))
             .or(
                 () ->
                     find(

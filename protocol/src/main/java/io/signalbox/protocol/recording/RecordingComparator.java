@@ -95,7 +95,12 @@ public final class RecordingComparator {
       }
       Optional.ofNullable(overtaken.get(pair.replayed().index()))
           .ifPresent(
-              it -> found.add(change("order", Optional.of(StepSummaries.name(it, pair.recorded())), Optional.empty())));
+              it ->
+                  found.add(
+                      change(
+                          "order",
+                          Optional.of(StepSummaries.name(it, pair.recorded())),
+                          Optional.empty())));
       partners.put(pair.replayed().index(), pair.recorded().index());
       changes.put(pair.replayed().index(), found);
     }
@@ -203,7 +208,8 @@ public final class RecordingComparator {
     Optional<ReplayComparison.Divergence> firstCall =
         differing.stream().filter(it -> !same && canMislead(it)).findFirst().map(this::divergence);
     List<ReplayWarning> warnings = ComparisonWarnings.of(recorded, replayed, standIns, reordered);
-    failure.ifPresent(it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
+    failure.ifPresent(
+        it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
     return new ReplayComparison(
         same,
         Stream.concat(firstCall.stream(), failure.stream())
@@ -256,7 +262,11 @@ public final class RecordingComparator {
 
   /** An agent that got no last reply has not finished its work, whatever its effects were. */
   private Optional<ReplayComparison.Divergence> findModelFailure() {
-    if (recorded.modelSteps().reduce((_, last) -> last).filter(it -> it.response().isEmpty()).isPresent()) {
+    if (recorded
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .filter(it -> it.response().isEmpty())
+        .isPresent()) {
       return Optional.empty();
     }
     for (int i = rows.size() - 1; i >= 0; i--) {

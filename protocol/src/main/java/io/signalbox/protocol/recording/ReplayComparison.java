@@ -10,7 +10,8 @@ import java.util.Optional;
  * The differences between a recording and its replay.
  *
  * @param same whether both had the same effects, and the replay did not end on a failed model call
- * @param firstDivergence present unless they are the same; it may be a read or the failed model call
+ * @param firstDivergence present unless they are the same; it may be a read or the failed model
+ *     call
  * @param reads the differences in calls that change nothing and need no approval
  * @param reworded the effects that differ only in the wording of free text
  * @param steps both conversations, aligned row by row
@@ -39,7 +40,9 @@ public record ReplayComparison(
                 it.changes().stream()
                     .anyMatch(
                         change ->
-                            Splitter.on('/').splitToStream(change.path()).noneMatch(GeneratedValues::canHold)))
+                            Splitter.on('/')
+                                .splitToStream(change.path())
+                                .noneMatch(GeneratedValues::canHold)))
         .toList();
   }
 

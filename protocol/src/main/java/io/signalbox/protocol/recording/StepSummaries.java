@@ -98,7 +98,9 @@ final class StepSummaries {
       default ->
           "The call of %s differs: %s."
               .formatted(
-                  row.changes().stream().anyMatch(it -> isOrderWithin(tool, it)) ? tool + " with " + arguments : tool,
+                  row.changes().stream().anyMatch(it -> isOrderWithin(tool, it))
+                      ? tool + " with " + arguments
+                      : tool,
                   row.changes().stream()
                       .sorted(
                           Comparator.comparing(it -> it.kind().equals(ArgumentComparator.WORDING)))

@@ -60,7 +60,9 @@ final class TextDefects {
     return found;
   }
 
-  /** Returns whether the texts share almost no word. A few words can all be replaced by synonyms. */
+  /**
+   * Returns whether the texts share almost no word. A few words can all be replaced by synonyms.
+   */
   static boolean areUnrelated(TextFacts one, TextFacts other) {
     if (Math.max(one.words().size(), other.words().size()) < MIN_WORDS) {
       return false;

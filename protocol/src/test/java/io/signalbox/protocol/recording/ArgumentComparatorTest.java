@@ -133,7 +133,9 @@ class ArgumentComparatorTest {
         "Your order ships"
       })
   void aBrokenTemplateOrALostTextIsAnotherCall(String broken) {
-    assertThat(isSame("body", "Dear Anna, thank you for your order, it ships soon from here.", broken)).isFalse();
+    assertThat(
+            isSame("body", "Dear Anna, thank you for your order, it ships soon from here.", broken))
+        .isFalse();
   }
 
   @Test

@@ -51,8 +51,7 @@ class RecordingComparatorTest {
         Optional.empty());
   }
 
-  static RecordedStep timed(
-      RecordedStep step, boolean local, long startMs, long latencyMs) {
+  static RecordedStep timed(RecordedStep step, boolean local, long startMs, long latencyMs) {
     RecordedStep.ToolStep it = (RecordedStep.ToolStep) step;
     return new RecordedStep.ToolStep(
         it.tool(),
@@ -69,11 +68,11 @@ class RecordingComparatorTest {
         Optional.of(startMs));
   }
 
-  private static Recording of(List<RecordedStep> steps) {
-    return of(steps.toArray(RecordedStep[]::new));
+  private static Recording job(List<RecordedStep> steps) {
+    return job(steps.toArray(RecordedStep[]::new));
   }
 
-  static Recording of(RecordedStep... steps) {
+  static Recording job(RecordedStep... steps) {
     return new Recording(
         Recording.VERSION,
         new Recording.Source("job", "old", List.of(), List.of()),
@@ -95,37 +94,38 @@ class RecordingComparatorTest {
 
   @Test
   void independentCallsMayChangeTheirOrderAndDependentOnesMayNot() {
-    assertThat(divergence(of(LOOK, PAY, MAIL), of(MAIL, LOOK, PAY))).isEqualTo("same");
-    assertThat(divergence(of(PAY, BOOK), of(BOOK, PAY))).isEqualTo("0 changed book");
-    assertThat(divergence(of(LOOK, PAY), of(PAY, LOOK))).isEqualTo("0 changed pay");
-    assertThat(divergence(of(LOOK, LOOK, PAY), of(LOOK, PAY, LOOK))).isEqualTo("same");
+    assertThat(divergence(job(LOOK, PAY, MAIL), job(MAIL, LOOK, PAY))).isEqualTo("same");
+    assertThat(divergence(job(PAY, BOOK), job(BOOK, PAY))).isEqualTo("0 changed book");
+    assertThat(divergence(job(LOOK, PAY), job(PAY, LOOK))).isEqualTo("0 changed pay");
+    assertThat(divergence(job(LOOK, LOOK, PAY), job(LOOK, PAY, LOOK))).isEqualTo("same");
   }
 
   @Test
   void aDroppedOrFurtherEffectIsFoundAtItsPlace() {
-    assertThat(divergence(of(LOOK, PAY, MAIL), of(LOOK, MAIL))).isEqualTo("1 missing pay");
-    assertThat(divergence(of(LOOK, PAY, MAIL), of(LOOK, PAY))).isEqualTo("2 missing mail");
-    assertThat(divergence(of(LOOK, PAY, MAIL), of(LOOK, PAY, PAY, MAIL))).isEqualTo("2 added pay");
-    assertThat(divergence(of(PAY), of())).isEqualTo("0 missing pay");
+    assertThat(divergence(job(LOOK, PAY, MAIL), job(LOOK, MAIL))).isEqualTo("1 missing pay");
+    assertThat(divergence(job(LOOK, PAY, MAIL), job(LOOK, PAY))).isEqualTo("2 missing mail");
+    assertThat(divergence(job(LOOK, PAY, MAIL), job(LOOK, PAY, PAY, MAIL)))
+        .isEqualTo("2 added pay");
+    assertThat(divergence(job(PAY), job())).isEqualTo("0 missing pay");
   }
 
   @Test
   void aReadIsADivergenceOnlyIfAnEffectDiffersToo() {
     RecordedStep otherLook = call("look", "{'order': 'B2'}", "{}");
-    assertThat(divergence(of(LOOK, PAY), of(otherLook, PAY))).isEqualTo("same");
-    assertThat(divergence(of(LOOK, PAY), of(otherLook))).isEqualTo("0 changed look");
-    assertThat(divergence(of(LOOK, PAY), of(LOOK, LOOK))).isEqualTo("1 missing pay");
+    assertThat(divergence(job(LOOK, PAY), job(otherLook, PAY))).isEqualTo("same");
+    assertThat(divergence(job(LOOK, PAY), job(otherLook))).isEqualTo("0 changed look");
+    assertThat(divergence(job(LOOK, PAY), job(LOOK, LOOK))).isEqualTo("1 missing pay");
   }
 
   @Test
   void aRewordedCallIsListedAndGetsTheRecordedResultOnce() {
     String arguments = "{'to': 'ada@example.com', 'body': 'You have been paid 40.'}";
     ReplayComparison comparison =
-        RecordingComparator.compare(of(MAIL), of(call("mail", arguments, "{}")));
+        RecordingComparator.compare(job(MAIL), job(call("mail", arguments, "{}")));
     assertThat(comparison.same()).isTrue();
     assertThat(comparison.reworded()).hasSize(1);
 
-    RecordedToolMatcher matcher = new RecordedToolMatcher(of(MAIL), List.of());
+    RecordedToolMatcher matcher = new RecordedToolMatcher(job(MAIL), List.of());
     ReplayedCall call = new ReplayedCall("mail", json(arguments), Optional.empty(), true, false);
     assertThat(matcher.answer(call, Set.of()).orElseThrow().note().match())
         .isEqualTo(ReplayMatch.SIMILAR);
@@ -165,10 +165,10 @@ class RecordingComparatorTest {
                'other': {'$ref': '#/properties/other'}}}
             """);
     Recording recorded =
-        of(call("pay", before, "{}"))
+        job(call("pay", before, "{}"))
             .withTools(List.of(new Recording.Tool("pay", "", schema, ToolRisk.WRITE, false)));
 
-    assertThat(divergence(recorded, of(call("pay", now, "{}"))).equals("same")).isEqualTo(isSame);
+    assertThat(divergence(recorded, job(call("pay", now, "{}"))).equals("same")).isEqualTo(isSame);
     assertThat(
             match(new RecordedToolMatcher(recorded, List.of()), call("pay", now, "{}"), Set.of())
                 .step()
@@ -192,8 +192,8 @@ class RecordingComparatorTest {
     RecordedStep other = call("send", "{'trace_id': '%s'}".formatted(new UUID(2, 2)), "{}");
     RecordedStep lookup = call("look", "{}", id);
 
-    assertThat(divergence(of(sent), of(other))).isEqualTo("same");
-    assertThat(divergence(of(lookup, sent), of(lookup, other))).isEqualTo("1 changed send");
+    assertThat(divergence(job(sent), job(other))).isEqualTo("same");
+    assertThat(divergence(job(lookup, sent), job(lookup, other))).isEqualTo("1 changed send");
   }
 
   @Test
@@ -201,12 +201,13 @@ class RecordingComparatorTest {
     String form = "{'order': '%s', 'day': '2026-03-05', 'sum': '40.00', 'tenant_id': 't1'}";
     RecordedStep one = call("pay", form.formatted("A1"), "{'day': '2026-03-05'}");
     RecordedStep other = call("pay", form.formatted("B2"), "{}");
-    assertThat(divergence(of(one, other), of(other, one))).isEqualTo("same");
+    assertThat(divergence(job(one, other), job(other, one))).isEqualTo("same");
 
     RecordedStep note = call("note", "{'order': 'A1'}", "{}");
-    assertThat(divergence(of(timed(PAY, false, 0, 30), timed(note, false, 5, 30)), of(note, PAY)))
+    assertThat(divergence(job(timed(PAY, false, 0, 30), timed(note, false, 5, 30)), job(note, PAY)))
         .isEqualTo("same");
-    assertThat(divergence(of(timed(PAY, false, 0, 30), timed(note, false, 30, 30)), of(note, PAY)))
+    assertThat(
+            divergence(job(timed(PAY, false, 0, 30), timed(note, false, 30, 30)), job(note, PAY)))
         .isEqualTo("0 changed note");
   }
 
@@ -214,8 +215,8 @@ class RecordingComparatorTest {
   void localToolsWhoseNamesEndAlikeAreDifferentTools() {
     assertThat(
             divergence(
-                of(timed(call("order", "{'id': 1}", "{}"), true, 0, 0)),
-                of(timed(call("cancel_order", "{'id': 1}", "{}"), true, 0, 0))))
+                job(timed(call("order", "{'id': 1}", "{}"), true, 0, 0)),
+                job(timed(call("cancel_order", "{'id': 1}", "{}"), true, 0, 0))))
         .isEqualTo("0 missing order");
   }
 
@@ -223,7 +224,7 @@ class RecordingComparatorTest {
   void manyRewordedCallsArePairedInAnyOrder() {
     assertThat(
             divergence(
-                of(mails("We sent parcel", 120)), of(mails("Here is parcel", 120).reversed())))
+                job(mails("We sent parcel", 120)), job(mails("Here is parcel", 120).reversed())))
         .isEqualTo("same");
   }
 
@@ -237,20 +238,20 @@ class RecordingComparatorTest {
   @Tag("long")
   @Timeout(60)
   void theLargestJobIsAnsweredAndComparedRewordedAndInReverseOrder() {
-    Recording recorded = of(mails("We sent parcel", Recording.MAX_STEPS));
+    Recording recorded = job(mails("We sent parcel", Recording.MAX_STEPS));
     List<RecordedStep> replayed = mails("Here is parcel", Recording.MAX_STEPS).reversed();
     RecordedToolMatcher matcher = new RecordedToolMatcher(recorded, List.of());
     Set<Integer> used = new HashSet<>();
     replayed.forEach(it -> used.add(match(matcher, it, used).step().orElseThrow()));
 
     assertThat(used).hasSize(Recording.MAX_STEPS);
-    assertThat(divergence(recorded, of(replayed))).isEqualTo("same");
+    assertThat(divergence(recorded, job(replayed))).isEqualTo("same");
   }
 
   @Test
   void aRecordingIsReadBackAndADamagedOneIsRefusedByItsCause() {
-    ObjectNode json = (ObjectNode) Json.tree(of(PAY));
-    assertThat(Recording.parse(json)).isEqualTo(of(PAY));
+    ObjectNode json = (ObjectNode) Json.tree(job(PAY));
+    assertThat(Recording.parse(json)).isEqualTo(job(PAY));
     assertThatThrownBy(() -> Recording.parse(json.deepCopy().put("version", 2)))
         .hasMessageContaining("version is 2");
     ((ObjectNode) json.at("/steps/0")).put("askedBy", 0);

@@ -2,9 +2,9 @@ package io.signalbox.protocol.recording;
 
 import static io.signalbox.protocol.recording.RecordingComparatorTest.call;
 import static io.signalbox.protocol.recording.RecordingComparatorTest.divergence;
+import static io.signalbox.protocol.recording.RecordingComparatorTest.job;
 import static io.signalbox.protocol.recording.RecordingComparatorTest.json;
 import static io.signalbox.protocol.recording.RecordingComparatorTest.match;
-import static io.signalbox.protocol.recording.RecordingComparatorTest.of;
 import static io.signalbox.protocol.recording.RecordingComparatorTest.timed;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,18 +43,23 @@ class ReplayVerdictTest {
   }
 
   private static String summary(Recording recorded, Recording replayed) {
-    return RecordingComparator.compare(recorded, replayed).firstDivergence().orElseThrow().summary();
+    return RecordingComparator.compare(recorded, replayed)
+        .firstDivergence()
+        .orElseThrow()
+        .summary();
   }
 
   @Test
   void aReplayThatEndsOnAFailedModelCallDiffersUnlessTheRecordingDidToo() {
     RecordedStep answered = model(new Outcome.Succeeded(json("{}"), Usage.NONE));
-    RecordedStep failed = model(new Outcome.Failed("validation", 404, "No model.", Optional.empty()));
+    RecordedStep failed =
+        model(new Outcome.Failed("validation", 404, "No model.", Optional.empty()));
 
-    assertThat(summary(of(answered), of(failed))).isEqualTo("The last model call failed: No model.");
-    assertThat(summary(of(answered, PAY, answered), of(failed))).endsWith("No model.");
-    assertThat(divergence(of(answered), of(failed, answered))).isEqualTo("same");
-    assertThat(divergence(of(failed), of(failed))).isEqualTo("same");
+    assertThat(summary(job(answered), job(failed)))
+        .isEqualTo("The last model call failed: No model.");
+    assertThat(summary(job(answered, PAY, answered), job(failed))).endsWith("No model.");
+    assertThat(divergence(job(answered), job(failed, answered))).isEqualTo("same");
+    assertThat(divergence(job(failed), job(failed))).isEqualTo("same");
   }
 
   @Test
@@ -63,32 +68,32 @@ class ReplayVerdictTest {
     RecordedStep note = call("note", "{'text': 'INV-2077 is paid.'}", "{}");
     RecordedStep receipt = mail("Thank you for INV-2077.");
 
-    assertThat(divergence(of(PAY, notice), of(notice, PAY))).isEqualTo("0 changed mail");
-    assertThat(divergence(of(notice, PAY), of(PAY, notice))).isEqualTo("0 changed pay");
-    assertThat(summary(of(note, receipt), of(receipt, note))).endsWith("comes before note.");
+    assertThat(divergence(job(PAY, notice), job(notice, PAY))).isEqualTo("0 changed mail");
+    assertThat(divergence(job(notice, PAY), job(PAY, notice))).isEqualTo("0 changed pay");
+    assertThat(summary(job(note, receipt), job(receipt, note))).endsWith("comes before note.");
   }
 
   @Test
   void anyOtherReorderingIsAWarningUnlessTheCallsOverlapped() {
     RecordedStep mail = mail("We have paid.");
-    ReplayComparison swapped = RecordingComparator.compare(of(PAY, mail), of(mail, PAY));
-    Recording overlapping = of(timed(PAY, false, 0, 30), timed(mail, false, 5, 30));
+    ReplayComparison swapped = RecordingComparator.compare(job(PAY, mail), job(mail, PAY));
+    Recording overlapping = job(timed(PAY, false, 0, 30), timed(mail, false, 5, 30));
 
     assertThat(swapped.same()).isTrue();
     assertThat(swapped.warnings().getFirst().message()).endsWith("mail now comes before pay.");
-    assertThat(RecordingComparator.compare(overlapping, of(mail, PAY)).warnings()).isEmpty();
+    assertThat(RecordingComparator.compare(overlapping, job(mail, PAY)).warnings()).isEmpty();
   }
 
   @Test
   void aReadGetsTheResultThatFitsTheWritesSoFar() {
-    Recording recorded = of(BEFORE, PAY, AFTER);
+    Recording recorded = job(BEFORE, PAY, AFTER);
     RecordedToolMatcher matcher = new RecordedToolMatcher(recorded, List.of());
 
     assertThat(match(matcher, BEFORE, Set.of()).step()).contains(0);
     assertThat(match(matcher, BEFORE, Set.of(0)).step()).contains(0);
     assertThat(match(matcher, BEFORE, Set.of(1)).step()).contains(2);
     assertThat(match(matcher, BEFORE, Set.of(1, 2)).step()).contains(2);
-    assertThat(RecordingComparator.compare(recorded, of(PAY, AFTER)).steps())
+    assertThat(RecordingComparator.compare(recorded, job(PAY, AFTER)).steps())
         .extracting(ReplayComparison.Row::status)
         .containsExactly("missing", "same", "same");
   }
@@ -97,7 +102,7 @@ class ReplayVerdictTest {
   void aReadDoesNotWaitForALocalOrOverlappingWrite() {
     for (boolean isLocal : List.of(true, false)) {
       Recording recorded =
-          of(BEFORE, timed(PAY, isLocal, 0, isLocal ? 0 : 30), timed(AFTER, false, 5, 1));
+          job(BEFORE, timed(PAY, isLocal, 0, isLocal ? 0 : 30), timed(AFTER, false, 5, 1));
       assertThat(match(new RecordedToolMatcher(recorded, List.of()), BEFORE, Set.of(0)).step())
           .contains(2);
     }
@@ -105,21 +110,21 @@ class ReplayVerdictTest {
 
   @Test
   void idempotencyKeysMustGroupTheCallsAsTheyDid() {
-    Recording two = of(keyed("a", 1), keyed("b", 2));
-    Recording renewed = of(keyed("x", 1), keyed("y", 2));
+    Recording two = job(keyed("a", 1), keyed("b", 2));
+    Recording renewed = job(keyed("x", 1), keyed("y", 2));
 
     assertThat(divergence(two, renewed)).isEqualTo("same");
     assertThat(RecordingComparator.compare(two, renewed).rewordedTexts()).isEmpty();
-    assertThat(summary(two, of(keyed("a", 1), keyed("a", 2)))).contains("share a key");
-    assertThat(divergence(two, of(keyed("b", 1), keyed("b", 2)))).isEqualTo("1 changed pay");
-    assertThat(divergence(of(keyed("a", 1), keyed("a", 1)), of(keyed("x", 1), keyed("y", 1))))
+    assertThat(summary(two, job(keyed("a", 1), keyed("a", 2)))).contains("share a key");
+    assertThat(divergence(two, job(keyed("b", 1), keyed("b", 2)))).isEqualTo("1 changed pay");
+    assertThat(divergence(job(keyed("a", 1), keyed("a", 1)), job(keyed("x", 1), keyed("y", 1))))
         .isEqualTo("1 changed pay");
   }
 
   @Test
   void theSummaryOfALongTextQuotesItsDifference() {
     String opening = "Thank you for your order. ".repeat(40);
-    assertThat(summary(of(mail(opening + "Pay 40 EUR.")), of(mail(opening + "Pay 41 EUR."))))
+    assertThat(summary(job(mail(opening + "Pay 40 EUR.")), job(mail(opening + "Pay 41 EUR."))))
         .contains("Pay 40 EUR.", "Pay 41 EUR.");
   }
 
@@ -127,7 +132,7 @@ class ReplayVerdictTest {
   void aStandInThatAnsweredNoCallIsAWarning() {
     ReplayOptions.StandIn standIn =
         new ReplayOptions.StandIn("pay", Optional.empty(), Optional.empty(), Optional.of("boom"));
-    assertThat(RecordingComparator.compare(of(PAY), of(PAY), List.of(standIn)).warnings())
+    assertThat(RecordingComparator.compare(job(PAY), job(PAY), List.of(standIn)).warnings())
         .extracting(ReplayWarning::code)
         .containsExactly("unused-stand-ins");
   }
