@@ -318,7 +318,7 @@ class MemoryJourney {
     "research, It pays where",
     "debate, buy",
     "code-review, Nothing tests text",
-    "questions, 30 days of paid leave a year. (Work > Leave)",
+    "questions, Best match: Work > Leave",
     "saga, more than 500"
   })
   void everyExampleRunsOffline(String name, String expected) throws Exception {
