@@ -3,18 +3,12 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.model.ChatFormat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -290,35 +284,11 @@ class ModelEndpointJourney {
                     + " true}, message: {messageId: a, role: user, contextId: c, parts: [{text: a},"
                     + " {data: {}}]}}}");
     for (var request : requests.entrySet()) {
-      for (JsonNode odd : others(Client.yaml(request.getValue())).toList()) {
+      for (JsonNode odd : MistypedJson.of(Client.yaml(request.getValue())).toList()) {
         assertThat(client.post(request.getKey(), odd.toString(), "Signalbox-Process", "a").status())
             .as("%s", odd)
             .isIn(200, 202, 400);
       }
     }
-  }
-
-  private static Stream<JsonNode> others(JsonNode value) {
-    Stream<JsonNode> inner =
-        value instanceof ArrayNode list
-            ? IntStream.range(0, list.size())
-                .boxed()
-                .flatMap(
-                    i ->
-                        others(list.get(i))
-                            .map(
-                                it -> {
-                                  ArrayNode copy = list.deepCopy();
-                                  copy.set(i, it);
-                                  return copy;
-                                }))
-            : value
-                .propertyStream()
-                .flatMap(
-                    field ->
-                        others(field.getValue())
-                            .map(it -> value.<ObjectNode>deepCopy().set(field.getKey(), it)));
-    return Stream.concat(
-        inner, Stream.of(NullNode.getInstance(), Json.tree(-1), Json.tree(List.of(1))));
   }
 }
