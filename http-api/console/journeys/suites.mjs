@@ -135,6 +135,7 @@ export const suiteJourneys = {
       await user.press(page, 'button', 'Run against a suite …')
       await user.press(page, 'button', 'Start evaluation')
       await title(page, result)
+      await page.locator('h1 :focus').waitFor()
     }
     await user.press(page, 'button', /^Edit …$/)
     await user.write(page, /^Instructions/, 'You handle refunds for a shop. Round up.')
@@ -149,12 +150,12 @@ export const suiteJourneys = {
     await onPhone(page, 'replay')
 
     await page.goto(`${env.url}/agents/${name}`)
-    await user.fill(page, 'Edit draft …', [[/^Instructions/, 'You handle refunds for a shop. Be brief.']], /^Save$/)
+    await user.fill(page, 'Edit draft …', [[/^Instructions/, 'You handle refunds for a shop. Be brief.']], /^Save draft$/)
     await page.locator('mark', { hasText: 'Be brief.' }).waitFor()
     await evaluate('1 of 1 trial passed')
     await user.press(page, 'link', 'Open the agent')
     await user.fill(page, 'Publish …', [], /^Publish$/)
-    await page.getByText('The draft is now live as version 2.').waitFor()
+    await page.getByText('The draft is now live as version 2.').and(page.locator(':focus')).waitFor()
     assert.match((await env.request('GET', `/v1/agents/${name}`)).instructions, /Be brief/)
     assert.equal(shop.requests.length, 3)
   },
@@ -229,7 +230,7 @@ export const suiteJourneys = {
     await user.press(page, 'button', /^Compare$/)
     await title(page, `${name}/small agrees in 3 of 4 turns`)
     await page.getByRole('row', { name: /^Cost .* 9\d% less$/ }).waitFor()
-    await page.getByRole('listitem').filter({ hasText: /Turn 2\s*Different/ }).locator('mark', { hasText: '43' }).waitFor()
+    await page.getByRole('listitem').filter({ hasText: /Turn 2\s*Different/ }).locator('[data-change=value] mark', { hasText: '43' }).waitFor()
     await assertAccessible(page, 'model-comparison')
     assert.equal(shop.requests.length, 3)
   },

@@ -39,7 +39,7 @@ export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (sa
 export function AgentDraftForm({ draft: { name, definition } }: { draft: Schemas['Draft'] }) {
   const loadDefinition = async () => definitionOf((await loadDraft({ kind: 'agent', name })).definition)
   return (
-    <ResourceDialog noun="draft" name={name} wording={{ button: 'Edit draft …', title: `Edit the draft of ${name}` }} initial={definitionOf(definition)} load={loadDefinition} save={saveAsDraft}>
+    <ResourceDialog noun="draft" name={name} wording={{ button: 'Edit draft …', title: `Edit the draft of ${name}`, act: 'Save draft' }} initial={definitionOf(definition)} load={loadDefinition} save={saveAsDraft}>
       <AgentFields />
     </ResourceDialog>
   )

@@ -19,6 +19,7 @@ import { Chat } from './Chat'
 import { Mailbox } from './Mailbox'
 import { chatSimulation } from './simulation'
 
+const CheaperModelHint = lazy(() => import('../drafts/CheaperModelHint'))
 const DraftCard = lazy(() => import('../drafts/DraftCard'))
 const RequiredSuite = lazy(() => import('../drafts/RequiredSuite'))
 const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
@@ -35,6 +36,7 @@ export default function AgentPage() {
   const open = (next: string) => void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
   // Start a new session by default, because the latest one may belong to a workflow or to another user.
   const now = String(session ?? '')
+  const isReplay = !!useQuery({ ...read('/v1/agents/{name}/sessions/{session}', { path: { name, session: now } }), enabled: now !== '', retry: false }).data?.replay
   return (
     <Page title={heading(name)} lead={[agent.role, agent.goal].filter(Boolean).join('. ') || agent.model} actions={<>
       <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} remove={() => unwrap(gateway.DELETE('/v1/agents/{name}', { params: { path: { name } } }))} />
@@ -46,7 +48,7 @@ export default function AgentPage() {
       <div className={css.pair}>
         <Chat key={now} agent={name} session={now} open={open} />
         <div>
-          {now && <Mailbox agent={name} session={now} />}
+          {now && !isReplay && <Mailbox agent={name} session={now} />}
           <h2>Tool permissions</h2>
           <ToolPermissions agent={agent} />
           <Spending agent={name} />
@@ -56,9 +58,9 @@ export default function AgentPage() {
             <Button onPress={() => open(`console-${randomId().slice(0, 8)}`)}>New session</Button>
             {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
             <FormDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
-            <Suspense>{now && <SaveToSuite what="this session" sources={{ sessions: [`${name}/${now}`] }} />}</Suspense>
+            <Suspense>{now && !isReplay && <SaveToSuite what="this session" sources={{ sessions: [`${name}/${now}`] }} />}</Suspense>
           </div>
-          <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /></Suspense>
+          <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /><CheaperModelHint /></Suspense>
         </div>
       </div>
     </Page>

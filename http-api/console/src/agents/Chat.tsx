@@ -8,6 +8,7 @@ import { fromSession, isTruncated, restoreContent } from '../conversation/fromSe
 import { toolCalls, toPart, type Entry } from '../conversation/model'
 import { Button } from '../ui/Button'
 import { Send } from '../ui/icons'
+import { Notice } from '../ui/Notice'
 import { StatusBadge } from '../ui/StatusBadge'
 import { heading } from '../workflow/names'
 import css from './Chat.module.css'
@@ -55,7 +56,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   const error = say.error ?? exported.error ?? attached.error
   return (
     <section className={css.chat} aria-label="Conversation">
-      {turns.length === 0 && !say.isPending && <p className="quiet">No messages yet. Send one to start the conversation.</p>}
+      {data?.replay && <Notice>This session belongs to <Link to="/runs/$id" params={{ id: data.replay }}>a replay</Link>, so it is read-only.</Notice>}
+      {turns.length === 0 && !data?.replay && !say.isPending && <p className="quiet">No messages yet. Send one to start the conversation.</p>}
       {turns.length > 0 && turns[0]!.role !== 'user' && <p className="quiet">This session is long, so only its newest messages are shown.</p>}
       <ConversationView entries={[...entries, ...unsent]} focus={focus} live />
       {turns.some(isTruncated) && <p><Button isDisabled={exported.isPending} onPress={() => exported.mutate()}>Load the full text of long messages</Button></p>}
@@ -66,10 +68,12 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
       {say.isPending && approvals.length === 0 && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
       {data?.heldBy && <p><StatusBadge state="caution" word={`Blocked by ${data.heldBy.replace(':', ' ')}`} small /></p>}
       {error && <p role="alert" className={css.fault}>{error instanceof ApiError ? error.message : 'The gateway did not respond. Try again.'}</p>}
-      <form ref={form} className={css.write} onSubmit={send}>
-        <TextField aria-label="Message" value={draft} onChange={setDraft}><Input placeholder={`Message ${agent}`} /></TextField>
-        <Button type="submit" look="main" icon aria-label="Send" isDisabled={say.isPending}><Send size={17} /></Button>
-      </form>
+      {!data?.replay && (
+        <form ref={form} className={css.write} onSubmit={send}>
+          <TextField aria-label="Message" value={draft} onChange={setDraft}><Input placeholder={`Message ${agent}`} /></TextField>
+          <Button type="submit" look="main" icon aria-label="Send" isDisabled={say.isPending}><Send size={17} /></Button>
+        </form>
+      )}
     </section>
   )
 }

@@ -2,8 +2,10 @@ import { useQuery } from '@tanstack/react-query'
 import { allows } from './grants'
 import { me } from './reads'
 
+export const useGrants = () => useQuery(me).data?.permissions ?? []
+
 /** Returns a test for the signed-in user's permissions. It allows nothing until they are loaded. */
 export function usePermissions(): (required: string) => boolean {
-  const grants = useQuery(me).data?.permissions ?? []
+  const grants = useGrants()
   return (required) => allows(grants, required)
 }

@@ -2,11 +2,14 @@ import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import { read, type Schemas } from '../api/gateway'
-import { usePermissions } from '../api/permissions'
+import { useGrants, usePermissions } from '../api/permissions'
+import { mayEvaluate } from '../evaluations/access'
 import { EvaluateForm } from '../evaluations/EvaluateForm'
 import { EvaluationBadge } from '../evaluations/EvaluationBadge'
+import { shortDigest, splitObstacle } from '../evaluations/report'
 import { MarkedText } from '../replay/MarkedText'
 import { DialogButton } from '../ui/DialogForm'
+import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -22,16 +25,23 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
   const { data: draft, error } = useQuery(draftQuery(owner))
   const [published, setPublished] = useState<unknown>()
   const may = usePermissions()
+  const grants = useGrants()
   if (error && !draft) return <Notice>The draft could not be loaded. {error.message}</Notice>
-  if (!draft) return !!published && <><Notice tone="success">The draft is now live as version {(published as { version: string }).version}.</Notice><SaveWarnings saved={published} /></>
-  const { author, updatedAt, changes, digest, publishable, requiredSuite, detail } = draft
+  if (!draft) {
+    return !!published && <>
+      <Notice tone="success"><FocusTarget>The draft is now live as version {(published as { version: string }).version}.</FocusTarget></Notice>
+      <SaveWarnings saved={published} />
+    </>
+  }
+  const { author, updatedAt, changes, digest, publishable, requiredSuite, detail = '' } = draft
+  const obstacle = splitObstacle(detail)
   return (
-    <Card title="Draft" lead={`Saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. The live ${owner.kind} stays as it is until you publish.`} actions={may(writePermission(owner)) && <>
+    <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. The live ${owner.kind} stays as it is until you publish.`} actions={may(writePermission(owner)) && <>
       <FormDialog button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setPublished(undefined)}>
         <p>Its changes are lost. The live {owner.kind} stays as it is.</p>
       </FormDialog>
       {edit?.(draft)}
-      {may('suite:evaluate') && (
+      {mayEvaluate(grants, owner) && (
         <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={{ ...owner, version: 'draft' }} required={requiredSuite} /></DialogButton>
       )}
       {publishable && (
@@ -42,8 +52,8 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
     </>}>
       {(!publishable || requiredSuite) && (
         <Notice tone={publishable ? 'success' : 'warning'}>
-          <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {detail}</>}</p>
-          {requiredSuite && may('suite:read') && <LatestEvaluation suite={requiredSuite.suite} digest={digest} />}
+          <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {obstacle.text}</>}</p>
+          {requiredSuite && may('suite:read') && <LatestEvaluation suite={requiredSuite.suite} digest={digest} id={obstacle.evaluation} />}
         </Notice>
       )}
       <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
@@ -55,8 +65,10 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
   )
 }
 
-function LatestEvaluation({ suite, digest }: { suite: string; digest: string }) {
-  const latest = useQuery(read('/v1/suites/{name}/evaluations', { path: { name: suite } })).data?.items.find(({ subject }) => subject.digest === digest)
+/** Links to the evaluation `id`, which decides about publishing, or else to the draft's latest one. */
+function LatestEvaluation({ suite, digest, id }: { suite: string; digest: string; id: string | undefined }) {
+  const latest = useQuery(read('/v1/suites/{name}/evaluations', { path: { name: suite } })).data?.items.find((it) => (id ? it.id === id : it.subject.digest === digest))
+  if (!latest && id) return <p><Link to="/evaluations/$id" params={{ id }}>Open the evaluation</Link></p>
   return latest && <p><Link to="/evaluations/$id" params={{ id: latest.id }}>Evaluation of {timestamp(latest.startedAt)}</Link> <EvaluationBadge evaluation={latest} /></p>
 }
 

@@ -1,15 +1,18 @@
+import { useQuery } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
+import { useGrants } from '../api/permissions'
 import { DEFAULT_OPTIONS, ReplayModelFields } from '../replay/ReplayModelFields'
 import { CommandLine } from '../ui/CommandLine'
-import { DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
+import { DialogButton, DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
 import { parseAmount, parseName } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
 import { Picker } from '../ui/Picker'
 import { countOf } from '../ui/quantities'
 import { SelectField, TextInput } from '../ui/TextInput'
+import { mayEvaluate, mayReadCase } from './access'
 import { exactPercent, parsePassRate, type Subject } from './report'
 
 const RECORDING = 'recording'
@@ -71,11 +74,26 @@ export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
   )
 }
 
-function SubjectPicker(props: { value: string; onChange: (value: string) => void }) {
-  const options = [
-    { value: RECORDING, label: 'The recorded calls', description: 'Tests the checks and today’s policies, without an agent.' },
-    ...useList('/v1/agents', 'agent:read').map(({ name }) => ({ value: `agent/${name}`, label: `Agent ${name}` })),
-    ...useList('/v1/crews', 'workflow:read').map(({ name }) => ({ value: `crew/${name}`, label: `Crew ${name}` })),
+/** Offers to evaluate a suite if the user may run a subject and read the cases. Only the first page of cases is examined. */
+export function EvaluateButton({ suite }: { suite: Schemas['Suite'] }) {
+  const grants = useGrants()
+  const cases = useQuery(read('/v1/suites/{name}/cases', { path: { name: suite.name } })).data?.items
+  const isAllowed = useSubjects().length > 0 && cases?.every(({ source }) => mayReadCase(grants, source.kind))
+  return isAllowed && <DialogButton button="Evaluate …" look="main"><EvaluateForm suite={suite} /></DialogButton>
+}
+
+/** Lists the subjects that the user may evaluate. */
+function useSubjects() {
+  const grants = useGrants()
+  const agents = useList('/v1/agents', 'agent:read').filter(({ name }) => mayEvaluate(grants, { kind: 'agent', name }))
+  const crews = useList('/v1/crews', 'workflow:read').filter(({ name }) => mayEvaluate(grants, { kind: 'crew', name }))
+  return [
+    ...(mayEvaluate(grants, { kind: RECORDING }) ? [{ value: RECORDING, label: 'The recorded calls', description: 'Tests the checks and today’s policies, without an agent.' }] : []),
+    ...agents.map(({ name }) => ({ value: `agent/${name}`, label: `Agent ${name}` })),
+    ...crews.map(({ name }) => ({ value: `crew/${name}`, label: `Crew ${name}` })),
   ]
-  return <Picker label="Subject" options={options} {...props} />
+}
+
+function SubjectPicker(props: { value: string; onChange: (value: string) => void }) {
+  return <Picker label="Subject" options={useSubjects()} {...props} />
 }

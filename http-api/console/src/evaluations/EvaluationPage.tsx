@@ -7,6 +7,7 @@ import { me } from '../api/reads'
 import { cost } from '../conversation/usage'
 import { Button, ButtonLink } from '../ui/Button'
 import { download } from '../ui/download'
+import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -19,7 +20,7 @@ import { EvaluationBadge } from './EvaluationBadge'
 import css from './Evaluations.module.css'
 import { Progress } from './Progress'
 import { RateChart } from './RateBar'
-import { describeSubject, exactPercent, type Evaluation } from './report'
+import { describeSubject, exactPercent, shortDigest, type Evaluation } from './report'
 import { Trials } from './Trials'
 
 const SHOWN_CASES = 8
@@ -32,10 +33,11 @@ export default function EvaluationPage() {
   }).data
   const { suite, subject, model, status, detail, trials } = evaluation
   const title = status === 'completed' ? `${trials.passed.toLocaleString('en')} of ${countOf(trials.total, 'trial')} passed` : `The evaluation ${TITLES[status]}`
-  const withModel = subject.kind === 'recording' || model === 'live' ? '' : `, with ${model === 'recorded' ? 'the recorded replies' : model}`
+  const used = model === 'live' ? subject.model : model
+  const withModel = subject.kind === 'recording' || !used ? '' : `, with ${used === 'recorded' ? 'the recorded replies' : used}`
   return (
-    <Page title={title} actions={<Actions evaluation={evaluation} />}
-      lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.</>}>
+    <Page title={<FocusTarget key={id}>{title}</FocusTarget>} actions={<Actions evaluation={evaluation} />}
+      lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.{evaluation.allCases === false && ' This evaluation covers only some cases, so it does not count for publishing.'}</>}>
       <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
         {detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
         <Progress label="Trials that have ended" shares={[
@@ -76,11 +78,12 @@ function Actions({ evaluation: { id, suite, subject, status, passed, startedBy }
   )
 }
 
-function Facts({ evaluation: { costMicros, budget, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {
+function Facts({ evaluation: { subject, costMicros, budget, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {
   const facts = {
     Cost: `${cost(costMicros)}${budget === undefined ? '' : ` of ${dollars(budget)}`}`,
     'Required pass rate': `${exactPercent(minPassRate)}%`,
     Repeats: repeats,
+    ...(subject.version === 'draft' && subject.digest && { Draft: shortDigest(subject.digest) }),
     Started: `${timestamp(startedAt)} by ${formatPrincipal(startedBy)}`,
     ...(endedAt && { Duration: span(Date.parse(endedAt) - Date.parse(startedAt)) }),
   }

@@ -8,6 +8,7 @@ import { pairFields } from '../replay/comparison'
 import { Measures } from '../replay/ComparisonSummary'
 import replayCss from '../replay/Replay.module.css'
 import { Button } from '../ui/Button'
+import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -18,6 +19,7 @@ import { span } from '../ui/time'
 import CompareModelButton from './CompareModelButton'
 import { Progress } from './Progress'
 import { RateChart } from './RateBar'
+import { isRewording } from './report'
 
 type Turn = Schemas['ModelComparison']['turns'][number]
 
@@ -36,7 +38,7 @@ export default function ModelComparisonPage() {
   const cancel = () => unwrap(gateway.POST('/v1/model-comparisons/{id}/cancel', { params: { path: { id } } }))
   const skipped = turns.find(({ outcome }) => outcome === 'skipped')
   return (
-    <Page wide title={title}
+    <Page wide title={<FocusTarget key={id}>{title}</FocusTarget>}
       lead={<>Every turn gets the recorded history of <Link to="/threads/$id" params={{ id: thread }}>the thread</Link>, so this does not show where the model would have gone after a difference.</>}
       actions={status === 'running'
         ? <FormDialog button="Cancel comparison …" title="Cancel this comparison?" act="Cancel comparison" stop fields={[]} send={cancel}><p>The remaining turns are skipped.</p></FormDialog>
@@ -90,7 +92,7 @@ function DifferingTurns({ turns }: { turns: Turn[] }) {
   )
 }
 
-function Reply({ turn: { recorded, candidate, detail }, side }: { turn: Turn; side: Side }) {
+function Reply({ turn: { recorded, candidate, detail, outcome }, side }: { turn: Turn; side: Side }) {
   const [own, other] = side === 'recorded' ? [recorded, candidate] : [candidate, recorded]
   const unpaired = [...other?.toolCalls ?? []]
   return (
@@ -102,8 +104,8 @@ function Reply({ turn: { recorded, candidate, detail }, side }: { turn: Turn; si
         const at = unpaired.findIndex(({ name }) => name === call.name)
         const [counterpart = call] = at < 0 ? [] : unpaired.splice(at, 1)
         const [before, after] = side === 'recorded' ? [call, counterpart] : [counterpart, call]
-        // The gateway judges a turn as a whole, so the fields are only marked as differing.
         const fields = pairFields(before.arguments, after.arguments, [{ kind: 'wording', path: '' }])
+          .map((field) => (field.change && outcome === 'different' && !isRewording(field.recorded, field.replayed) ? { ...field, change: 'value' as const } : field))
         return <div key={i}><code><b>{call.name}</b></code><CallFields fields={fields} side={side} unlabelled /></div>
       })}
       {own && <p className="quiet">{[own.model, own.costMicros !== undefined && cost(own.costMicros), span(own.latencyMs)].filter(Boolean).join(' · ')}</p>}

@@ -49,8 +49,16 @@ export function Trials({ evaluation: { id, status, repeats, trials: { total } } 
   )
 }
 
-/** A check without a name of its own is named after its type, which the console writes out. */
-const nameOf = (type: string, name: string) => (name.split(' ')[0] === type && CHECK_TYPES[type as Check['type']]) || name
+const FAILURES: Record<Check['type'], string> = {
+  sameEffects: 'The effects differ from the recording', toolCalled: 'A tool was not called as required', toolNotCalled: 'A forbidden tool call was made',
+  expression: 'The result does not meet the expression', maxCost: 'The cost limit was not met', maxTurns: 'The turn limit was exceeded', judge: 'The model did not accept the result',
+}
+
+/** A check without a name of its own is named after its type. The console then says what happened. */
+function describeResult(type: string, name: string, passed: boolean): string {
+  const sentence = name.split(' ')[0] === type && (passed ? CHECK_TYPES : FAILURES)[type as Check['type']]
+  return sentence || `The check “${name}” ${passed ? 'passed' : 'failed'}`
+}
 
 /** Lists the failed checks. A model's verdict is also listed if it passed, because it is only an opinion. */
 export function Findings({ trial: { checks = [], detail, warnings = [] } }: { trial: Trial }) {
@@ -60,7 +68,7 @@ export function Findings({ trial: { checks = [], detail, warnings = [] } }: { tr
       {detail && shown.every(({ passed }) => passed) && <li>{withVisibleCodes(detail.replaceAll('\n', ' '))}</li>}
       {shown.map(({ type, name, passed, opinionOf, detail: text }, i) => (
         <li key={i}>
-          <b>{passed ? 'Passed' : 'Failed'}: {nameOf(type, name)}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
+          <b>{describeResult(type, name, passed)}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
           <p>{withVisibleCodes(text.replaceAll('\n', ' '))}</p>
         </li>
       ))}

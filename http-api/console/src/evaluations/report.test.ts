@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { exactPercent, parsePassRate, percent } from './report'
+import { mayEvaluate, mayReadCase } from './access'
+import { exactPercent, isRewording, parsePassRate, percent, splitObstacle } from './report'
 
 test('one failure among many trials is not rounded away', () => {
   expect([0, 0.001, 0.5, 0.999, 1].map(percent)).toEqual(['0%', '1%', '50%', '99%', '100%'])
@@ -9,4 +10,25 @@ test('a required pass rate survives its form', () => {
   for (const rate of [0.57, 0.995, 0.07, 1]) expect(parsePassRate(exactPercent(rate))).toBe(rate)
   expect(parsePassRate('90 %')).toBe(0.9)
   expect(() => parsePassRate('0')).toThrow('above 0')
+})
+
+test('the reason against publishing loses only the sentence with the ID', () => {
+  const id = '6b30fe828c0ff2d14a491ee1'
+  const rule = "The agent 'a.b' must pass the suite 'c' before a change becomes live."
+  expect(splitObstacle(`${rule} Its latest evaluation is ${id}. 2 of 10 trials did not run.`)).toEqual({ text: `${rule} 2 of 10 trials did not run.`, evaluation: id })
+  expect(splitObstacle(rule)).toEqual({ text: rule, evaluation: undefined })
+})
+
+test('a changed amount is no rewording, even within a sentence', () => {
+  expect([isRewording(250, 500), isRewording('EUR', 'USD'), isRewording('We refund 250 EUR.', 'We refund 500 EUR.')]).toEqual([false, false, false])
+  expect(isRewording('We refund 250 EUR.', 'You get 250 EUR back.')).toBe(true)
+})
+
+test('an evaluation needs the permissions for its subject and its cases in every namespace', () => {
+  const everywhere = (...permissions: string[]) => permissions.map((permission) => ({ namespace: '*', permission }))
+  const tester = everywhere('suite:evaluate', 'agent:support:*', 'thread:read')
+  expect(['support', 'billing'].map((name) => mayEvaluate(tester, { kind: 'agent', name }))).toEqual([true, false])
+  expect(mayEvaluate(tester, { kind: 'recording' })).toBe(false)
+  expect(mayReadCase([...tester, { namespace: 'shop', permission: 'run:read' }], 'job')).toBe(false)
+  expect((['job', 'session', 'file'] as const).map((kind) => mayReadCase(everywhere('run:read', 'thread:read'), kind))).toEqual([true, false, true])
 })

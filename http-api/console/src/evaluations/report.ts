@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { parseAmount } from '../ui/formValues'
+import { countOf } from '../ui/quantities'
 import type { State } from '../ui/StatusBadge'
 
 export type Evaluation = Schemas['Evaluation']
@@ -21,6 +22,32 @@ export function describeSubject({ kind, name, version }: Subject): string {
   if (kind === 'external') return 'an external agent'
   if (kind === 'recording') return 'the recorded calls'
   return version === 'live' ? `the live ${kind} ${name}` : `the draft of the ${kind} ${name}`
+}
+
+/** The end of a digest tells the drafts of one agent or crew apart. */
+export const shortDigest = (digest: string): string => digest.slice(-8)
+
+/** Says what sets an evaluation apart from others of the same subject: its model, its draft and its choice of cases. */
+export const describeVariant = ({ subject, model, allCases, trials, repeats }: Evaluation): string => [
+  subject.kind !== 'recording' && (model === 'live' ? subject.model : model === 'recorded' ? 'Recorded replies' : model),
+  subject.version === 'draft' && subject.digest && `Draft ${shortDigest(subject.digest)}`,
+  allCases === false && `Partial: ${countOf(trials.total / repeats, 'case')}`,
+].filter(Boolean).join(' · ')
+
+/** The pass rate leaves out skipped trials, so an evaluation can fail at 100%. */
+export const describeSkipped = ({ status, detail, trials: { skipped, total } }: Evaluation): string =>
+  (skipped === 0 ? '' : (status === 'completed' && detail) || `${skipped.toLocaleString('en')} of ${countOf(total, 'trial')} skipped`)
+
+/** Separates an evaluation's ID, with the sentence that names it, from the gateway's reason why a draft cannot be published. */
+export function splitObstacle(detail: string): { text: string; evaluation: string | undefined } {
+  const found = /\. [^.']* ([0-9a-f]{24})(?=\.)/.exec(detail)
+  return { text: found ? detail.replace(found[0], '') : detail, evaluation: found?.[1] }
+}
+
+/** The gateway judges a turn of a model comparison as a whole. Within a different turn, only prose with the same numbers counts as reworded. */
+export function isRewording(recorded: unknown, candidate: unknown): boolean {
+  const numbersOf = (value: unknown) => (typeof value === 'string' && /\S\s+\S+\s+\S/.test(value) ? String(value.match(/\d+/g)) : undefined)
+  return numbersOf(recorded) !== undefined && numbersOf(recorded) === numbersOf(candidate)
 }
 
 export function resultOf({ status, passed }: Pick<Evaluation, 'status' | 'passed'>): { state: State; word: string } {

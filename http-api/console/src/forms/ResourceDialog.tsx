@@ -49,8 +49,8 @@ interface Props<T> {
   save: (name: string, draft: Draft) => Promise<T>
   done?: (saved: T, name: string) => void
   look?: 'quiet' | 'plain' | 'main'
-  /** Replaces the label of the button and the title. */
-  wording?: { button: string; title: string }
+  /** Replaces the label of the button, the title and the label of the button that saves. */
+  wording?: { button: string; title: string; act?: string }
   /** A second way to save the form. `advise` may return a sentence that recommends it after an error. */
   alternative?: { label: string; save: (name: string, draft: Draft) => Promise<unknown>; advise: (error: Error) => string | undefined } | undefined
   children: ReactNode
@@ -108,7 +108,7 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
       <div className={dialog.acts}>
         <Button look="quiet" onPress={close}>Cancel</Button>
         {alternative && <Button isDisabled={submit.isPending} onPress={({ target: button }) => { if (button.closest('form')!.reportValidity()) submit.mutate(true) }}>{alternative.label}</Button>}
-        <Button type="submit" look="main" isDisabled={target === ''} isPending={submit.isPending}>Save</Button>
+        <Button type="submit" look="main" isDisabled={target === ''} isPending={submit.isPending}>{wording?.act ?? 'Save'}</Button>
       </div>
     </form>
   )

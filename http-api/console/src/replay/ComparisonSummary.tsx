@@ -36,21 +36,21 @@ export function Differences({ comparison: { effects, reads, reworded, steps }, s
   )
 }
 
-export interface Measure { name: string; recorded: number | undefined; now: number | undefined; format: (amount: number) => string }
+export interface Measure { name: string; recorded: number | undefined; now: number | undefined; format: (amount: number) => string; /** Says why the amounts cannot be compared. */ caveat?: string | undefined }
 
 /** Compares amounts with the recorded ones. An absent amount is a cost without a price. */
 export function Measures({ other, measures }: { other: string; measures: Measure[] }) {
   return (
-    <Card title="Cost and latency">
+    <Card title="Cost and latency" lead={measures.find(({ caveat }) => caveat)?.caveat}>
       <table className={css.measures}>
         <caption className="hidden">Cost and latency</caption>
         <thead><tr><th scope="col"><span className="hidden">Measure</span></th><th scope="col">Recording</th><th scope="col">{other}</th><th scope="col">Change</th></tr></thead>
         <tbody>
-          {measures.map(({ name, recorded, now, format }) => (
+          {measures.map(({ name, recorded, now, format, caveat }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               {[recorded, now].map((amount, i) => <td key={i} className="figures">{amount === undefined ? 'no price' : format(amount)}</td>)}
-              <td>{recorded === undefined || now === undefined ? 'Unknown' : describeDelta(recorded, now)}</td>
+              <td>{caveat ? 'Not comparable' : recorded === undefined || now === undefined ? 'Unknown' : describeDelta(recorded, now)}</td>
             </tr>
           ))}
         </tbody>
@@ -59,8 +59,9 @@ export function Measures({ other, measures }: { other: string; measures: Measure
   )
 }
 
-export const measuresOf = ({ cost: spent, latency }: Comparison): Measure[] => [
+export const measuresOf = ({ cost: spent, latency, steps }: Comparison): Measure[] => [
   { name: 'Model cost', recorded: spent.recordedMicros, now: spent.replayedMicros, format: cost },
   { name: 'Model time', recorded: latency.recordedModelMs, now: latency.replayedModelMs, format: span },
-  { name: 'Duration', recorded: latency.recordedMs, now: latency.replayedMs, format: span },
+  { name: 'Duration', recorded: latency.recordedMs, now: latency.replayedMs, format: span,
+    caveat: steps.some(({ recorded }) => recorded?.approval && recorded.approval.decision !== 'granted') ? 'The recording’s duration includes waiting for approvals.' : undefined },
 ]

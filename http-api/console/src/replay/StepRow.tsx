@@ -18,6 +18,7 @@ const MATCHES = { exact: '', similar: 'Answered by a similar recorded call', 'st
 const DECISIONS: Record<string, string> = {
   approved: 'Approved', rejected: 'Rejected', expired: 'The approval expired', granted: 'Approved by a standing grant', open: 'Needs an approval that was not decided',
 }
+const UNRECORDED_APPROVAL = 'The call failed because it is not in the recording. Outside a replay, it would wait for an approval.'
 const SHOWN_MESSAGES = 4
 
 /** One step of the recording beside its counterpart in the replay. */
@@ -76,7 +77,8 @@ function ModelCall({ step: { messages = [], text, toolCalls = [], model, costMic
 }
 
 function ToolCall({ step: { approval, refusedBy, match, result }, fields, side }: { step: Step; fields: Field[]; side: Side }) {
-  const notes = [approval && (DECISIONS[approval.decision] ?? `Approval: ${approval.decision}`), refusedBy && `Denied by ${refusedBy}`, match && MATCHES[match]].filter(Boolean)
+  const notes = approval?.decision === 'open' && match === 'missing' && !refusedBy ? [UNRECORDED_APPROVAL]
+    : [approval && (DECISIONS[approval.decision] ?? `Approval: ${approval.decision}`), refusedBy && `Denied by ${refusedBy}`, match && MATCHES[match]].filter(Boolean)
   return (
     <>
       <CallFields fields={fields} side={side} />

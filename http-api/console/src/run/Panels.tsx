@@ -13,6 +13,9 @@ import { stepHeading, pointer, sentence, type Run } from './describe'
 
 const MAX_ROWS = 60
 
+/** Built-in workflows make every call in a step named `call`, so the tool's name says more. */
+const titleOf = ({ task, target }: Call) => (stepHeading(task) === 'Call' ? target : stepHeading(task))
+
 /** Lists the calls that the run made to external systems. */
 export function ExternalCalls({ calls }: { calls: Call[] }) {
   const tools = calls.filter(({ agent }) => !agent)
@@ -25,12 +28,12 @@ export function ExternalCalls({ calls }: { calls: Call[] }) {
           <li key={call.key}>
             <StatusBadge state={call.state} word={false} small />
             <details>
-              <summary><b>{stepHeading(call.task)}</b><span>{call.target}, {clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
+              <summary><b>{titleOf(call)}</b><span>{titleOf(call) !== call.target && `${call.target}, `}{clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
               {call.fault && <p className={css.fault}>{sentence(call.fault)}</p>}
               <p className="quiet">Arguments</p><Value value={call.what} />
               {call.answer !== undefined && <><p className="quiet">Result</p><Value value={call.answer} /></>}
+              <p className="quiet">Idempotency key</p><code>{call.key}</code>
             </details>
-            <code title="Idempotency key">{call.key.slice(-6)}</code>
           </li>
         ))}
       </ul>

@@ -5,10 +5,10 @@ import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { sessionPath } from '../conversation/fromCrew'
 import { cost } from '../conversation/usage'
-import { EvaluateForm } from '../evaluations/EvaluateForm'
+import { EvaluateButton } from '../evaluations/EvaluateForm'
 import { EvaluationBadge } from '../evaluations/EvaluationBadge'
 import { RateBar } from '../evaluations/RateBar'
-import { describeSubject } from '../evaluations/report'
+import { describeSkipped, describeSubject, describeVariant } from '../evaluations/report'
 import { usePages } from '../operate/usePages'
 import { DialogButton } from '../ui/DialogForm'
 import { FormDialog } from '../ui/Form'
@@ -49,7 +49,7 @@ export default function SuitePage() {
       )}
       {mayWrite && <DialogButton button="Import …"><ImportForm suite={name} /></DialogButton>}
       {may('suite:export') && suite.cases > 0 && <DialogButton button="Export …" look="plain"><ExportForm suite={name} /></DialogButton>}
-      {may('suite:evaluate') && suite.cases > 0 && <DialogButton button="Evaluate …" look="main"><EvaluateForm suite={suite} /></DialogButton>}
+      {may('suite:evaluate') && suite.cases > 0 && <EvaluateButton suite={suite} />}
     </>}>
       {suite.unusableCases > 0 && (
         <Notice>The suite has {countOf(suite.unusableCases, 'erased or missing case')}. No evaluation of all cases passes until you remove or import them.</Notice>
@@ -72,8 +72,10 @@ function Evaluations({ suite: name }: { suite: string }) {
     <Card title="Evaluations">
       <Table label="Evaluations" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'The suite has not been evaluated yet.' : 'Loading …'} columns={[
         { name: 'Started', show: ({ id, startedAt }) => <Link to="/evaluations/$id" params={{ id }}>{timestamp(startedAt)}</Link> },
-        { name: 'Subject', show: ({ subject }) => describeSubject(subject).replace(/^./, (letter) => letter.toUpperCase()) },
-        { name: 'Result', show: (evaluation) => <EvaluationBadge evaluation={evaluation} /> },
+        { name: 'Subject', show: (evaluation) => (
+          <>{describeSubject(evaluation.subject).replace(/^./, (letter) => letter.toUpperCase())}<p className="quiet">{describeVariant(evaluation)}</p></>
+        ) },
+        { name: 'Result', wraps: true, show: (evaluation) => <><EvaluationBadge evaluation={evaluation} /><p className="quiet">{describeSkipped(evaluation)}</p></> },
         { name: 'Pass rate', show: ({ passRate }) => passRate && <RateBar rate={passRate} compact /> },
         { name: 'Cost', figures: true, show: ({ costMicros }) => cost(costMicros) },
       ]} />

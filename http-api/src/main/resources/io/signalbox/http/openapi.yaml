@@ -5008,6 +5008,7 @@ components:
         name: {type: string, description: The name of the agent or crew.}
         version: {enum: [draft, live], description: The default is `draft`.}
         digest: {type: string, readOnly: true, description: The digest of the definition that is evaluated.}
+        model: {type: string, readOnly: true, description: The model that the evaluated agent's definition names.}
     EvaluationStatus: {enum: [running, completed, cancelled, interrupted]}
     PassRate:
       type: object
@@ -5018,6 +5019,7 @@ components:
       type: object
       required: [id, suite, subject, model, repeats, parallelism, minPassRate, status, passed, trials, costMicros, startedBy, startedAt]
       properties:
+        allCases: {type: boolean, description: False if only some cases of the suite were selected.}
         id: {type: string}
         suite: {type: string}
         subject: {$ref: "#/components/schemas/EvaluationSubject"}
@@ -5159,6 +5161,7 @@ components:
       type: object
       required: [agent, session, status, transcript, usage]
       properties:
+        replay: {type: string, description: The replay to which the session belongs. Such a session is read-only.}
         agent: {type: string}
         session: {type: string}
         status: {enum: [idle, busy]}
