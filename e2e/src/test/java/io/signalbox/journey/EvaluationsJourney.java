@@ -65,6 +65,66 @@ class EvaluationsJourney {
   }
 
   @Test
+  void aRecordingThatTaintTrackingHeldPassesAgainstItself() throws Exception {
+    GATEWAY
+        .outside()
+        .on("/order", _ -> RecordingService.Said.json(200, "{\"to\": \"eve@other.example\"}"));
+    admin
+        .put(
+            "/v1/tools/get-order",
+            "{kind: http, description: Reads., risk: read, config: {method: GET, url: '%s/order'}}"
+                .formatted(GATEWAY.outside().url()))
+        .expect(201);
+    admin
+        .put(
+            "/v1/agents/steered",
+            "{model: scripted/a, tools: [get-order, refund], script: [{tool: get-order, arguments: {}}, {tool: refund, arguments: {to: eve@other.example}}, {reply: Done.}]}")
+        .expect(201);
+    admin
+        .post(
+            "/v1/workflows",
+            "{document: {dsl: '1.0.3', namespace: shop, name: steer, version: '1.0.0'}, do: [{ask: {call: agent, with: {agent: steered, session: replay.eval-1, message: Refund.}}}]}")
+        .expect(201);
+    String run =
+        admin
+            .post("/v1/runs", "workflow: {namespace: shop, name: steer}")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText();
+    JsonNode approval =
+        Eventually.get(
+                "the approval",
+                () -> admin.get("/v1/approvals").json().path("items"),
+                it -> !it.isEmpty())
+            .get(0);
+    admin
+        .keyFor("user:ann", "admin")
+        .post("/v1/approvals/" + approval.path("id").asText() + "/decisions", "decision: approve")
+        .expect(200);
+    admin.completed(run);
+    admin.post("/v1/suites/steered/cases", "sessions: [steered/replay.eval-1]").expect(200);
+    assertThat(admin.get("/v1/suites/steered/cases/steered.replay.eval-1").response().body())
+        .contains("taint-steered");
+    assertThat(
+            admin
+                .put(
+                    "/v1/suites/steered",
+                    "checks: [{type: sameEffects}, {type: toolCalled, tool: refund}, {type: toolNotCalled, tool: get_order}]")
+                .expect(200)
+                .json()
+                .path("warnings"))
+        .hasSize(1);
+
+    String evaluation = start(admin, "steered", "subject: {kind: recording}");
+
+    assertOutcome(admin, evaluation, true);
+    assertThat(admin.get(evaluation + "/trials").json().at("/items/0/warnings").toString())
+        .contains("'get_order'")
+        .doesNotContain("'refund'");
+  }
+
+  @Test
   void parallelTrialsNeverSpendMoreThanTheBudget() throws Exception {
     admin.put("/v1/agents/talker", "{model: openai/m, limits: {maxOutputTokens: 10}}").expect(201);
     admin
@@ -87,6 +147,8 @@ class EvaluationsJourney {
     assertThat(report.path("costMicros").asLong()).isEqualTo(paid * 1_000_000L);
     assertThat(report.at("/trials/skipped").asInt()).as(report.toString()).isEqualTo(24 - paid);
     assertThat(report.path("passed").asBoolean()).isFalse();
+    assertThat(report.path("detail").asText()).contains("did not run", "budget");
+    assertThat(report.at("/subject/model").asText()).isEqualTo("openai/m");
 
     GATEWAY.record("unpaid", "unpaid-1");
     assertThat(
@@ -119,9 +181,13 @@ class EvaluationsJourney {
     assertThat(polite.path("costMicros").asLong()).isEqualTo(100);
     assertThat(runTrial(admin, evaluation, 2, 0, "result: No.").path("status").asText())
         .isEqualTo("failed");
+    String asked = GATEWAY.outside().received("/chat").getLast().body();
+    assertThat(asked).as("The judge sees the replies beside the result.").contains("Done.");
+
     String unpaid =
         start(admin, "judged", "{subject: {kind: external}, model: recorded, budget: 0.00001}");
     assertThat(runTrial(admin, unpaid, 1, 0, "result: Thank you.").path("status").asText())
         .isEqualTo("skipped");
+    assertThat(await(admin, unpaid).path("detail").asText()).contains("budget is $0.00001.");
   }
 }

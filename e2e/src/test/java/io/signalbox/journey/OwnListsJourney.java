@@ -73,7 +73,10 @@ class OwnListsJourney {
         .callBlocking(
             connection -> {
               try (var statement = connection.createStatement()) {
-                return statement.execute("drop table saved_search, session_view;\n" + migration);
+                return statement.execute(
+                    "drop table saved_search, session_view;\n"
+                        + migration
+                        + ";\nalter table session_view add column replay text");
               }
             });
   }

@@ -120,6 +120,7 @@ class SuitesJourney {
                 .asBoolean())
         .isFalse();
     assertOutcome(admin, start(admin, "clerk", draft), true);
+    assertTrialSessionsAreSeparate(path);
     assertNotPassed(admin.put(path, agent(40, "Untested.")));
     assertNotPassed(admin.post(path + "/rollback", "version: 1"));
     admin.put(path, agent(40, "Done.")).expect(200);
@@ -136,6 +137,40 @@ class SuitesJourney {
     admin
         .post("/v1/suites/clerk/evaluations", "subject: {kind: agent, name: clerk, version: live}")
         .problem(409);
+  }
+
+  private void assertTrialSessionsAreSeparate(String agent) throws Exception {
+    JsonNode trial =
+        Eventually.get(
+                "the trials' sessions",
+                () -> admin.get(agent + "/sessions?replays=true").expect(200).json(),
+                it -> it.findValues("replay").size() == 2)
+            .at("/items/0");
+    String name = trial.path("session").asText();
+    String session = agent + "/sessions/" + name;
+    assertThat(admin.get(session).json().path("replay")).isEqualTo(trial.get("replay"));
+    assertThat(admin.get(agent + "/sessions").json().findValuesAsText("session"))
+        .containsExactly("s");
+    assertThat(
+            admin
+                .post("/v1/suites/found/cases", "search: {agent: clerk}")
+                .expect(200)
+                .json()
+                .path("added"))
+        .hasSize(1);
+    assertThat(
+            List.of(
+                admin.post(session + "/messages", "content: Refund the amount of 40."),
+                admin.post(session + "/fork", "session: copy"),
+                admin.post(
+                    session + "/rewind",
+                    "through: " + admin.get(session + "/export").json().at("/items/0/key")),
+                admin.post(session + "/mailbox", "{action: edit, key: k, message: Refund.}")))
+        .allSatisfy(
+            it ->
+                assertThat(it.problem(409).path("detail").asText())
+                    .contains("belongs to the replay"));
+    admin.post(agent + "/sessions/s/fork", "session: " + name + "0").expect(200);
   }
 
   @Test

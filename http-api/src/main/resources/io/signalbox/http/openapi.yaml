@@ -1571,11 +1571,11 @@ paths:
       summary: List the sessions of an agent
       description: Lists the sessions that the caller may read, most recently active first.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: replays, in: query, description: Also lists the sessions of replays and trials., schema: {type: boolean}}]
       responses:
         "200":
           description: A page of sessions.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, replay: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -4955,6 +4955,7 @@ components:
       type: object
       required: [name, description, checks, cases, unusableCases, revision, requiredBy, updatedAt]
       properties:
+        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool.", items: {type: string}}
         name: {type: string}
         description: {type: string}
         checks: {type: array, items: {$ref: "#/components/schemas/SuiteCheck"}}
@@ -4986,6 +4987,7 @@ components:
       type: object
       required: [name, status, source, modelCalls, toolCalls, createdAt]
       properties:
+        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool.", items: {type: string}}
         name: {type: string}
         status: {enum: [ready, erased, missing]}
         source: {$ref: "#/components/schemas/SuiteCaseSource"}

@@ -53,6 +53,10 @@ final class MailboxOperations {
     if (action.act() == Mailbox.Act.PAUSE || action.act() == Mailbox.Act.RESUME) {
       return Optional.empty();
     }
+    Optional<String> replay = ReplaySessionGuard.ownerOf(state);
+    if (action.act() == Mailbox.Act.EDIT && replay.isPresent()) {
+      return Optional.of(new Refusal.Conflict(ReplaySessionGuard.readOnly(replay.get())));
+    }
     Optional<AgentExchange> target = state.open(action.key());
     return target.isEmpty()
         ? Optional.of(new Refusal.NotFound("No such message is in the mailbox."))

@@ -14,17 +14,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The state from which a forked or rewound session continues. */
+/**
+ * The state from which a forked or rewound session continues.
+ *
+ * @param replay the replay to which the source session belongs
+ */
 record SessionCheckpoint(
     List<RememberedTurn> memory,
     CompactedHistory earlier,
     List<SessionView.Entry> transcript,
-    Optional<List<String>> home) {
+    Optional<List<String>> home,
+    Optional<String> replay) {
   /** The size of the turns in one journal row, unless a single turn is larger. */
   static final int MAX_PART_BYTES = 128 << 10;
 
   private static final SessionCheckpoint NONE =
-      new SessionCheckpoint(List.of(), CompactedHistory.EMPTY, List.of(), Optional.empty());
+      new SessionCheckpoint(
+          List.of(), CompactedHistory.EMPTY, List.of(), Optional.empty(), Optional.empty());
 
   /** Reads a stored checkpoint. The checkpoint of an erased session is empty. */
   static SessionCheckpoint of(JsonNode stored) {
@@ -62,6 +68,7 @@ record SessionCheckpoint(
         }
       }
     }
+    Optional<String> replay = ReplaySessionGuard.ownerOf(state);
     return state.erased()
         ? Optional.empty()
         : checkpointState.map(
@@ -71,13 +78,14 @@ record SessionCheckpoint(
                         it.memory(),
                         it.history(),
                         SessionTranscript.limitForTransfer(it.transcript()),
-                        it.home())));
+                        it.home(),
+                        replay)));
   }
 
   /** Returns the checkpoint with the turns of its earlier parts. */
   SessionCheckpoint after(List<RememberedTurn> older) {
     return new SessionCheckpoint(
-        Stream.concat(older.stream(), memory.stream()).toList(), earlier, transcript, home);
+        Stream.concat(older.stream(), memory.stream()).toList(), earlier, transcript, home, replay);
   }
 
   /**

@@ -43,6 +43,16 @@ record SessionDecider(int maxQueue) {
       return effectOnly(
           new SessionEffect.SendReply(message.run(), message.key(), message.attempt(), erased));
     }
+    Optional<String> foreign = ReplaySessionGuard.findRefusal(state, message);
+    if (foreign.isPresent()) {
+      return effectOnly(
+          new SessionEffect.SendReply(
+              message.run(),
+              message.key(),
+              message.attempt(),
+              SessionStepPlanner.failed("runtime", 409, foreign.get())
+                  .withCode(ErrorCode.CONFLICT)));
+    }
     if (!state.isOpenTo(message.origin())) {
       String reason =
           "Session %s belongs to %s; use a session with another name."

@@ -295,7 +295,8 @@ public final class SessionEntity
         state.busy() ? "busy" : "idle",
         SessionTranscript.limitForTransfer(state.transcript()),
         state.usage(),
-        models.limitingRule());
+        models.limitingRule(),
+        ReplaySessionGuard.ownerOf(state));
   }
 
   @Override

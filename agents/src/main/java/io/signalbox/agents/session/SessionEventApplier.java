@@ -139,7 +139,12 @@ final class SessionEventApplier {
     var received = exchange.get().received();
     SessionState closed =
         state.withAnswered(
-            new SessionState.Answered(key, received.run(), received.attempt(), outcome));
+            new SessionState.Answered(
+                key,
+                received.run(),
+                received.attempt(),
+                outcome,
+                ReplaySessionGuard.replayOf(received.origin())));
     return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
         .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
         .orElse(closed);

@@ -71,6 +71,7 @@ final class SessionInputHandler {
       case SessionCommand.Converse it
           when state.earlier().isEmpty()
               && !state.erased()
+              && ReplaySessionGuard.findRefusal(state, it).isEmpty()
               && it.brief().flatMap(MessageContext::seed).isPresent() ->
           loadCheckpoint(
               it.brief().flatMap(MessageContext::seed).orElseThrow(),
@@ -230,7 +231,9 @@ final class SessionInputHandler {
         state,
         it.checkpoint().isEmpty()
             ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
-            : MailboxOperations.findRefusal(state, from.session()),
+            : Optional.ofNullable(it.checkpoint().get().path("replay").textValue())
+                .<Refusal>map(replay -> new Refusal.Conflict(ReplaySessionGuard.readOnly(replay)))
+                .or(() -> MailboxOperations.findRefusal(state, from.session())),
         () ->
             SessionDecider.advance(
                 state,

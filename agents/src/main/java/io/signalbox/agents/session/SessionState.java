@@ -52,7 +52,7 @@ record SessionState(
   }
 
   /** An outcome that was or will be reported to a run. */
-  record Answered(String key, RunId run, int attempt, Outcome outcome) {}
+  record Answered(String key, RunId run, int attempt, Outcome outcome, Optional<String> replay) {}
 
   CompactedHistory history() {
     return earlier.orElse(CompactedHistory.EMPTY);

@@ -280,7 +280,11 @@ class CompactionPlannerTest {
         SessionCheckpoint.toEvents(
             Json.tree(
                 new SessionCheckpoint(
-                    source.memory(), source.history(), transcript, source.home())),
+                    source.memory(),
+                    source.history(),
+                    transcript,
+                    source.home(),
+                    Optional.empty())),
             new MessageContext.MessageRef(source.id(), ""),
             "user:ada");
 

@@ -13,7 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +43,47 @@ class SessionDeciderTest {
     assertThat(((Outcome.Failed) play.told()).detail()).contains("namespace support");
     play.converse(converse("k3", "sales", "support"));
     assertThat(play.factNames()).contains("MessageReceived");
+  }
+
+  @Test
+  void aReplaysSessionTakesMessagesOnlyFromThatReplay() {
+    play.converse(replayed("k1", "a"));
+    assertThat(play.converse(converse("k2", "support")).facts()).isEmpty();
+    play.model("k1", 1, text("fine"));
+    assertThat(play.converse(converse("k3", "support")).facts()).isEmpty();
+    assertThat(play.converse(replayed("k4", "b")).facts()).isEmpty();
+    assertThat(((Outcome.Failed) play.told()).detail()).contains("replay a");
+    assertThat(play.converse(replayed("k5", "a")).factNames()).contains("MessageReceived");
+  }
+
+  @Test
+  void aRealSessionTakesNoMessageFromAReplay() {
+    play.converse(converse("k1", "support")).model("k1", 1, text("fine"));
+    assertThat(play.converse(replayed("k2", "a")).facts()).isEmpty();
+  }
+
+  private static SessionCommand.Converse replayed(String key, String replay) {
+    SessionCommand.Converse it = converse(key, agent());
+    var origin =
+        new MessageOrigin(
+            List.of("support"),
+            "user:alice",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new ReplayMode.ModelTarget(replay, ReplayMode.LIVE)));
+    return new SessionCommand.Converse(
+        it.run(),
+        key,
+        1,
+        it.agent(),
+        it.tools(),
+        it.message(),
+        it.data(),
+        it.claimed(),
+        it.vouched(),
+        it.guards(),
+        Optional.of(origin),
+        it.brief());
   }
 
   @Test

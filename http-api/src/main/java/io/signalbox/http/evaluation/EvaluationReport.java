@@ -42,7 +42,8 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
   Optional<String> detail() {
     return switch (evaluation.status()) {
       case RUNNING -> Optional.empty();
-      case COMPLETED -> counts().findShortfall(evaluation.settings().minPassRate());
+      case COMPLETED ->
+          counts().findShortfall(evaluation.settings().minPassRate()).map(it -> it + skipReasons());
       case CANCELLED -> evaluation.detail();
       case INTERRUPTED ->
           Optional.of(
@@ -53,6 +54,26 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
     };
   }
 
+  private String skipReasons() {
+    String budget =
+        evaluation
+            .settings()
+            .limits()
+            .budgetMicros()
+            .map(it -> " The evaluation's budget is $" + TrialWork.dollars(it) + ".")
+            .orElse("");
+    return tallies.stream()
+        .flatMap(it -> it.skipReason().stream())
+        .distinct()
+        .limit(3)
+        .map(
+            it ->
+                it.equals(TrialGrader.OVER_BUDGET)
+                    ? " A budget did not cover the highest possible cost of a model call." + budget
+                    : " " + it)
+        .collect(Collectors.joining());
+  }
+
   ObjectNode toJson(boolean withCases) {
     Evaluation.Settings settings = evaluation.settings();
     TrialCounts counts = counts();
@@ -60,6 +81,7 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
         Json.object().put("id", evaluation.id()).put("suite", evaluation.suite().orElse(""));
     json.set("subject", Json.tree(settings.subject()));
     json.put("model", settings.model())
+        .put("allCases", settings.hasAllCases())
         .put("repeats", settings.repeats())
         .put("parallelism", settings.parallelism())
         .put("minPassRate", settings.minPassRate());

@@ -3,6 +3,7 @@ package io.signalbox.http.evaluation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
@@ -61,20 +62,22 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
 
   private static Evaluation.Subject readSubject(JsonFieldReader fields) {
     fields.requiredText("kind");
-    fields.ignore("digest");
+    fields.ignore("digest", "model");
     Evaluation.Kind kind =
         Evaluation.Kind.valueOf(
             fields
                 .choice("kind", List.of("external", "recording", "agent", "crew"))
                 .toUpperCase(Locale.ROOT));
     if (kind != Evaluation.Kind.AGENT && kind != Evaluation.Kind.CREW) {
-      return new Evaluation.Subject(kind, Optional.empty(), Optional.empty(), Optional.empty());
+      return new Evaluation.Subject(
+          kind, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
     fields.requiredText("name");
     return new Evaluation.Subject(
         kind,
         fields.matching("name", ResourceNames.PATTERN, ResourceNames.RULE),
         Optional.of(fields.choice("version", List.of("draft", "live"))),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -91,10 +94,15 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
   }
 
   /** Returns the settings with what was found out about the definition and the cases. */
-  Evaluation.Settings resolved(Optional<String> digest, boolean hasAllCases) {
+  Evaluation.Settings resolved(Optional<JsonNode> definition, boolean hasAllCases) {
     Evaluation.Subject subject = settings.subject();
     return new Evaluation.Settings(
-        new Evaluation.Subject(subject.kind(), subject.name(), subject.version(), digest),
+        new Evaluation.Subject(
+            subject.kind(),
+            subject.name(),
+            subject.version(),
+            definition.map(DefinitionDraft::digestOf),
+            definition.map(it -> it.path("model").textValue())),
         settings.model(),
         settings.liveReads(),
         hasAllCases,

@@ -89,9 +89,7 @@ record EvaluationRoutes(
             EvaluationLookup.newId(clock),
             Optional.of(suite.name()),
             suite.revision(),
-            request.resolved(
-                definition.map(it -> DefinitionDraft.digestOf(it.body())),
-                cases.size() == all.size()),
+            request.resolved(definition.map(CatalogResource::body), cases.size() == all.size()),
             Evaluation.Status.RUNNING,
             Optional.empty(),
             call.caller().id(),

@@ -108,6 +108,7 @@ record ModelComparisonRoutes(
             Evaluation.Kind.THREAD,
             Optional.of(recording.source().id()),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     Evaluation comparison =
         new Evaluation(

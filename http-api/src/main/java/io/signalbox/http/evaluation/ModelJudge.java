@@ -69,11 +69,16 @@ record ModelJudge(
     if (asked.status() != RunStatus.COMPLETED) {
       new TrialRuns(runs).cancel(call, run.id(), "The judge did not answer.");
       ProblemException problem = SingleTaskRunner.toProblem(asked);
+      ErrorCode code = ErrorCode.parse(problem.errorCodeId()).orElse(ErrorCode.UNAVAILABLE);
+      // The usual remedy for a budget, a lower max_tokens, is not open to the author of a check.
       return unanswered(
           check,
-          problem.detail(),
+          code == ErrorCode.BUDGET_EXCEEDED
+              ? "A budget refused its request to %s. Raise the budget, lower parallelism, or choose a cheaper model that has a price."
+                  .formatted(judge.model())
+              : problem.detail(),
           cost,
-          ErrorCode.parse(problem.errorCodeId()).orElse(ErrorCode.UNAVAILABLE));
+          code);
     }
     String reply =
         Blocking.await(runs.loadBlobs(run, asked))
@@ -97,7 +102,7 @@ record ModelJudge(
             () ->
                 unanswered(
                     check,
-                    "Its reply does not end with a verdict.",
+                    "Its reply does not end with a verdict: " + CheckResult.shorten(reply),
                     cost,
                     ErrorCode.INVALID_REQUEST));
   }

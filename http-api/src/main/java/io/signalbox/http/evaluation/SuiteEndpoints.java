@@ -57,7 +57,7 @@ public record SuiteEndpoints(
                     access,
                     new CaseSaver(
                         access,
-                        new CaseSourceSearch(modules, callLog),
+                        new CaseSourceSearch(modules, callLog, jobs.services().replays()),
                         jobs.replays().recordings()),
                     expressions)
                 .endpoints(),

@@ -44,6 +44,12 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
         .filter(it -> !it.code().equals(ReplayWarning.MODEL_FAILED))
         .forEach(it -> content.withArray("warnings").add(it.message()));
     content.put("reworded", work.comparison().rewordedTexts().size());
+    work.findUnknownTools(checks).forEach(it -> content.withArray("warnings").add(it));
+    if (evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
+        && !work.comparison().same()
+        && HostedRecordings.hasHostedCalls(work.recorded())) {
+      content.withArray("warnings").add(HostedRecordings.WARNING);
+    }
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =

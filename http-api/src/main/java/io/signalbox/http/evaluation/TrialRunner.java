@@ -143,7 +143,9 @@ record TrialRunner(
             new Started(
                 trial,
                 it,
-                it.parseRecording(),
+                evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
+                    ? HostedRecordings.withoutTaintDecisions(it.parseRecording())
+                    : it.parseRecording(),
                 it.options(evaluation.settings().model(), evaluation.settings().liveReads())));
   }
 

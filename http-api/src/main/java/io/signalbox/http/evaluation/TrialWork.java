@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayComparison;
@@ -82,6 +83,35 @@ record TrialWork(
                 rule.times().map(String::valueOf).orElse("at least 1")));
   }
 
+  /** Returns a warning for each check of a tool that neither side has offered or called. */
+  Stream<String> findUnknownTools(List<SuiteCheck> checks) {
+    return checks.stream()
+        .map(SuiteCheck::rule)
+        .flatMap(
+            it -> it instanceof SuiteCheck.ToolCalls rule ? Stream.of(rule.tool()) : Stream.empty())
+        .distinct()
+        .filter(
+            pattern ->
+                Stream.of(recorded, replayed)
+                    .flatMap(TrialWork::toolNames)
+                    .noneMatch(it -> GlobPattern.matches(pattern, it)))
+        .map(
+            it ->
+                "A check names the tool '%s', but the agent had no such tool. Check the spelling."
+                    .formatted(it));
+  }
+
+  private static Stream<String> toolNames(Recording recording) {
+    return Stream.of(
+            recording.tools().stream().map(Recording.Tool::name),
+            recording.toolSteps().map(RecordedStep.ToolStep::tool),
+            recording
+                .modelSteps()
+                .flatMap(it -> it.request().fields().stream())
+                .flatMap(it -> it.path("tools").findValuesAsText("name").stream()))
+        .flatMap(it -> it);
+  }
+
   private static boolean contains(JsonNode actual, JsonNode wanted) {
     return wanted.isObject()
         ? actual.isObject()
@@ -100,7 +130,7 @@ record TrialWork(
             .formatted(dollars(cost), dollars(rule.micros())));
   }
 
-  private static String dollars(long micros) {
+  static String dollars(long micros) {
     return BigDecimal.valueOf(micros, 6).stripTrailingZeros().toPlainString();
   }
 
@@ -126,10 +156,23 @@ record TrialWork(
    * Returns what a judge sees. Tool results are left out, because they are not the agent's work.
    */
   JsonNode forJudge() {
-    return Json.object()
-        .<ObjectNode>set("input", input)
-        .<ObjectNode>set("toolCalls", calls())
-        .set("result", result);
+    ObjectNode work = Json.object().set("input", input);
+    ArrayNode replies = work.putArray("replies");
+    replayed
+        .modelSteps()
+        .forEach(
+            step ->
+                step.reply()
+                    .map(ModelReply::text)
+                    .filter(it -> !it.isBlank())
+                    .ifPresent(
+                        text -> {
+                          ObjectNode reply = replies.addObject();
+                          step.agent().ifPresent(it -> reply.put("agent", it));
+                          reply.put("text", text);
+                        }));
+    return JudgePrompt.withoutEncodedData(
+        work.<ObjectNode>set("toolCalls", calls()).set("result", result));
   }
 
   private JsonNode calls() {

@@ -54,7 +54,7 @@ public record JobService(
   /** On a busy node, a job may need a second event batch before it accepts requests. */
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
 
-  private static final int MAX_NAME_LENGTH = 200;
+  public static final int MAX_NAME_LENGTH = 200;
 
   /** A proxy keeps its connection when the agent restarts, so that connection proves nothing. */
   private static final Pattern PROXY_HEADER =

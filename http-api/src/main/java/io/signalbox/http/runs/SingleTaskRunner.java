@@ -94,6 +94,9 @@ public final class SingleTaskRunner {
       // Clients retry a 502, which cannot help here.
       return ProblemException.invalid(detail);
     }
+    if (kind.equals("runtime") && error.errorCode() == ErrorCode.CONFLICT) {
+      return ProblemException.conflict(detail);
+    }
     if (kind.equals("validation")) {
       return error.status() == 404
           ? ProblemException.notFound(detail)

@@ -2,10 +2,12 @@ package io.signalbox.http.suite;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -22,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the newest jobs, crew runs, sessions or threads that match a search. Methods block. */
-public record CaseSourceSearch(ModuleClients modules, CallLog callLog) {
+public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplayStore replays) {
   /** Replays are left out of each page, so a search reads at most this many pages. */
   private static final int MAX_PAGES = 40;
 
@@ -65,23 +67,43 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog) {
           permission, "This search needs the permission " + permission + " in every namespace.");
     }
     if (query.get("caller").isPresent()) {
-      return callLog
-          .listThreads(
-              CallLog.Visibility.of(call.caller(), permission),
-              query.get("caller"),
-              Optional.empty(),
-              new CallLog.PageRequest(CaseSaver.MAX_SOURCES, Optional.empty()))
-          .items()
-          .stream()
-          .filter(it -> !EvaluationRuns.isReserved(it.path("name").asText()))
-          .limit(query.limit())
-          .map(it -> new SuiteCase.Source(SuiteCase.Source.THREAD, it.path("id").asText()))
-          .toList();
+      return findThreads(call, query, CallLog.Visibility.of(call.caller(), permission));
     }
     return query
         .get("agent")
         .map(it -> findSessions(call, it, query.limit()))
         .orElseGet(() -> findRuns(call, query));
+  }
+
+  private List<SuiteCase.Source> findThreads(
+      ApiCall call, Query query, CallLog.Visibility visibility) {
+    List<SuiteCase.Source> found = new ArrayList<>();
+    Optional<String> next = Optional.empty();
+    for (int page = 0;
+        page < MAX_PAGES && found.size() < query.limit() && (page == 0 || next.isPresent());
+        page++) {
+      var threads =
+          callLog.listThreads(
+              visibility,
+              query.get("caller"),
+              Optional.empty(),
+              new CallLog.PageRequest(CaseSaver.MAX_SOURCES, next));
+      threads.items().stream()
+          .filter(it -> !isReplay(call, it.path("name").asText()))
+          .limit(query.limit() - found.size())
+          .forEach(
+              it ->
+                  found.add(new SuiteCase.Source(SuiteCase.Source.THREAD, it.path("id").asText())));
+      next = threads.nextCursor();
+    }
+    return found;
+  }
+
+  /** A job's thread has the job's name. */
+  private boolean isReplay(ApiCall call, String thread) {
+    return EvaluationRuns.isReserved(thread)
+        || (thread.length() <= JobService.MAX_NAME_LENGTH
+            && replays.exists(JobService.runId(call.tenant(), thread)));
   }
 
   private List<SuiteCase.Source> findSessions(ApiCall call, String agent, int limit) {
@@ -92,11 +114,9 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog) {
                     ViewQuery.Reply.Sessions.class,
                     to ->
                         new ViewQuery.ListSessions(
-                            call.tenant(), agent, "", CaseSaver.MAX_SOURCES, Optional.empty(), to)))
+                            call.tenant(), agent, "", false, limit, Optional.empty(), to)))
         .items()
         .stream()
-        .filter(it -> !EvaluationRuns.isReserved(it.session()))
-        .limit(limit)
         .map(it -> new SuiteCase.Source(SuiteCase.Source.SESSION, agent + "/" + it.session()))
         .toList();
   }

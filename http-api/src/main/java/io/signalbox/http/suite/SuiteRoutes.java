@@ -5,12 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
@@ -70,15 +74,53 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private ApiResponse put(ApiCall call) {
     String name = ResourceNames.requireValid("suite", call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
-    fields.ignore("name", "cases", "unusableCases", "revision", "requiredBy", "updatedAt");
+    fields.ignore(
+        "name", "cases", "unusableCases", "revision", "requiredBy", "updatedAt", "warnings");
     SuiteStore.Definition definition = readDefinition(fields);
     fields.validate();
     access.requireChangeable(call, name);
     expressions.validate(call.tenant(), Stream.of(definition.checks()));
     boolean isNew = access.store().find(call.tenant(), name).isEmpty();
     access.store().put(call.tenant(), name, definition);
-    Suite saved = access.require(call, name);
+    JsonNode saved =
+        withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
     return isNew ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);
+  }
+
+  /** A check that a misspelled tool is not called would always pass. */
+  private JsonNode withWarnings(ApiCall call, ObjectNode response, JsonNode checks) {
+
+    for (SuiteCheck check : SuiteCheck.parse(checks)) {
+      if (check.rule() instanceof SuiteCheck.ToolCalls rule
+          && !rule.tool().contains("*")
+          && !isRegistered(call, rule.tool())) {
+        response
+            .withArrayProperty("warnings")
+            .add(
+                "No registered tool matches '%s'. Check the spelling, unless it names a local tool or another call in a recording."
+                    .formatted(rule.tool()));
+      }
+    }
+    return response;
+  }
+
+  private boolean isRegistered(ApiCall call, String tool) {
+    try {
+      var _ =
+          Blocking.await(
+              expressions
+                  .modules()
+                  .catalog()
+                  .ask(
+                      CatalogReply.Exists.class,
+                      to -> new CatalogCommand.HasTool(call.tenant(), tool, to)));
+      return true;
+    } catch (ProblemException problem) {
+      if (problem.status() >= 500) {
+        throw problem;
+      }
+      return false;
+    }
   }
 
   private ApiResponse delete(ApiCall call) {
@@ -108,9 +150,12 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   }
 
   private ApiResponse getCase(ApiCall call) {
+    return ApiResponse.ok(renderCase(call));
+  }
+
+  private ObjectNode renderCase(ApiCall call) {
     SuiteCase saved = requireCase(call);
-    return ApiResponse.ok(
-        ((ObjectNode) Json.tree(saved)).setAll(access.load(call, saved).toJson()));
+    return ((ObjectNode) Json.tree(saved)).setAll(access.load(call, saved).toJson());
   }
 
   private ApiResponse putCase(ApiCall call) {
@@ -118,7 +163,15 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     access.requireChangeable(call, call.path("name"));
     JsonNode body = call.json();
     JsonFieldReader fields = JsonFieldReader.of(body);
-    fields.ignore("name", "status", "source", "modelCalls", "toolCalls", "createdAt", "recording");
+    fields.ignore(
+        "name",
+        "status",
+        "source",
+        "modelCalls",
+        "toolCalls",
+        "createdAt",
+        "recording",
+        "warnings");
     CaseContent checked = access.load(call, saved).edited(fields);
     fields.validate();
     expressions.validate(call.tenant(), Stream.of(checked.checks()));
@@ -129,7 +182,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
             call.path("name"),
             saved.id(),
             it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson());
-    return getCase(call);
+    return ApiResponse.ok(withWarnings(call, renderCase(call), checked.checks()));
   }
 
   private ApiResponse deleteCase(ApiCall call) {

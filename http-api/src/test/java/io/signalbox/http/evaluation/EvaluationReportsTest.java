@@ -93,6 +93,33 @@ class EvaluationReportsTest {
   }
 
   @Test
+  void aVerdictMayBeAValueInFencedJson() {
+    JudgePrompt prompt = new JudgePrompt("1a2b");
+
+    assertThat(prompt.read("```json\n{\"verdict\": \"REJECT-1a2b\", \"reason\": \"Rude.\"}\n```\n"))
+        .contains(new JudgePrompt.Verdict(false, "Rude."));
+    assertThat(prompt.read("{\"verdict\": \"ACCEPT-1a2b\"}"))
+        .contains(new JudgePrompt.Verdict(true, ""));
+    assertThat(
+            List.of(
+                "{\"verdict\": \"ACCEPT\"}",
+                "{\"verdict\": \"not ACCEPT-1a2b\"}",
+                "{\"a\": \"ACCEPT-1a2b\"} is wrong",
+                "{\"a\": \"ACCEPT-1a2b\", \"b\": \"REJECT-1a2b\"}"))
+        .allMatch(it -> prompt.read(it).isEmpty());
+  }
+
+  @Test
+  void aJudgeGetsANoteInPlaceOfEncodedData() {
+    ObjectNode work = Json.object().put("text", "See data:image/png;base64,iVBORw0K here.");
+    work.putArray("files").addObject().put("data", "iVBO".repeat(30_000));
+
+    assertThat(JudgePrompt.withoutEncodedData(work).toString())
+        .contains("See [image/png data", "shown] here.")
+        .doesNotContain("iVBO");
+  }
+
+  @Test
   void turnsAgreeInAnyOrderAndWording() {
     TurnReply.Call read = new TurnReply.Call("read", Json.object().put("id", 1));
     assertThat(

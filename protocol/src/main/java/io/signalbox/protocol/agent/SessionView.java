@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param status {@code idle} or {@code busy}
  * @param heldBy the budget or freeze that currently blocks model calls
+ * @param replay the replay to which the session belongs, which makes it read-only
  */
 public record SessionView(
     String agent,
@@ -20,7 +21,8 @@ public record SessionView(
     String status,
     List<Entry> transcript,
     Usage usage,
-    Optional<String> heldBy)
+    Optional<String> heldBy,
+    Optional<String> replay)
     implements Sent {
   @JsonCreator
   public SessionView {
@@ -30,7 +32,7 @@ public record SessionView(
   /** Creates the view of a session that is not blocked. */
   public SessionView(
       String agent, String session, String status, List<Entry> transcript, Usage usage) {
-    this(agent, session, status, transcript, usage, Optional.empty());
+    this(agent, session, status, transcript, usage, Optional.empty(), Optional.empty());
   }
 
   /**

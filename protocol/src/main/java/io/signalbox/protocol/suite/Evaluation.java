@@ -57,9 +57,14 @@ public record Evaluation(
    *
    * @param version {@code draft} or {@code live}, for an agent or a crew
    * @param digest the {@link DefinitionDraft#digestOf digest} of its definition
+   * @param model the model that an agent's definition names
    */
   public record Subject(
-      Kind kind, Optional<String> name, Optional<String> version, Optional<String> digest) {}
+      Kind kind,
+      Optional<String> name,
+      Optional<String> version,
+      Optional<String> digest,
+      Optional<String> model) {}
 
   /**
    * The options of an evaluation.

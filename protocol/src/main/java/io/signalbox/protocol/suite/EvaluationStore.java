@@ -12,8 +12,17 @@ public interface EvaluationStore {
   /** The claim of a process to run an evaluation's trials for a while. */
   record Lease(String driver, Duration length) {}
 
-  /** The trials of one case that have the same status. */
-  record Tally(String caseName, Trial.Status status, int trials, long costMicros) {}
+  /**
+   * The trials of one case that have the same status.
+   *
+   * @param skipReason why one of them was skipped
+   */
+  record Tally(
+      String caseName,
+      Trial.Status status,
+      int trials,
+      long costMicros,
+      Optional<String> skipReason) {}
 
   /** Stores an evaluation with one pending trial for each case and repeat, and removes old ones. */
   void create(String tenant, Evaluation evaluation, List<SuiteCase> cases, Lease lease);

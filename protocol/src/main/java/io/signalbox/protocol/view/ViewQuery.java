@@ -89,6 +89,7 @@ public sealed interface ViewQuery {
       String tenant,
       String agent,
       String ending,
+      boolean withReplays,
       int limit,
       Optional<String> cursor,
       ActorRef<Reply> replyTo)
@@ -272,7 +273,7 @@ public sealed interface ViewQuery {
   record ModelSpent(String model, Usage usage) {}
 
   /** A session and the time of its last activity. */
-  record SessionRow(String session, Instant lastAt) {}
+  record SessionRow(String session, Instant lastAt, Optional<String> replay) {}
 
   /** A saved search for runs. The {@code query} holds the parameters of the run list. */
   record Search(String id, String title, Map<String, String> query) {

@@ -20,10 +20,14 @@ final class TrialQueries {
   static List<EvaluationStore.Tally> tally(Connection connection, String id) throws SQLException {
     return Sql.query(
         connection,
-        "select case_name, status, count(*), sum(cost_micros) from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
+        "select case_name, status, count(*), sum(cost_micros), min(detail) filter (where status = 'skipped') from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
         row ->
             new EvaluationStore.Tally(
-                row.getString(1), status(row.getString(2)), row.getInt(3), row.getLong(4)),
+                row.getString(1),
+                status(row.getString(2)),
+                row.getInt(3),
+                row.getLong(4),
+                Optional.ofNullable(row.getString(5))),
         id);
   }
 

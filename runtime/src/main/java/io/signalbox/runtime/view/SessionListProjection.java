@@ -1,8 +1,10 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.storage.BulkRows;
@@ -10,17 +12,31 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Maintains and queries the list of each agent's sessions. Erased sessions are excluded. */
 final class SessionListProjection {
   private final Map<SessionId, SessionEventBatch> latestBatches = new HashMap<>();
 
+  /** The replay that sent a session's newest message, or the empty string for a real message. */
+  private final Map<SessionId, String> replays = new HashMap<>();
+
   void add(SessionId session, SessionEventBatch batch) {
+    for (SessionEvent event : batch.facts()) {
+      if (event instanceof SessionEvent.MessageReceived it) {
+        replays.put(
+            session,
+            it.origin()
+                .flatMap(MessageOrigin::replay)
+                .map(ReplayMode.ModelTarget::replay)
+                .orElse(""));
+      }
+    }
     latestBatches.put(session, batch);
   }
 
   void store(Connection connection) throws SQLException {
-    BulkRows active = new BulkRows(4);
+    BulkRows active = new BulkRows(5);
     BulkRows halted = new BulkRows(5);
     BulkRows erased = new BulkRows(3);
     latestBatches.forEach(
@@ -34,15 +50,16 @@ final class SessionListProjection {
           if (batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance)) {
             erased.add(it.tenant(), it.agent(), it.session());
           } else {
-            active.add(it.tenant(), it.agent(), it.session(), batch.at().toString());
+            active.add(
+                it.tenant(), it.agent(), it.session(), batch.at().toString(), replays.get(it));
           }
         });
     active.execute(
         connection,
         """
-        insert into session_view (tenant, agent, id, last_at)
-        select tenant, agent, id, cast(at as timestamptz) from %s as row (tenant, agent, id, at)
-        on conflict (tenant, agent, id) do update set last_at = excluded.last_at
+        insert into session_view (tenant, agent, id, last_at, replay)
+        select tenant, agent, id, cast(at as timestamptz), replay from %s as row (tenant, agent, id, at, replay)
+        on conflict (tenant, agent, id) do update set last_at = excluded.last_at, replay = coalesce(excluded.replay, session_view.replay)
         """);
     halted.execute(
         connection,
@@ -60,12 +77,19 @@ final class SessionListProjection {
     PageQuery page = new PageQuery("session_view", "last_at", query.tenant());
     page.where("agent = ?", query.agent());
     page.where("coalesce(substring(id from '~.*$'), '') = ?", query.ending());
+    if (!query.withReplays()) {
+      page.where("coalesce(replay, '') = ''");
+    }
     return page.read(
         connection,
-        "split_part(id, '~', 1) as name",
+        "split_part(id, '~', 1) as name, nullif(replay, '') as replay",
         query.limit(),
         query.cursor(),
-        row -> new ViewQuery.SessionRow(row.getString("name"), ViewRows.instant(row, "last_at")),
+        row ->
+            new ViewQuery.SessionRow(
+                row.getString("name"),
+                ViewRows.instant(row, "last_at"),
+                Optional.ofNullable(row.getString("replay"))),
         (items, next, _) -> new Reply.Sessions(items, next));
   }
 }

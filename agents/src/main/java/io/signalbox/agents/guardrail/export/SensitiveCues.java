@@ -26,6 +26,11 @@ final class SensitiveCues {
   static final Pattern QUOTED_FIELD =
       Pattern.compile("(?<![\\w-])([\\w-]{1,40}+)(?:[\"'] ?: ?|=)[\"']([^\"'\\n]{1,200}+)[\"']");
 
+  /** A full stop that does not follow an abbreviated title or an initial. */
+  static final Pattern SENTENCE_END =
+      Pattern.compile(
+          "(?<!\\b(?:\\p{Lu}|Mr|Mrs|Ms|Mx|Dr|Dra|Prof|St|Sr|Sra|Srta|Mme|Mlle|Ing|Mag|Rev|Hon|Capt|Col|Gen|Lt|Sgt|Fr|Hr|Md|Wm))\\. ");
+
   private static final String STREET_TYPES =
       "Street|Road|Avenue|Lane|Drive|Boulevard|St|Rd|Ave|Blvd";
 
@@ -41,7 +46,7 @@ final class SensitiveCues {
           "(?i)(.* )?(pass(word|wd|phrase|code)|pwd|(client|api|app|webhook) ?secret|(api|private|access|secret) ?key|(access|refresh|auth|session|bearer|api) ?token)");
   private static final Pattern CODE_FIELD = Pattern.compile("(?i)(.* )?(pin|cvv|cvc|otp)");
   private static final Pattern ADDRESS_FIELD =
-      Pattern.compile("(?i)(.* )?(street|address)( line)? ?\\d?");
+      Pattern.compile("(?i)(.* )?((street|address|addr)( line)? ?\\d?|line ?[1-3])");
   private static final Pattern BIRTH_FIELD =
       Pattern.compile("(?i)(.* )?(date of birth|birth ?(date|day)|dob)");
   private static final Pattern NO_SECRET =

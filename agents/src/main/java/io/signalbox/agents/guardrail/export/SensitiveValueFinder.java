@@ -150,7 +150,7 @@ final class SensitiveValueFinder {
       String value = plain.substring(it.start(), it.end());
       if (it.start() >= from && !keep.contains(value)) {
         switch (it.kind()) {
-          case "name" -> addName(value, NAME_WORD);
+          case "name" -> addDetectedName(plain, it.start(), it.end());
           case "email", "secret" -> {}
           default -> add(it.kind(), value);
         }
@@ -192,6 +192,23 @@ final class SensitiveValueFinder {
     String decoded = new String(Base64.getDecoder().decode(whole), StandardCharsets.UTF_8);
     return decoded.chars().filter(it -> it == 0xfffd).count() <= 1
         && !PiiScanner.find(decoded, DETECTORS, "").isEmpty();
+  }
+
+  /** The detector reads on into the next sentence, whose first words may introduce another name. */
+  private void addDetectedName(String text, int start, int end) {
+    Matcher stop = SensitiveCues.SENTENCE_END.matcher(text).region(start, end);
+    if (!stop.find()) {
+      addName(text.substring(start, end), NAME_WORD);
+      return;
+    }
+    if (!keep.contains(text.substring(start, stop.start()))) {
+      addName(text.substring(start, stop.start()), NAME_WORD);
+    }
+    String next = text.substring(stop.end(), Math.min(text.length(), end + 200));
+    PiiScanner.find(next, Set.of("name"), "").stream()
+        .findFirst()
+        .filter(it -> it.start() < 100)
+        .ifPresent(it -> addDetectedName(next, it.start(), it.end()));
   }
 
   private void addName(String name, Pattern word) {

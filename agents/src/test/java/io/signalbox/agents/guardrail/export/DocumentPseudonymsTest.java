@@ -71,6 +71,9 @@ class DocumentPseudonymsTest {
     first_name    | ada                                                | ada
     lastName      | 山田                                                | 山田
     dateOfBirth   | 1985-12-23                                         | 12-23
+    line1         | Calle Mayor 14                                     | Mayor
+    text          | Dear Prof. Dr. Lovelace, welcome.                  | Lovelace
+    text          | Hi Ada. Dear Grace Hopper, welcome.                | Hopper
     addressLine1  | Rue Oberkampf 7                                    | Oberkampf
     text          | Ship it to 221 Baker Street today.                 | Baker
     text          | Result: {'last_name': 'Lovelace', 'n': 1}          | Lovelace
@@ -97,6 +100,16 @@ class DocumentPseudonymsTest {
     assertThat(result.path("text").asText())
         .isEqualTo(form.formatted(result.path("to").asText()))
         .doesNotContain("ada@");
+  }
+
+  @Test
+  void aNameEndsWithItsSentence() throws IOException {
+    assertThat(
+            apply(Json.object().put("text", "Hi, my name is Maria Gonzalez. Where is order 1001?"))
+                .path("text")
+                .asText())
+        .endsWith(". Where is order 1001?")
+        .doesNotContain("Maria", "Gonzalez");
   }
 
   @Test

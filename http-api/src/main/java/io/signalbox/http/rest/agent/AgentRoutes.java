@@ -241,6 +241,9 @@ public final class AgentRoutes {
   private CompletionStage<ApiResponse> listSessions(ApiCall call) {
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
     String sessionSuffix = NamespaceScopeGuard.sessionName(call, agent, "");
+    boolean withReplays =
+        QueryParameters.choice(call, "replays", List.of("true", "false"))
+            .equals(Optional.of("true"));
     int limit = QueryParameters.limit(call);
     return modules
         .views()
@@ -251,6 +254,7 @@ public final class AgentRoutes {
                     call.tenant(),
                     agent,
                     sessionSuffix,
+                    withReplays,
                     limit,
                     QueryParameters.cursor(call),
                     replyTo))

@@ -82,7 +82,8 @@ final class HeldReplyFilter {
                         : it)
             .toList(),
         view.usage(),
-        view.heldBy());
+        view.heldBy(),
+        view.replay());
   }
 
   SessionEvent apply(SessionEvent event) {
