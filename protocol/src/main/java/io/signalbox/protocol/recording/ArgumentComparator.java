@@ -33,6 +33,9 @@ public final class ArgumentComparator {
   private static final Pattern SENTENCE =
       Pattern.compile("(?i)[.!?]\\s*$|\\b(i|we|you|your|is|are|was|were|has|have|will|please)\\b");
 
+  /** The tags that a hosted agent puts around untrusted text. Their ID differs in every session. */
+  private static final Pattern UNTRUSTED_TAG = Pattern.compile("<(/?)outside-[0-9a-f]{20}>");
+
   private final GeneratedValues generated;
   private final List<ReplayComparison.Change> changes = new ArrayList<>();
 
@@ -80,7 +83,13 @@ public final class ArgumentComparator {
           compare(place.item(i), one.get(i), other.get(i));
         }
       }
-    } else if (!isEqual(one, other) || isNowRefused(place.schema, one, other)) {
+    } else {
+      compareValues(place, withoutTagIds(one), withoutTagIds(other));
+    }
+  }
+
+  private void compareValues(Place place, JsonNode one, JsonNode other) {
+    if (!isEqual(one, other) || isNowRefused(place.schema, one, other)) {
       changes.add(
           new ReplayComparison.Change(
               isReworded(place, one, other) ? WORDING : "value",
@@ -88,6 +97,12 @@ public final class ArgumentComparator {
               present(one),
               present(other)));
     }
+  }
+
+  private static JsonNode withoutTagIds(JsonNode value) {
+    return value.isTextual() && value.textValue().contains("outside-")
+        ? Json.tree(UNTRUSTED_TAG.matcher(value.textValue()).replaceAll("<$1outside>"))
+        : value;
   }
 
   /** Returns whether these differences leave the call the same. */
@@ -134,7 +149,7 @@ public final class ArgumentComparator {
       value.forEach(it -> collectFacts(field, it, facts));
     } else if (!value.isNull() && !GeneratedValues.canHold(field) && !isJsonText(value)) {
       ArgumentNames.TextKind kind = ArgumentNames.textKind(field);
-      String text = spelling(value);
+      String text = spelling(withoutTagIds(value));
       if (kind == ArgumentNames.TextKind.EXACT
           || (kind == ArgumentNames.TextKind.UNKNOWN && !SENTENCE.matcher(text).find())) {
         facts.add(text);

@@ -43,6 +43,7 @@ class ArgumentComparatorTest {
           body|We sent your item(s) today.|Your item(s) left today.
           body|Dear José, it has shipped.|Dear José, it is on its way.
           body|{"a": 1, "b": 2}|{"b":2,"a":1}
+          message|<outside-73a4c1395708756cdcc9>{}</outside-73a4c1395708756cdcc9>|<outside-1c6785dcf2a669e260c8>{}</outside-1c6785dcf2a669e260c8>
           """)
   void rewordedTextIsTheSameCall(String field, String one, String other) {
     assertThat(isSame(field, one, other)).isTrue();
