@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the recorded reply to a replay's model request. A request that differs from every recorded
@@ -116,19 +117,26 @@ public final class RecordedReplyMatcher {
         .max(Comparator.comparingDouble(it -> it.features.similarity(request)));
   }
 
-  /** Finds the next reply of one of the gateway's agents, preferring one to the same message. */
-  public Optional<RecordedReply> findForAgent(String agent, String message, Set<Integer> used) {
+  /**
+   * Finds the next reply of one of the gateway's agents, preferring one to the same message. The
+   * replies of sessions that ran at once are interleaved, so the place in the turn counts too.
+   *
+   * @param call the number of this model call in its turn, from 1
+   */
+  public Optional<RecordedReply> findForAgent(
+      String agent, String message, int call, Set<Integer> used) {
     List<Candidate> unused =
         candidates.get().stream()
             .filter(it -> it.step.agent().equals(Optional.of(agent)))
             .filter(it -> it.step.response().isPresent() && !used.contains(it.index))
             .toList();
-    return unused.stream()
-        .filter(
-            it -> recording.request(it.index).at("/messages/0/content").asText().equals(message))
+    Predicate<Candidate> hasSameMessage =
+        it -> recording.request(it.index).at("/messages/0/content").asText().equals(message);
+    Predicate<Candidate> hasSamePlace = it -> it.features.depth() == call - 1;
+    return Stream.of(hasSamePlace.and(hasSameMessage), hasSameMessage, hasSamePlace, _ -> true)
+        .flatMap(preference -> unused.stream().filter(preference).limit(1))
         .findFirst()
-        .map(it -> reply(it, ReplayMatch.EXACT))
-        .or(() -> unused.stream().findFirst().map(it -> reply(it, ReplayMatch.SIMILAR)));
+        .map(it -> reply(it, hasSameMessage.test(it) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
   }
 
   private RecordedReply reply(Candidate found, ReplayMatch match) {

@@ -46,6 +46,7 @@ public interface ReplayStore {
   /** Finds the recorded reply to a client's model request. */
   Optional<RecordedReply> findReply(RunId replay, String key, RequestFeatures request);
 
-  /** Finds the next recorded reply of one of the gateway's agents to a message. */
-  Optional<RecordedReply> findAgentReply(RunId replay, String key, String agent, String message);
+  /** Finds the reply to an agent's model call with this number among those about the message. */
+  Optional<RecordedReply> findAgentReply(
+      RunId replay, String key, String agent, String message, int call);
 }

@@ -159,8 +159,8 @@ public final class PostgresReplayStore implements ReplayStore {
 
   @Override
   public Optional<RecordedReply> findAgentReply(
-      RunId replay, String key, String agent, String message) {
-    return claimReply(replay, key, (it, used) -> it.findForAgent(agent, message, used));
+      RunId replay, String key, String agent, String message, int call) {
+    return claimReply(replay, key, (it, used) -> it.findForAgent(agent, message, call, used));
   }
 
   private Optional<RecordedReply> claimReply(

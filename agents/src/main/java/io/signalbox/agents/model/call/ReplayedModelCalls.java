@@ -40,7 +40,8 @@ record ReplayedModelCalls(ReplayStore replays) {
             new RunId(message.run().tenant(), replay.replay()),
             message.key() + "/" + call,
             message.agent().name(),
-            message.withResolvedMessage().message())
+            message.withResolvedMessage().message(),
+            call)
         .map(ReplayedModelCalls::toAnswer)
         .orElseGet(() -> new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED));
   }

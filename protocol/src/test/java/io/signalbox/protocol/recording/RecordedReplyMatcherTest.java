@@ -1,0 +1,51 @@
+package io.signalbox.protocol.recording;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecordedReplyMatcherTest {
+  private static RecordedStep reply(int call) {
+    List<JsonNode> messages = new ArrayList<>();
+    messages.add(Json.object().put("role", "user").put("content", "Go"));
+    for (int i = 1; i < call; i++) {
+      messages.add(Json.object().put("role", "assistant").put("content", "One moment."));
+    }
+    return new RecordedStep.ModelStep(
+        ModelApi.CHAT,
+        "m",
+        Optional.of("clerk"),
+        new RecordedStep.Request(Optional.empty(), 0, messages, Optional.of(Json.object())),
+        Optional.of(new Outcome.Succeeded(Json.object(), Usage.NONE)),
+        Usage.NONE,
+        0,
+        Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Go", "Go on"})
+  void sessionsThatRanAtOnceCanBeReplayedOneAfterTheOther(String message) {
+    RecordedReplyMatcher matcher =
+        new RecordedReplyMatcher(
+            RecordingComparatorTest.job(reply(1), reply(1), reply(2), reply(2)));
+    Set<Integer> used = new LinkedHashSet<>();
+
+    for (int call : List.of(1, 2, 1, 2)) {
+      used.add(matcher.findForAgent("clerk", message, call, used).orElseThrow().index());
+    }
+
+    assertThat(used).containsExactly(0, 2, 1, 3);
+    assertThat(matcher.findForAgent("clerk", message, 3, used)).isEmpty();
+  }
+}
