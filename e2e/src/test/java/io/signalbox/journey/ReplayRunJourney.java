@@ -126,6 +126,23 @@ class ReplayRunJourney {
   }
 
   @Test
+  void aReplayDoesNotCopyThePrivateSessionOfSomeoneElse() throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("Noted."));
+    crews.put("agents/diary", "{model: openai/m}");
+    crews.put(
+        "roles/writer", "permissions: [{namespace: journey, permission: 'agent:diary:message'}]");
+    Client writer = client.keyFor("user:writer", "writer");
+    String messages = "/v1/agents/diary/sessions/mine/messages";
+    writer.post(messages, "content: Apples").expect(200);
+    String run = writer.post(messages, "content: Pears").expect(200).json().path("run").asText();
+    assertThat(MODEL.lastPrompt()).contains("Apples");
+
+    replays.replayRun(run, "{}");
+
+    assertThat(MODEL.lastPrompt()).contains("Pears").doesNotContain("Apples");
+  }
+
+  @Test
   void aRecordingNeedsTheRightToReadEachOfItsRuns() throws Exception {
     String head = "document: {dsl: '1.0.3', namespace: vault, name: inner, version: '1.0.0'}\n";
     client

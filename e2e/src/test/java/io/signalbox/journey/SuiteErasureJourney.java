@@ -69,6 +69,20 @@ class SuiteErasureJourney {
             .header("Location");
     await(admin, comparison);
 
+    admin.put("/v1/audit/holds/dispute", "{run: valued-1.job, reason: a dispute}").expect(200);
+    assertThat(
+            admin
+                .post("/v1/audit/erasures", "{value: grace hopper, reason: asked}")
+                .expect(200)
+                .json()
+                .path("refused")
+                .findValuesAsText("run"))
+        .containsExactly("valued-1.job");
+    admin.send("DELETE", "/v1/audit/holds/dispute", "").expect(204);
+    admin.post("/v1/audit/erasures", "{value: durationMs, reason: a field of every case}").expect(200);
+    assertThat(admin.get("/v1/suites/valued/cases").json().findValuesAsText("status"))
+        .containsExactly("ready", "ready");
+
     assertThat(
             admin
                 .post("/v1/audit/erasures", "{value: grace hopper, reason: asked}")

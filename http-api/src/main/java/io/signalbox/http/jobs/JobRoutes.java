@@ -104,7 +104,9 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
         new RunStarter.StartRequest(
             workflow.namespace(),
             workflow.name(),
-            Optional.empty(),
+            // The versions of a built-in workflow are variants, and none replaces another.
+            Optional.of(workflow.version())
+                .filter(_ -> workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)),
             Blocking.await(jobs.modules().runs().loadBlobs(source, run)).input(),
             Maps.filterKeys(
                 run.labels(), it -> !ReservedLabels.contains(it) && !it.equals("parent")),

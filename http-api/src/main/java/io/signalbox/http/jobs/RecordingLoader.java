@@ -74,8 +74,9 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
 
   /** Returns whether the caller could read this session through the agent's own routes. */
   static boolean mayRead(ApiCall call, SessionId session) {
+    String ownSuffix = NamespaceScopeGuard.sessionName(call, session.agent(), "");
     return call.caller().rights().allowsInAnyNamespace("agent:read")
-        && session.session().endsWith(NamespaceScopeGuard.sessionName(call, session.agent(), ""));
+        && (ownSuffix.isEmpty() ? !session.isPrivate() : session.session().endsWith(ownSuffix));
   }
 
   /** Returns the run if the caller may read all of its content. */

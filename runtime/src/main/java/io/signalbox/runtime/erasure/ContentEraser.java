@@ -80,7 +80,7 @@ public final class ContentEraser {
     if (!request.labels().isEmpty()) {
       cases.erase(it -> it.eraseByLabels(request.labels()), result);
     }
-    request.value().ifPresent(value -> cases.erase(it -> it.eraseByValue(keys, value), result));
+    request.value().ifPresent(value -> cases.eraseValue(keys, value, result));
   }
 
   /** An asynchronous step that is applied to each item. */

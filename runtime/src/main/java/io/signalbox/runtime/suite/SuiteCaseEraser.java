@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -41,6 +42,8 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
 
   private static final String COMPARED_TURNS =
       "select t.result from evaluation_trial t join suite_case c on c.id = t.case_id where c.id = ? and c.suite is null and t.result is not null";
+
+  private static final Set<String> DATA = Set.of("input", "arguments", "result");
 
   /** A case that was erased. */
   public record ErasedCase(String suite, String name) {}
@@ -85,10 +88,16 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
             Json.tree(labels).toString()));
   }
 
+  /** Decides whether the cases that were saved from a run must stay. */
+  @FunctionalInterface
+  public interface RunHold {
+    boolean keeps(String run) throws SQLException;
+  }
+
   /**
    * Erases the cases and model comparisons that contain the value as a whole word, ignoring case.
    */
-  public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value) throws SQLException {
+  public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value, RunHold hold) throws SQLException {
     if (value.isBlank()) {
       return List.of();
     }
@@ -99,12 +108,24 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     List<String> found = new ArrayList<>();
     for (String id :
         findIds("select id from suite_case where tenant = ? and status = 'ready'", tenant)) {
-      if (loadContents(keys, id).anyMatch(it -> contains(it, word))) {
+      if (loadContents(keys, id).anyMatch(it -> contains(it, word, false)) && !isHeld(id, hold)) {
         found.add(id);
       }
     }
     lock(connection, tenant);
     return erase(found);
+  }
+
+  private boolean isHeld(String id, RunHold hold) throws SQLException {
+    for (String run :
+        findIds(
+            "select substr(source, 5) from suite_case_source where case_id = ? and source like 'run:%'",
+            id)) {
+      if (hold.keeps(run)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The case of a model comparison is empty, and its turns hold the content. */
@@ -117,11 +138,18 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     return turns.stream().flatMap(it -> codec.decode(it).stream());
   }
 
-  private static boolean contains(JsonNode node, Pattern word) {
-    return node.isValueNode()
-        ? word.matcher(node.asText()).find()
-        : node.propertyStream().anyMatch(it -> word.matcher(it.getKey()).find())
-            || node.valueStream().anyMatch(it -> contains(it, word));
+  /** The names of members count only within data, because all cases share the others. */
+  private static boolean contains(JsonNode node, Pattern word, boolean isData) {
+    if (node.isObject()) {
+      return node.propertyStream()
+          .anyMatch(
+              it ->
+                  (isData && word.matcher(it.getKey()).find())
+                      || contains(it.getValue(), word, isData || DATA.contains(it.getKey())));
+    }
+    return node.isArray()
+        ? node.valueStream().anyMatch(it -> contains(it, word, isData))
+        : word.matcher(node.asText()).find();
   }
 
   /** Deletes cases. The tenant's suites must be locked. */

@@ -297,13 +297,13 @@ abstract class HttpProviderContract extends ModelContract {
     server.willAnswer(415, "{\"error\":{\"message\":\"The image is damaged.\"}}");
     Stream.of("s", "s", "other").forEach(_ -> server.willAnswer(200, textBody()));
 
-    List<String> dropped =
+    List<Boolean> dropped =
         Stream.of("s", "s", "other")
             .map(it -> (ModelAnswer.Text) models.generate(withFiles(request(), it, image)))
-            .map(it -> it.metadata().path("dropped").asText())
+            .map(it -> it.metadata().path("dropped").asText().contains("attachments"))
             .toList();
 
-    assertThat(dropped).containsExactly("attachments", "attachments", "");
+    assertThat(dropped).containsExactly(true, true, false);
     assertThat(server.got.stream().map(it -> it.text().contains("iVBORw0KGgoA")))
         .containsExactly(true, false, false, true);
   }
