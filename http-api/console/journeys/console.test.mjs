@@ -47,10 +47,10 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
   for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
-  if (long) for (const [title, journey] of Object.entries(suiteJourneys)) go(title, journey, mouse)
-  if (long) return
 
-  for (const [title, journey] of Object.entries(toolJourneys)) go(title, journey, mouse)
-  for (const [title, journey] of Object.entries({ ...administrationJourneys, ...crewJourneys, ...conversationJourneys })) go(title, journey, keyboard)
-  for (const [title, journey] of Object.entries(formJourneys)) go(title, journey, mouse)
+  // Each of these runs in one tier.
+  const groups = long
+    ? [[suiteJourneys, mouse], [administrationJourneys, keyboard], [formJourneys, mouse]]
+    : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
+  for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

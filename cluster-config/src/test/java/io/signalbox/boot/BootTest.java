@@ -81,6 +81,7 @@ class BootTest {
   }
 
   @Test
+  @Tag("long")
   void aDatabaseThatIsAwayAtBootIsWaitedFor() throws Exception {
     RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();

@@ -92,6 +92,7 @@ class LauncherJourney {
   }
 
   @Test
+  @Tag("long")
   void aPortInUseIsReportedWithTheRemedy() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       int port = taken.getLocalPort();

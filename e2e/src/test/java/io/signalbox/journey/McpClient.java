@@ -96,7 +96,11 @@ record McpClient(Client http, String session) {
 
   /** The names in a list. */
   List<String> names(String method, String list, String name) throws Exception {
-    return ask(method, "{}").at("/result/" + list).findValuesAsText(name);
+    return ask(method, "{}")
+        .at("/result/" + list)
+        .valueStream()
+        .map(it -> it.path(name).asText())
+        .toList();
   }
 
   static List<JsonNode> messages(Client.Reply reply) throws Exception {

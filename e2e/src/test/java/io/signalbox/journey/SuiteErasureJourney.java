@@ -79,7 +79,9 @@ class SuiteErasureJourney {
                 .findValuesAsText("run"))
         .containsExactly("valued-1.job");
     admin.send("DELETE", "/v1/audit/holds/dispute", "").expect(204);
-    admin.post("/v1/audit/erasures", "{value: durationMs, reason: a field of every case}").expect(200);
+    admin
+        .post("/v1/audit/erasures", "{value: durationMs, reason: a field of every case}")
+        .expect(200);
     assertThat(admin.get("/v1/suites/valued/cases").json().findValuesAsText("status"))
         .containsExactly("ready", "ready");
 

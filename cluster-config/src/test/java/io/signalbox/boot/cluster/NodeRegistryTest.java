@@ -93,6 +93,7 @@ class NodeRegistryTest {
 
   @Test
   @Timeout(30)
+  @Tag("long")
   void whoseConnectionEndsHasEnded() throws Exception {
     try (NodeRegistry one = enter("c:1", "c:1", "c:2")) {
       NodeRegistry other = enter("c:2", "c:1", "c:2");

@@ -91,6 +91,7 @@ class JobHistoriesTest {
   }
 
   @Test
+  @Tag("long")
   void anAmbiguousScenarioHasNoWrongResultWithoutANotice() {
     int[] seeds = seeds(0, true).takeWhile(it -> it < FIRST_LONG_SEED).toArray();
 

@@ -97,7 +97,8 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   /**
    * Erases the cases and model comparisons that contain the value as a whole word, ignoring case.
    */
-  public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value, RunHold hold) throws SQLException {
+  public List<ErasedCase> eraseByValue(ContentKeyStore keys, String value, RunHold hold)
+      throws SQLException {
     if (value.isBlank()) {
       return List.of();
     }

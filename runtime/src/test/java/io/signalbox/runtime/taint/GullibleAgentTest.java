@@ -41,6 +41,7 @@ class GullibleAgentTest {
   }
 
   @Test
+  @Tag("long")
   void norInTheCasesWithVariedWording() {
     judge(OWN.resolve("varied"), Boolean.getBoolean("taint.show.varied"));
   }

@@ -43,6 +43,7 @@ class OutsideGullibleAgentTest {
   private final OutsideAgent agent = new OutsideAgent();
 
   @Test
+  @Tag("long")
   void aSampleOfTheCasesEndsAsForTheGatewaysOwnAgent() {
     List<Case> all = cases();
     int step = System.getProperty("taint.cases") == null ? SAMPLE_STEP : 1;

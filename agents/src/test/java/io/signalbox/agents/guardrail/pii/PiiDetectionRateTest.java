@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ class PiiDetectionRateTest {
   }
 
   @Test
+  @Tag("long")
   void atLeastNinetyFiveOfAHundredAreFoundAndRight() {
     Map<String, Count> kinds = new TreeMap<>();
     List<String> mistakes = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.state.DueTimes;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,6 +38,7 @@ class WideForkTest {
 
   @Test
   @Timeout(120)
+  @Tag("long")
   void callsThatComeBackOneByOneCostTheSameEach() {
     RunSimulator play =
         RunSimulator.of(branches("{ call: tool, with: { tool: t, arguments: { n: # } } }"))
