@@ -73,8 +73,7 @@ class SuiteErasureJourney {
     assertThat(
             admin
                 .post("/v1/audit/erasures", "{value: grace hopper, reason: asked}")
-                .expect(200)
-                .json()
+                .problem(409)
                 .path("refused")
                 .findValuesAsText("run"))
         .containsExactly("valued-1.job");
