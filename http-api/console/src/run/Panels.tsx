@@ -87,7 +87,9 @@ const short = (value: unknown) => { const text = messageText(value); return text
 export function Timeline({ blocks, history, run, state }: { blocks: Block[]; history: ReturnType<typeof useHistory>; run: Run; state: (block: Block) => State }) {
   const now = useNow()
   const start = Date.parse(run.startedAt)
-  const end = run.endedAt ? Date.parse(run.endedAt) : Math.max(now, start + 1)
+  // The browser's clock can be behind the newest event.
+  const newest = Date.parse(history.events.at(-1)?.time ?? run.startedAt)
+  const end = run.endedAt ? Date.parse(run.endedAt) : Math.max(now, newest, start + 1)
   const whole = Math.max(end - start, 1)
   const asked = history.calls.length > 0 || history.people > 0
   const waiting = run.waitingFor.some(({ kind }) => kind === 'approval') ? end - (history.events.findLast(({ type }) => type === 'approval.requested') ? Date.parse(history.events.findLast(({ type }) => type === 'approval.requested')!.time) : end) : 0
