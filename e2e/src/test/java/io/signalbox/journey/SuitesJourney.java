@@ -41,6 +41,7 @@ class SuitesJourney {
     int sent = GATEWAY.outside().received("/refund").size();
     String evaluation = start(admin, "refunds", "{subject: {kind: external}, repeats: 3}");
 
+    admin.send("DELETE", evaluation, "").problem(409);
     JsonNode same = runTrial(admin, evaluation, 1, 0, "{}");
     assertThat(same.path("status").asText()).as(same.toString()).isEqualTo("passed");
     JsonNode changed = runTrial(admin, evaluation, 2, 5, "{}");
@@ -81,6 +82,13 @@ class SuitesJourney {
             reader.get(evaluation + "/trials").expect(200).response().body()
                 + reader.get(evaluation + "/junit").response().body())
         .doesNotContain("amount");
+
+    admin.put("/v1/audit/holds/trial", "{reason: Asked., run: %s}".formatted(same.path("run")));
+    assertThat(admin.send("DELETE", evaluation, "").problem(409).path("code").asText())
+        .isEqualTo("legal_hold");
+    admin.send("DELETE", "/v1/audit/holds/trial", "").expect(204);
+    admin.send("DELETE", evaluation, "").expect(204);
+    admin.get(evaluation).problem(404);
   }
 
   @Test
@@ -110,7 +118,10 @@ class SuitesJourney {
     String draft = "subject: {kind: agent, name: clerk}";
 
     admin.put(path + "/draft", agent(41, "Done.")).expect(200);
-    assertOutcome(admin, start(admin, "clerk", draft), false);
+    String failed = start(admin, "clerk", draft);
+    assertOutcome(admin, failed, false);
+    assertThat(admin.send("DELETE", failed, "").problem(409).path("code").asText())
+        .isEqualTo("resource_in_use");
     assertNotPassed(admin.post(path + "/publish", "{}"));
     assertThat(
             admin

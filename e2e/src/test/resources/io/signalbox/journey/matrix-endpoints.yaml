@@ -64,7 +64,7 @@ unrelated:
     /a2a/{skill}/0.3/.well-known/agent-card.json: GET
   They report or cancel evaluations and model comparisons:
     /v1/suites/{name}/evaluations: GET
-    /v1/evaluations/{id}: GET
+    /v1/evaluations/{id}: GET DELETE
     /v1/evaluations/{id}/junit: GET
     /v1/evaluations/{id}/cancel: POST
     /v1/evaluations/{id}/trials: GET

@@ -1934,6 +1934,14 @@ paths:
       responses:
         "200": {description: The evaluation., content: {application/json: {schema: {$ref: "#/components/schemas/Evaluation"}}}}
         default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteEvaluation
+      summary: Delete an evaluation
+      description: "Deletes the results, and leaves the runs of the trials. It fails with 409 if the evaluation has not ended, a legal hold covers a trial (`legal_hold`), or it decides a required suite (`resource_in_use`)."
+      tags: [suites]
+      responses:
+        "204": {description: The evaluation was deleted.}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/evaluations/{id}/junit:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
       SuitesCommand.SetChecksCommand.class,
       SuitesCommand.ExportSuiteCommand.class,
       SuitesCommand.ImportSuiteCommand.class,
-      SuitesCommand.DeleteSuiteCommand.class
+      SuitesCommand.DeleteSuiteCommand.class,
+      SuitesCommand.DeleteEvaluationCommand.class
     })
 public final class SuitesCommand extends ServerCommand {
   @Override
@@ -223,6 +224,23 @@ public final class SuitesCommand extends ServerCommand {
         printJson(imported);
       } else {
         out.println("Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
+      }
+      return 0;
+    }
+  }
+
+  @CommandLine.Command(name = "delete-evaluation", description = "Delete an evaluation's results.")
+  static final class DeleteEvaluationCommand extends ServerCommand {
+    @Parameters(paramLabel = "ID", description = "The evaluation.")
+    private String id = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      client.delete("/v1/evaluations/" + CliPathEncoder.encode(id));
+      if (isJsonOutput()) {
+        printJson(CliJson.object().put("deleted", id));
+      } else {
+        out.println("Deleted the evaluation " + id + ".");
       }
       return 0;
     }

@@ -56,6 +56,8 @@ record EvaluationRoutes(
                 HttpEndpoint.blocking(call -> ApiResponse.ok(render(lookup.cancel(call), true))))
             .requiresPermission(EVALUATE)
             .urgent(),
+        HttpEndpoint.delete(EVALUATION, HttpEndpoint.blocking(this::delete))
+            .requiresPermission("suite:write"),
         HttpEndpoint.post(EVALUATION + "/resume", HttpEndpoint.blocking(this::resume))
             .requiresPermission(EVALUATE));
   }
@@ -177,6 +179,11 @@ record EvaluationRoutes(
           "Only %s, who started this evaluation, can run its trials."
               .formatted(evaluation.startedBy()));
     }
+  }
+
+  private ApiResponse delete(ApiCall call) {
+    lookup.store().delete(call.tenant(), lookup.require(call).id());
+    return ApiResponse.noContent();
   }
 
   private ApiResponse resume(ApiCall call) {

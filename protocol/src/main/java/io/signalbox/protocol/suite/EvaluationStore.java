@@ -71,4 +71,7 @@ public interface EvaluationStore {
 
   /** Cancels an evaluation that has not ended, and returns the trials that were running. */
   List<Integer> cancel(String id, String detail);
+
+  /** Deletes an evaluation, unless it has not ended, or a legal hold or a requirement keeps it. */
+  void delete(String tenant, String id);
 }

@@ -275,6 +275,15 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
         });
   }
 
+  @Override
+  public void delete(String tenant, String id) {
+    database.callOrRefuse(
+        connection -> {
+          new EvaluationRemover(connection, tenant, id).delete();
+          return true;
+        });
+  }
+
   /** Locks an evaluation, and returns whether it has a driver. */
   private static boolean lock(Connection connection, String id) throws SQLException {
     return Sql.query(
