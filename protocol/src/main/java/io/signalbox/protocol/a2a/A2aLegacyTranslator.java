@@ -92,7 +92,11 @@ public final class A2aLegacyTranslator {
   public static JsonNode readResult(String method, JsonNode result) {
     JsonNode read = walk(result.deepCopy(), A2aLegacyTranslator::upgrade);
     return wrapsResult(method)
-        ? Json.object().set(KINDS.getOrDefault(result.path("kind").asText(), "task"), read)
+        ? Json.object()
+            .set(
+                KINDS.getOrDefault(
+                    result.path("kind").asText(), result.has("parts") ? "message" : "task"),
+                read)
         : read.isArray() ? Json.object().set("configs", read) : read;
   }
 

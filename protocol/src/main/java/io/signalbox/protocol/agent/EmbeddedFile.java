@@ -50,17 +50,19 @@ public record EmbeddedFile(JsonPointer holder, String field, Attachment attachme
       return Optional.empty();
     }
     String uri = item.path("uri").asText();
-    // Some servers wrap their Base64 in lines, or put a data URL in its place.
+    // Some servers wrap their Base64 in lines, use the URL alphabet, or send a data URL.
     String data = item.path(field).asText();
     String base64 =
         (data.startsWith("data:") ? data.substring(data.indexOf(',') + 1) : data)
             .replace("\n", "")
-            .replace("\r", "");
+            .replace("\r", "")
+            .replace('-', '+')
+            .replace('_', '/');
     Attachment file =
         Attachment.inline(
             Optional.of(uri.substring(uri.lastIndexOf('/') + 1)),
             item.path("mimeType").asText(),
-            base64);
+            base64 + "=".repeat(Math.floorMod(-base64.length(), 4) % 3));
     return Attachment.of(file.toJson()).map(it -> new EmbeddedFile(at, field, it));
   }
 

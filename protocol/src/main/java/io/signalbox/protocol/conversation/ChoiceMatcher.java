@@ -1,5 +1,6 @@
 package io.signalbox.protocol.conversation;
 
+import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,6 +22,9 @@ public final class ChoiceMatcher {
   private static final Pattern JUDGED =
       Pattern.compile("(?i) (is|was|would|will|has)(n't)?\\b(?! (best|better|my))");
 
+  private static final Pattern ACCENT = Pattern.compile("(?<=[A-Za-z])\\p{M}+");
+  private static final Pattern SEPARATOR = Pattern.compile("(?<=\\p{L})[-_](?=[\\p{L}\\p{N}])");
+
   private ChoiceMatcher() {}
 
   private record Mention(String option, PhraseOccurrence at) {}
@@ -35,10 +39,9 @@ public final class ChoiceMatcher {
         options.stream()
             .flatMap(
                 option ->
-                    PhraseOccurrence.find(text, PhraseOccurrence.normalize(option))
-                        .reversed()
-                        .stream()
-                        .limit(10)
+                    spellings(option, options)
+                        .flatMap(
+                            it -> PhraseOccurrence.find(text, it).reversed().stream().limit(10))
                         .map(it -> new Mention(option, it)))
             .toList();
     List<Mention> asserted =
@@ -132,5 +135,25 @@ public final class ChoiceMatcher {
     return it.wordsBefore().stream().limit(2).anyMatch(ConversationVocabulary.CHOICES::contains)
         || (it.wordsBefore().isEmpty()
             && Set.of("i", "we", "it", "let's").contains(after.getFirst()));
+  }
+
+  /**
+   * Returns the option also with other separators and without accents, unless another one is so.
+   */
+  private static Stream<String> spellings(String option, List<String> options) {
+    String exact = PhraseOccurrence.normalize(option);
+    String plain = plain(exact);
+    if (options.stream().filter(it -> plain(it).equalsIgnoreCase(plain)).count() > 1) {
+      return Stream.of(exact);
+    }
+    return Stream.of(exact, plain, plain.replace(' ', '-'), plain.replace(' ', '_')).distinct();
+  }
+
+  private static String plain(String option) {
+    String unaccented =
+        ACCENT.matcher(Normalizer.normalize(option, Normalizer.Form.NFKD)).replaceAll("");
+    return SEPARATOR
+        .matcher(Normalizer.normalize(unaccented, Normalizer.Form.NFKC))
+        .replaceAll(" ");
   }
 }

@@ -28,6 +28,11 @@ public final class EndWordMatcher {
           "happily",
           "probably");
 
+  /** The languages of fenced blocks that may hold a reply instead of a program. */
+  private static final Set<String> REPLY_FORMATS =
+      Set.of(
+          "", "json", "yaml", "yml", "xml", "text", "txt", "plain", "plaintext", "markdown", "md");
+
   private EndWordMatcher() {}
 
   /** Returns whether the text states the end word. */
@@ -36,7 +41,8 @@ public final class EndWordMatcher {
     if (phrase.codePoints().noneMatch(Character::isLetterOrDigit)) {
       return text.contains(endWord);
     }
-    return PhraseOccurrence.find(PhraseOccurrence.normalize(text), phrase).stream()
+    return PhraseOccurrence.find(PhraseOccurrence.normalize(withoutSourceCode(text)), phrase)
+        .stream()
         .anyMatch(
             it ->
                 it.isAsserted()
@@ -60,6 +66,20 @@ public final class EndWordMatcher {
           .forEach(it -> rest.replace(it.start(), it.end(), " "));
     }
     return ConversationVocabulary.COURTESIES.containsAll(PhraseOccurrence.words(rest.toString()));
+  }
+
+  /**
+   * A program that prints the end word does not state it. A block must be closed to count as one.
+   */
+  private static String withoutSourceCode(String text) {
+    String[] parts = text.split("```", -1);
+    for (int i = 1; i < parts.length - 1; i += 2) {
+      String language = parts[i].substring(0, Math.max(0, parts[i].indexOf('\n'))).strip();
+      if (language.matches("[a-z][a-z0-9+#]{0,15}") && !REPLY_FORMATS.contains(language)) {
+        parts[i] = "\n";
+      }
+    }
+    return String.join("```", parts);
   }
 
   private static boolean isInstruction(PhraseOccurrence it) {

@@ -29,7 +29,8 @@ record PhraseOccurrence(String text, int start, int end) {
   private static final Pattern MARKUP =
       Pattern.compile("[*`\\p{Cf}\\uFE0F]|(?<![\\p{L}\\p{N}_])_++|(?<!_)_++(?![\\p{L}\\p{N}])");
   private static final Pattern STRUCK = Pattern.compile("~~[^~\\n]{1,200}+~~");
-  private static final Pattern REASONING_END = Pattern.compile("(?i)</think(ing)?>");
+  private static final Pattern REASONING_END =
+      Pattern.compile("(?i)</(think|thinking|thought|reasoning)>|\\[/THINK]");
   private static final int CONTEXT_LENGTH = 120;
   private static final int MAX_OCCURRENCES = 200;
 
@@ -37,7 +38,9 @@ record PhraseOccurrence(String text, int start, int end) {
   static String normalize(String text) {
     int answer = REASONING_END.matcher(text).results().mapToInt(MatchResult::end).max().orElse(0);
     String composed =
-        Normalizer.normalize(text.substring(answer), Normalizer.Form.NFKC).replace('’', '\'');
+        Normalizer.normalize(text.substring(answer), Normalizer.Form.NFKC)
+            .replace('’', '\'')
+            .replace("\\_", "_");
     return MARKUP.matcher(STRUCK.matcher(composed).replaceAll(" ")).replaceAll("").strip();
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.AttachmentMedia;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +59,8 @@ record AgentPromptFeatures(
             case ALL -> all;
             case INLINE -> all.filter(it -> it.data().isPresent());
             case IMAGES_AND_PDF ->
-                all.filter(it -> isImage(it) || it.mediaType().equals("application/pdf"));
+                all.filter(
+                    it -> isImage(it) || AttachmentMedia.typeOf(it).equals("application/pdf"));
             case IMAGES -> all.filter(FileKinds::isImage);
             case NEWEST -> newest(byMessage);
             case NEWEST_IMAGES -> newest(byMessage).filter(FileKinds::isImage);
@@ -89,7 +91,7 @@ record AgentPromptFeatures(
     }
 
     private static boolean isImage(Attachment file) {
-      return file.mediaType().matches("image/(png|jpe?g|gif|webp)");
+      return AttachmentMedia.typeOf(file).matches("image/(png|jpe?g|gif|webp)");
     }
   }
 

@@ -1,0 +1,28 @@
+package io.signalbox.protocol.conversation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WordSpellingTest {
+  @Test
+  void anOptionMayHaveOtherSeparatorsAndNoAccents() {
+    List<String> members = List.of("billing-agent", "tech_support");
+    assertThat(ChoiceMatcher.match("Billing Agent", members)).contains("billing-agent");
+    assertThat(ChoiceMatcher.match("I pick tech-support.", members)).contains("tech_support");
+    assertThat(ChoiceMatcher.match("not billing agent", members)).isEmpty();
+    assertThat(ChoiceMatcher.match("Si.", List.of("sí", "no"))).contains("sí");
+    assertThat(ChoiceMatcher.match("Plan b", List.of("plan-b", "plan_b"))).isEmpty();
+  }
+
+  @Test
+  void anEndWordDoesNotCountInSourceCodeOrReasoning() {
+    String code = "Run this:\n```python\nprint(\"DONE\")\n```\n";
+    assertThat(EndWordMatcher.isStated(code, "DONE")).isFalse();
+    assertThat(EndWordMatcher.isStated(code + "DONE", "DONE")).isTrue();
+    assertThat(EndWordMatcher.isStated("```json\n{\"status\": \"DONE\"}\n```", "DONE")).isTrue();
+    assertThat(EndWordMatcher.isStated("[THINK]DONE.[/THINK]A draft.", "DONE")).isFalse();
+    assertThat(EndWordMatcher.isStated("TASK\\_DONE", "TASK_DONE")).isTrue();
+  }
+}
