@@ -31,7 +31,8 @@ class LauncherJourney {
         *AOTMode=create*)
           for word; do case $word in -XX:AOTCache=*) cache=${word#*=} ;; esac; done
           printf half >"$cache"
-          while [ -e "$TMPDIR/../gate" ]; do touch "$TMPDIR/../waiting"; sleep 0.1; done
+          : >"$TMPDIR/../waiting"
+          while [ -e "$TMPDIR/../gate" ]; do sleep 0.1; done
           printf ' and half' >>"$cache"
           exit ;;
         *io.signalbox.boot.Main*) ;;
