@@ -30,16 +30,21 @@ final class HtmlReader {
   private static final Pattern MENU_NAME =
       Pattern.compile(
           "(?i)(?<![a-z])(?:(?:main|top|side|site|sub)?(?:nav|menu)(?:bar|igation|box)?|breadcrumbs?)(?![a-z])");
-  private static final Pattern STRUCK = Pattern.compile("(?i)text-decoration[^;]*line-through");
+
+  /** The headings of a sidebar lie below those of the text, and end with the sidebar. */
+  private static final int SIDEBAR_LEVEL = 10;
+
   private final List<DocumentBlock> blocks = new ArrayList<>();
   private final List<DocumentBlock> floating = new ArrayList<>();
   private final InlineMarkup line = new InlineMarkup();
   private final SkippedParts skipped;
+  private final HtmlStyles styles;
   private final ParagraphLinks links;
   private String marker = "";
   private int listDepth;
 
-  private HtmlReader(SkippedParts skipped) {
+  private HtmlReader(HtmlStyles styles, SkippedParts skipped) {
+    this.styles = styles;
     this.skipped = skipped;
     this.links = new ParagraphLinks(skipped);
   }
@@ -58,11 +63,11 @@ final class HtmlReader {
 
   static List<DocumentBlock> readBody(Document page, SkippedParts skipped) {
     HtmlFootnotes.mark(page);
-    return new HtmlReader(skipped).blocksOf(page.body(), RunStyle.NORMAL, 0);
+    return new HtmlReader(new HtmlStyles(page), skipped).blocksOf(page.body(), RunStyle.NORMAL, 0);
   }
 
   private List<DocumentBlock> blocksOf(Element parent, RunStyle style, int depth) {
-    HtmlReader inner = new HtmlReader(skipped);
+    HtmlReader inner = new HtmlReader(styles, skipped);
     inner.visitChildren(parent, style, depth);
     inner.endParagraph();
     return inner.blocks;
@@ -79,10 +84,7 @@ final class HtmlReader {
             "menu \"" + InlineMarkup.clip(element.text(), 60) + "\"",
             "Navigation menus are not indexed.");
       } else if (node instanceof Element element) {
-        visit(
-            element,
-            STRUCK.matcher(element.attr("style")).find() ? RunStyle.STRUCK : style,
-            depth + 1);
+        visit(element, styles.of(element, style), depth + 1);
       }
     }
   }
@@ -124,6 +126,7 @@ final class HtmlReader {
           skipped.addLink();
         }
       }
+      case "aside", "footer", "nav", "figure", "dialog" -> add(sidebar(blocksOf(element, style, depth)));
       case "br" -> line.append("\n");
       case "h1", "h2", "h3", "h4", "h5", "h6" ->
           add(
@@ -131,9 +134,9 @@ final class HtmlReader {
                   new Heading(
                       name.charAt(1) - '0',
                       DocumentBlock.flatten(blocksOf(element, style, depth)))));
-      case "s", "del", "strike" -> visitChildren(element, RunStyle.STRUCK, depth);
-      case "sup" -> visitChildren(element, RunStyle.SUPERSCRIPT, depth);
-      case "sub" -> visitChildren(element, RunStyle.SUBSCRIPT, depth);
+      case "s", "del", "strike" -> visitChildren(element, style.with(RunStyle.STRUCK), depth);
+      case "sup" -> visitChildren(element, style.with(RunStyle.SUPERSCRIPT), depth);
+      case "sub" -> visitChildren(element, style.with(RunStyle.SUBSCRIPT), depth);
       case "code", "kbd" -> line.append("`" + element.text() + "`", style);
       case "rt" -> line.append("(" + element.text() + ")", style);
       case "pre" ->
@@ -166,7 +169,7 @@ final class HtmlReader {
       default -> {
         boolean block =
             name.matches(
-                "p|div|li|d[ldt]|section|article|header|footer|main|aside|nav|blockquote|figure|figcaption|caption|address|center|form|fieldset|legend|details|summary|hr|t[rdh]");
+                "p|div|li|d[ldt]|section|article|header|main|blockquote|figcaption|caption|address|center|form|fieldset|legend|details|summary|hr|t[rdh]");
         if (block) {
           endParagraph();
         }
@@ -176,6 +179,14 @@ final class HtmlReader {
         }
       }
     }
+  }
+
+  private static List<DocumentBlock> sidebar(List<DocumentBlock> content) {
+    if (content.stream().anyMatch(Heading.class::isInstance)) {
+      content.replaceAll(it -> it instanceof Heading own ? new Heading(SIDEBAR_LEVEL + own.level(), own.text()) : it);
+      content.add(new Heading(SIDEBAR_LEVEL, ""));
+    }
+    return content;
   }
 
   private static String describeInput(Element input) {
@@ -199,7 +210,7 @@ final class HtmlReader {
             indent
                 + (list.nameIs("ol") ? ListNumbers.format(number, list.attr("type")) + ". " : "- ");
         number += step;
-        visit(item, STRUCK.matcher(item.attr("style")).find() ? RunStyle.STRUCK : style, depth + 1);
+        visit(item, styles.of(item, style), depth + 1);
         marker = "";
       } else if (node instanceof Element other) {
         visit(other, style, depth + 1);
@@ -232,9 +243,8 @@ final class HtmlReader {
                   && row.hasText()
                   && cells.getLast().nameIs("th"))));
       for (Element cell : cells) {
-        boolean struck = STRUCK.matcher(row.attr("style") + ";" + cell.attr("style")).find();
         assembler.addCell(
-            blocksOf(cell, struck ? RunStyle.STRUCK : style, depth + 3),
+            blocksOf(cell, styles.of(cell, styles.of(row, style)), depth + 3),
             number(cell, "colspan", 1),
             number(cell, "rowspan", 1));
       }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
+import org.apache.poi.hwpf.model.Ffn;
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.base.Splitter;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
@@ -20,7 +22,6 @@ import org.apache.poi.hwpf.model.StyleSheet;
 import org.apache.poi.hwpf.usermodel.CharacterRun;
 import org.apache.poi.hwpf.usermodel.Range;
 import org.apache.poi.poifs.filesystem.DirectoryNode;
-import org.apache.poi.util.StringUtil;
 import org.apache.tika.parser.microsoft.ListManager;
 
 /** Reads the binary format of Word 97 to 2003, with its tracked changes accepted. */
@@ -114,15 +115,16 @@ final class LegacyWordReader {
         .skip(1)
         .filter(WordReader::isLinkField)
         .forEach(_ -> skipped.addLink());
+    boolean bold = true;
     for (int i = 0; i < paragraph.numCharacterRuns(); i++) {
       CharacterRun run = paragraph.getCharacterRun(i);
       int script = run.getSubSuperScriptIndex();
       String text =
-          visible(
-              run.isSymbol()
-                  ? StringUtil.mapMsCodepointString(String.valueOf(run.getSymbolCharacter()))
-                  : run.text());
+          run.isSymbol()
+              ? visible(symbol(run))
+              : SymbolFonts.translate(String.valueOf(run.getFontName()), visible(run.text()));
       if (!run.isMarkedDeleted()) {
+        bold &= run.isBold() || text.isBlank();
         line.append(
             text,
             run.isVanished()
@@ -146,7 +148,13 @@ final class LegacyWordReader {
             ? styles.getStyleDescription(paragraph.getStyleIndex())
             : null;
     int level = style == null ? -1 : WordReader.headingLevel(String.valueOf(style.getName()));
-    return level < 0 ? new Paragraph(marker + text) : new Heading(level, marker + text);
+    return level < 0 ? BoldHeadings.paragraph(marker + text, bold) : new Heading(level, marker + text);
+  }
+
+  private static String symbol(CharacterRun run) {
+    Ffn font = run.getSymbolFont();
+    return SymbolFonts.translate(
+        font == null ? "Symbol" : font.getMainFontName(), String.valueOf(run.getSymbolCharacter()));
   }
 
   private String visible(String stored) {

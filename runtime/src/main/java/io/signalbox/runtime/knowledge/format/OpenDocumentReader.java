@@ -228,7 +228,7 @@ final class OpenDocumentReader {
               !text.attribute("text-line-through-style").matches("|none"),
               position.matches("(sub|-).*") ? -1 : position.matches("(super|[1-9]).*") ? 1 : 0);
       if (own != RunStyle.NORMAL) {
-        return own;
+        return outer.with(own);
       }
       style = styles.get(style.attributes().getOrDefault("parent-style-name", "?"));
     }

@@ -1,5 +1,9 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.io.InputStream;
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.base.Strings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
@@ -38,16 +42,22 @@ final class PdfReader {
   private static final Pattern NUMBERED =
       Pattern.compile("\\d{1,2}(?:\\.\\d{1,2}){0,3}\\.? \\p{Lu}.*");
   private static final int MAX_HEADING_LENGTH = 150;
+  private static final float HEADING_SIZE = 1.18f;
+
+  /** Some programs append padding or a signature after the marker that ends a PDF. */
+  private static final int TAIL_LENGTH = 4_096;
   private final List<DocumentBlock> blocks = new ArrayList<>();
   private final List<PdfFragment> lines = new ArrayList<>();
   private final PdfLineJoiner joiner;
   private final float bodySize;
+  private final PdfRunningLines running;
   private final PdfTableHeaders tables;
 
   private PdfReader(List<List<PdfFragment>> pages, SkippedParts skipped) {
     joiner = new PdfLineJoiner(pages.stream().flatMap(List::stream));
     tables = new PdfTableHeaders(joiner, skipped);
     bodySize = usualSize(pages.stream().flatMap(List::stream));
+    running = new PdfRunningLines(pages, HEADING_SIZE * bodySize);
   }
 
   private static float usualSize(Stream<PdfFragment> fragments) {
@@ -86,7 +96,19 @@ final class PdfReader {
       if (pdf.getDocumentCatalog().getCOSObject().getObjectFromPath("AcroForm/XFA") != null) {
         skipped.add("XFA form", "Dynamic forms are not read. Print the form to a PDF.");
       }
+      if (endsEarly(file)) {
+        skipped.add("end of the file", "The file ends early, so text may be missing.");
+      }
       return reader.blocks;
+    }
+  }
+
+  /** The parser recovers what it can from an incomplete file, and does not say so. */
+  private static boolean endsEarly(Path file) throws IOException {
+    try (InputStream content = Files.newInputStream(file)) {
+      content.skipNBytes(Math.max(0, Files.size(file) - TAIL_LENGTH));
+      String tail = new String(content.readAllBytes(), StandardCharsets.ISO_8859_1);
+      return tail.lastIndexOf("%%EOF") <= tail.lastIndexOf("endobj");
     }
   }
 
@@ -181,7 +203,8 @@ final class PdfReader {
     PdfFragment first = lines.getFirst();
     boolean numbered = first.bold() && NUMBERED.matcher(text).matches();
     boolean heading =
-        (first.size() > 1.18 * usual || numbered)
+        (first.size() > HEADING_SIZE * usual || numbered)
+            && !running.contains(first)
             && lines.size() <= 3
             && first.angle() % 90 == 0
             && text.length() <= MAX_HEADING_LENGTH
@@ -196,7 +219,7 @@ final class PdfReader {
     blocks.add(
         heading
             ? new Heading((int) depth - 4 * Math.round(first.size()), text)
-            : new Paragraph(text));
+            : BoldHeadings.paragraph(text, !running.contains(first) && first.angle() == 0 && lines.size() <= 2 && lines.stream().allMatch(PdfFragment::bold)));
     lines.clear();
   }
 }

@@ -64,6 +64,7 @@ final class RtfReader {
           Map.entry("nestcell", ", "),
           Map.entry("nestrow", "; "));
   private final Map<Integer, Charset> fonts = new HashMap<>();
+  private final Map<Integer, String> fontNames = new HashMap<>();
   private final Deque<RtfGroup> groups = new ArrayDeque<>();
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final List<DocumentBlock> blocks = new ArrayList<>();
@@ -75,6 +76,7 @@ final class RtfReader {
   private RtfGroup group = new RtfGroup();
   private Charset codePage = Charset.forName("windows-1252");
   private String author = "";
+  private int defaultFont;
   private int toSkip;
 
   /** The state that braces save and restore. */
@@ -170,7 +172,11 @@ final class RtfReader {
       case "ansicpg" -> codePage = codePage(number).orElse(codePage);
       case "mac" -> codePage = codePage(10_000).orElse(codePage);
       case "pc", "pca" -> codePage = codePage(850).orElse(codePage);
-      case "f", "deff" -> group.font = number;
+      case "f" -> group.font = number;
+      case "deff" -> {
+        defaultFont = number;
+        group.font = number;
+      }
       case "fcharset" ->
           Optional.ofNullable(FontCharset.valueOf(number))
               .filter(_ -> number > 2)
@@ -191,6 +197,7 @@ final class RtfReader {
       case "sub", "dn" -> group.offset = -number;
       case "nosupersub" -> group.offset = 0;
       case "plain" -> {
+        group.font = defaultFont;
         group.offset = 0;
         group.struck = false;
         group.hidden = false;
@@ -251,7 +258,12 @@ final class RtfReader {
 
   private void decodeBytes() {
     if (bytes.size() > 0) {
-      addText(bytes.toString(fonts.getOrDefault(group.font, codePage)));
+      String text = bytes.toString(fonts.getOrDefault(group.font, codePage));
+      if (group.destination.equals("fonttbl")) {
+        fontNames.putIfAbsent(group.font, text.replace(";", "").strip());
+      } else {
+        addText(SymbolFonts.translate(fontNames.getOrDefault(group.font, ""), text));
+      }
       bytes.reset();
     }
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge.format;
 
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.primitives.Ints;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.poi.util.StringUtil;
 
 /**
  * Reads DOCX with its tracked changes accepted. Comments, footnotes and text boxes follow the
@@ -27,9 +27,9 @@ import org.apache.poi.util.StringUtil;
 final class WordReader {
   private static final Pattern HEADING_STYLE = Pattern.compile("(?i)heading ?([1-9])");
   static final Pattern LINK_FIELD = Pattern.compile("HYPERLINK +\"?(?:http|mailto)");
-  private static final int MAX_STYLE_DEPTH = 10;
-  private final Map<String, XmlNode> styles = new HashMap<>();
+  private final WordStyles styles;
   private final Map<String, XmlNode> notes = new LinkedHashMap<>();
+  private final Map<String, String> noteParts = new HashMap<>();
   private final WordNumbering numbering;
   private final SkippedParts skipped;
   private final ZipPackage zip;
@@ -42,10 +42,9 @@ final class WordReader {
     this.skipped = skipped;
     this.drawings = new DrawingReader(zip, part, skipped);
     this.numbering = new WordNumbering(zip.linkedXml(part, "numbering"));
-    zip.linkedXml(part, "styles")
-        .all("style")
-        .forEach(it -> styles.put(it.attribute("styleId"), it));
+    this.styles = new WordStyles(zip.linkedXml(part, "styles"));
     for (String kind : List.of("footnote", "endnote", "comment")) {
+      zip.targets(part, kind + "s").forEach(it -> noteParts.put(kind, it));
       zip.linkedXml(part, kind + "s")
           .all(kind)
           .forEach(it -> notes.put(kind + it.attribute("id"), it));
@@ -93,19 +92,17 @@ final class WordReader {
   private List<DocumentBlock> paragraph(XmlNode paragraph) {
     InlineMarkup line = new InlineMarkup();
     List<DocumentBlock> blocks = new ArrayList<>();
-    readRuns(paragraph, isHidden(paragraph) ? RunStyle.HIDDEN : RunStyle.NORMAL, line, blocks);
+    readRuns(paragraph, styles.of(paragraph), XmlNode.MISSING, line, blocks);
     blocks.addAll(links(paragraph));
     String text = line.take().strip();
-    if (text.isEmpty()) {
+    XmlNode mark = paragraph.child("pPr", "rPr");
+    if (text.isEmpty() && (mark.child("del").exists() || mark.child("moveFrom").exists())) {
       return blocks;
     }
     List<XmlNode> settings = new ArrayList<>(List.of(paragraph.child("pPr")));
     int level = -1;
     boolean code = false;
-    XmlNode style = styles.get(paragraph.child("pPr", "pStyle").attribute("val"));
-    for (;
-        style != null && settings.size() < MAX_STYLE_DEPTH;
-        style = styles.get(style.child("basedOn").attribute("val"))) {
+    for (XmlNode style : styles.of(paragraph)) {
       String name = style.child("name").attribute("val");
       level = level < 0 ? headingLevel(name) : level;
       code |= name.matches("(?i)(source )?code( block)?|html preformatted");
@@ -118,21 +115,23 @@ final class WordReader {
         numbering.next(
             inherited(settings, "numPr", "numId").attribute("val"),
             inherited(settings, "numPr", "ilvl").number("val", 0));
-    blocks.addFirst(
-        level >= 0
-            ? new Heading(level, marker + text)
-            : new Paragraph(code ? "```\n" + text + "\n```" : marker + text));
+    if (!text.isEmpty()) {
+      blocks.addFirst(
+          level >= 0
+              ? new Heading(level, marker + text)
+              : code
+                  ? new Paragraph("```\n" + text + "\n```")
+                  : BoldHeadings.paragraph(marker + text, styles.isBold(paragraph)));
+    } else if (marker.chars().anyMatch(Character::isLetterOrDigit)) {
+      // An empty item still has its number. Tables number their rows in this way.
+      blocks.addFirst(new Paragraph(marker.strip()));
+    }
     return blocks;
-  }
-
-  private boolean isHidden(XmlNode paragraph) {
-    String style = paragraph.child("pPr", "pStyle").attribute("val");
-    return isOn(styles.getOrDefault(style, XmlNode.MISSING).child("rPr", "vanish"));
   }
 
   private List<DocumentBlock> links(XmlNode paragraph) {
     ParagraphLinks links = new ParagraphLinks(skipped);
-    for (XmlNode link : paragraph.all("hyperlink")) {
+    for (XmlNode link : hyperlinks(paragraph)) {
       links.add(
           link.find("t").stream().map(XmlNode::text).collect(Collectors.joining()),
           addresses
@@ -140,6 +139,16 @@ final class WordReader {
               .getOrDefault(link.attribute("r:id"), ""));
     }
     return links.take();
+  }
+
+  /** Links can lie within insertions and content controls. A text box lists its own. */
+  private static List<XmlNode> hyperlinks(XmlNode parent) {
+    return parent.is("hyperlink")
+        ? List.of(parent)
+        : parent.elements().stream()
+            .filter(it -> !it.is("r") && !it.is("del") && !it.is("moveFrom"))
+            .flatMap(it -> hyperlinks(it).stream())
+            .toList();
   }
 
   /** Returns whether the instruction of a field links to a web or mail address. */
@@ -164,14 +173,14 @@ final class WordReader {
   }
 
   private void readRuns(
-      XmlNode parent, RunStyle style, InlineMarkup line, List<DocumentBlock> after) {
+      XmlNode parent, List<XmlNode> outer, XmlNode format, InlineMarkup line, List<DocumentBlock> after) {
+    RunStyle style = WordStyles.styleOf(format);
     for (XmlNode node : parent.elements()) {
       switch (node.name()) {
-        case "r" -> {
-          boolean staysHidden = style == RunStyle.HIDDEN && !node.child("rPr", "vanish").exists();
-          readRuns(node, staysHidden ? style : runStyle(node.child("rPr")), line, after);
-        }
-        case "t" -> line.append(node.text(), style);
+        case "r" -> readRuns(node, outer, styles.format(node, outer), line, after);
+        case "t" ->
+            line.append(
+                SymbolFonts.translate(format.child("rFonts").attribute("ascii"), node.text()), style);
         case "tab", "ptab" -> line.append("\t", style);
         case "br", "cr" -> line.append("\n");
         case "noBreakHyphen" -> line.append("-", style);
@@ -179,9 +188,14 @@ final class WordReader {
         case "oMath" -> line.append(EquationWriter.fromOffice(node));
         case "checkBox" ->
             line.append(
-                isOn(node.child(node.child("checked").exists() ? "checked" : "default"))
+                WordStyles.isOn(node.child(node.child("checked").exists() ? "checked" : "default"))
                     ? "[x] "
                     : "[ ] ");
+        case "ddList" ->
+            node.all("listEntry").stream()
+                .skip(Math.max(0, node.child("result").number("val", 0)))
+                .limit(1)
+                .forEach(it -> line.append(it.attribute("val")));
         case "instrText" -> {
           if (isLinkField(node.text())) {
             skipped.addLink();
@@ -197,48 +211,34 @@ final class WordReader {
           } else if (note != null) {
             String label = "[^" + ++footnotes + "]";
             line.append(label);
-            after.add(new Paragraph(label + ": " + DocumentBlock.flatten(blocks(note))));
+            after.add(new Paragraph(label + ": " + noteText(note)));
           }
         }
         case "pPr", "rPr", "sdtPr", "del", "moveFrom", "Fallback", "rt" -> {}
-        default -> readRuns(node, style, line, after);
+        default -> readRuns(node, outer, format, line, after);
       }
     }
   }
 
   private static String symbol(XmlNode symbol) {
     Integer code = Ints.tryParse(symbol.attribute("char"), 16);
-    return code == null ? "" : StringUtil.mapMsCodepointString(String.valueOf((char) (int) code));
+    String font = symbol.attribute("font");
+    return code == null
+        ? ""
+        : SymbolFonts.translate(font.isEmpty() ? "Symbol" : font, String.valueOf((char) (int) code));
   }
 
   private Paragraph comment(XmlNode comment) {
-    return new Paragraph(
-        InlineMarkup.comment(comment.attribute("author"), DocumentBlock.flatten(blocks(comment))));
+    return new Paragraph(InlineMarkup.comment(comment.attribute("author"), noteText(comment)));
   }
 
-  private RunStyle runStyle(XmlNode format) {
-    RunStyle own = styleOf(format);
-    return own != RunStyle.NORMAL
-        ? own
-        : styleOf(
-            styles
-                .getOrDefault(format.child("rStyle").attribute("val"), XmlNode.MISSING)
-                .child("rPr"));
-  }
-
-  /** Returns the style of a run. Word and Excel use the same names. */
-  static RunStyle styleOf(XmlNode format) {
-    if (isOn(format.child("vanish"))) {
-      return RunStyle.HIDDEN;
-    }
-    String position = format.child("vertAlign").attribute("val");
-    return RunStyle.of(
-        isOn(format.child("strike")) || isOn(format.child("dstrike")),
-        position.equals("superscript") ? 1 : position.equals("subscript") ? -1 : 0);
-  }
-
-  static boolean isOn(XmlNode flag) {
-    return flag.exists() && !flag.attribute("val").matches("0|false|off");
+  /** Notes have a part of their own, in which the ids of links mean other addresses. */
+  private String noteText(XmlNode note) {
+    DrawingReader outer = drawings;
+    drawings = new DrawingReader(zip, noteParts.getOrDefault(note.name(), ""), skipped);
+    String text = DocumentBlock.flatten(blocks(note));
+    drawings = outer;
+    return text;
   }
 
   private List<DocumentBlock> table(XmlNode table) {
@@ -247,7 +247,7 @@ final class WordReader {
       if (row.child("trPr", "del").exists()) {
         continue;
       }
-      assembler.startRow(isOn(row.child("trPr", "tblHeader")));
+      assembler.startRow(WordStyles.isOn(row.child("trPr", "tblHeader")));
       int before = row.child("trPr", "gridBefore").number("val", 0);
       if (before > 0) {
         assembler.addCell(List.of(), before, 1);

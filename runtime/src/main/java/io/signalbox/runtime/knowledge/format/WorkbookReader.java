@@ -96,7 +96,7 @@ final class WorkbookReader {
                   id, localDate ? "yyyy-mm-dd" : builtIn.startsWith("reserved") ? "" : builtIn),
               font >= 0
                   && font < fonts.size()
-                  && WordReader.isOn(fonts.get(font).child("strike"))));
+                  && WordStyles.isOn(fonts.get(font).child("strike"))));
     }
   }
 
@@ -180,7 +180,7 @@ final class WorkbookReader {
     InlineMarkup text = new InlineMarkup();
     text.append(item.child("t").text());
     item.all("r")
-        .forEach(it -> text.append(it.child("t").text(), WordReader.styleOf(it.child("rPr"))));
+        .forEach(it -> text.append(it.child("t").text(), WordStyles.styleOf(it.child("rPr"))));
     return ESCAPE
         .matcher(text.take())
         .replaceAll(

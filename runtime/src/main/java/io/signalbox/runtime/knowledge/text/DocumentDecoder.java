@@ -93,7 +93,10 @@ public final class DocumentDecoder {
           .orElse(utf8.get());
     }
     if (labelled.isPresent()) {
-      return labelled.get();
+      // A declaration outlives conversions of its file. The sender's word is the remedy, and counts.
+      return NAMED.matcher(contentType).find()
+          ? labelled.get()
+          : EncodingDetector.correct(labelled.get(), content);
     }
     if (charsets.size() < labels.size()) {
       throw RefusalException.invalid(
@@ -122,7 +125,7 @@ public final class DocumentDecoder {
     int even = zeros[0] + zeros[2];
     int odd = zeros[1] + zeros[3];
     int units = Math.max(2, head.length() / 4);
-    String name = "";
+    String name;
     if (head.startsWith("ÿþ\0\0")
         || (zeros[3] >= units && zeros[2] >= units * 0.9 && zeros[0] < units / 4)) {
       name = "UTF-32LE";
@@ -137,8 +140,10 @@ public final class DocumentDecoder {
       name = "UTF-8";
     } else if (Math.max(even, odd) > Math.max(units / 5, 8 * Math.min(even, odd))) {
       name = odd > even ? "UTF-16LE" : "UTF-16BE";
+    } else {
+      return EncodingDetector.findUtf16(head);
     }
-    return name.isEmpty() ? Optional.empty() : Optional.of(Charset.forName(name));
+    return Optional.of(Charset.forName(name));
   }
 
   /** Recognizes the encodings that switch character sets by escape sequences. */

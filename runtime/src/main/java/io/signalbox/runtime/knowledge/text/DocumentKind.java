@@ -31,7 +31,7 @@ public enum DocumentKind {
   private static final Pattern HEADER = Pattern.compile("(?:From \\S+ .*\\r?\\n)?[\\w-]+:");
   private static final Pattern MAIL_HEADER =
       Pattern.compile(
-          "(?im)^(?:MIME-Version: *1|Message-ID: *<|Received: |Content-Type: *multipart/)");
+          "(?im)^(?:MIME-Version: *1|Message-ID: *<|Received: (?:from|by) [^;]{1,500};|Content-Type: *multipart/)");
 
   /** Judges by content. The name and the media type decide only between forms of text. */
   public static DocumentKind of(String name, String contentType, byte[] content) {

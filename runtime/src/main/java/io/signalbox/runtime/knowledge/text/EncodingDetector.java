@@ -1,5 +1,8 @@
 package io.signalbox.runtime.knowledge.text;
 
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import java.util.Optional;
 import io.signalbox.protocol.RefusalException;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -18,6 +21,10 @@ import java.util.stream.IntStream;
 final class EncodingDetector {
   private static final double MIN_SCORE = 0.68;
   private static final double MIN_LEAD = 0.04;
+  private static final double MIN_LEAD_OVER_DECLARED = 0.2;
+
+  /** So many characters outside ASCII are needed to overrule the encoding that a file declares. */
+  private static final int MIN_EVIDENCE = 20;
   private static final List<Candidate> CANDIDATES =
       List.of(
           latin("windows-1252", ScriptPlausibility.WESTERN),
@@ -78,11 +85,50 @@ final class EncodingDetector {
 
   /** Returns whether a text is plausible in its encoding, or that encoding cannot be rated. */
   static boolean fits(DocumentDecoder.DecodedText decoded) {
+    return rate(decoded) >= MIN_SCORE;
+  }
+
+  private static double rate(DocumentDecoder.DecodedText decoded) {
     String sample = sample(decoded.text());
-    return sample.isEmpty()
-        || CANDIDATES.stream()
-            .filter(it -> it.charset().equals(decoded.charset()))
-            .allMatch(it -> it.rating().applyAsDouble(sample) >= MIN_SCORE);
+    return CANDIDATES.stream()
+        .filter(it -> !sample.isEmpty() && it.charset().equals(decoded.charset()))
+        .mapToDouble(it -> it.rating().applyAsDouble(sample))
+        .findFirst()
+        .orElse(1);
+  }
+
+  /** Returns the text in the detected encoding if that is far more plausible than the declared one. */
+  static DocumentDecoder.DecodedText correct(DocumentDecoder.DecodedText declared, byte[] content) {
+    if (declared.text().chars().filter(it -> it > 127).count() < MIN_EVIDENCE) {
+      return declared;
+    }
+    try {
+      DocumentDecoder.DecodedText detected = detect(content);
+      return rate(detected) > rate(declared) + MIN_LEAD_OVER_DECLARED ? detected : declared;
+    } catch (RefusalException _) {
+      // Lists of names and rare characters are implausible in every encoding.
+      return declared;
+    }
+  }
+
+  /**
+   * Recognizes UTF-16 in scripts whose characters have no zero byte. Its bytes include control
+   * characters, which no other encoding has, and it reads as a language in one byte order.
+   */
+  static Optional<Charset> findUtf16(String head) {
+    if (head.chars().noneMatch(it -> it < '\t' || (it > '\r' && it < 26))) {
+      return Optional.empty();
+    }
+    byte[] bytes = head.getBytes(StandardCharsets.ISO_8859_1);
+    return Stream.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
+        .filter(
+            charset -> {
+              String text = new String(bytes, charset);
+              return text.chars().noneMatch(it -> it < '\t')
+                  && CANDIDATES.stream()
+                      .anyMatch(it -> !it.latin() && it.rating().applyAsDouble(text) >= MIN_SCORE);
+            })
+        .findFirst();
   }
 
   static DocumentDecoder.DecodedText detect(byte[] content) {

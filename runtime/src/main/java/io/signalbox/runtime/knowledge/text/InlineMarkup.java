@@ -19,16 +19,44 @@ public final class InlineMarkup {
     STRUCK,
     HIDDEN,
     SUPERSCRIPT,
-    SUBSCRIPT;
+    SUBSCRIPT,
+    STRUCK_SUPERSCRIPT,
+    STRUCK_SUBSCRIPT;
 
     /** Returns the style for a baseline offset, which is positive for raised text. */
     public static RunStyle of(boolean struck, int offset) {
-      return struck ? STRUCK : offset > 0 ? SUPERSCRIPT : offset < 0 ? SUBSCRIPT : NORMAL;
+      if (struck) {
+        return offset > 0 ? STRUCK_SUPERSCRIPT : offset < 0 ? STRUCK_SUBSCRIPT : STRUCK;
+      }
+      return offset > 0 ? SUPERSCRIPT : offset < 0 ? SUBSCRIPT : NORMAL;
+    }
+
+    /** Returns the style of text that has the style {@code inner} within text of this style. */
+    public RunStyle with(RunStyle inner) {
+      return this == HIDDEN || inner == HIDDEN
+          ? HIDDEN
+          : of(isStruck() || inner.isStruck(), inner.offset() == 0 ? offset() : inner.offset());
+    }
+
+    private boolean isStruck() {
+      return this == STRUCK || this == STRUCK_SUPERSCRIPT || this == STRUCK_SUBSCRIPT;
+    }
+
+    private int offset() {
+      return switch (this) {
+        case SUPERSCRIPT, STRUCK_SUPERSCRIPT -> 1;
+        case SUBSCRIPT, STRUCK_SUBSCRIPT -> -1;
+        case NORMAL, STRUCK, HIDDEN -> 0;
+      };
     }
   }
 
   /** Appends text. Adjacent runs of one style are marked together. */
   public void append(String text, RunStyle next) {
+    if (next.isStruck() && next != RunStyle.STRUCK) {
+      append(mark(text, RunStyle.of(false, next.offset())), RunStyle.STRUCK);
+      return;
+    }
     if (next != style && !text.isEmpty()) {
       written.append(mark(run.toString(), style));
       run.setLength(0);
@@ -60,6 +88,8 @@ public final class InlineMarkup {
         + switch (style) {
           case NORMAL -> core;
           case STRUCK -> "~~" + core + "~~";
+          case STRUCK_SUPERSCRIPT, STRUCK_SUBSCRIPT ->
+              "~~" + mark(core, RunStyle.of(false, style.offset())) + "~~";
           case HIDDEN -> "[Hidden: " + core + "]";
           case SUPERSCRIPT ->
               RAISED_BY_CUSTOM.matcher(core).matches() || core.matches("\\[.*]")

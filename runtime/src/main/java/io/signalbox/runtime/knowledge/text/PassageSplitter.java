@@ -47,7 +47,7 @@ public final class PassageSplitter {
 
   public static List<Passage> split(List<DocumentBlock> blocks) {
     PassageSplitter splitter = new PassageSplitter();
-    for (DocumentBlock block : blocks) {
+    for (DocumentBlock block : BoldHeadings.join(blocks)) {
       switch (block) {
         case Heading it -> splitter.startSection(it.level(), InlineMarkup.oneLine(it.text()));
         case Paragraph it -> splitter.addParagraph(it.text());
@@ -236,7 +236,9 @@ public final class PassageSplitter {
     if (passages.size() == MAX_PASSAGES) {
       throw tooLarge();
     }
-    passages.add(new Passage(String.join(" > ", headings.values()), number, piece));
+    // A title is often repeated as the first heading.
+    String heading = headings.values().stream().distinct().collect(Collectors.joining(" > "));
+    passages.add(new Passage(heading, number, piece));
     unusedHeadingPage = 0;
   }
 }

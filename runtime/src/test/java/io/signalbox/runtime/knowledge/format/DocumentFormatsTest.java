@@ -61,18 +61,18 @@ class DocumentFormatsTest {
     return read(file.toByteArray());
   }
 
-  private static String links(String type, String target) {
+  static String links(String type, String target) {
     return "<Relationships><Relationship Id='1' Type='a/%s' Target='%s'/></Relationships>"
         .formatted(type, target);
   }
 
-  private static String text(ExtractedDocument document) {
+  static String text(ExtractedDocument document) {
     return document.passages().stream()
         .map(it -> it.heading() + ": " + it.text())
         .collect(Collectors.joining("\n"));
   }
 
-  private static List<String> skipped(ExtractedDocument document) {
+  static List<String> skipped(ExtractedDocument document) {
     return document.report().skipped().stream().map(SkippedPart::part).toList();
   }
 
@@ -362,7 +362,7 @@ class DocumentFormatsTest {
   }
 
   /** Each text begins with its two coordinates. */
-  private static void addPage(PDDocument pdf, int rotation, String... texts) throws IOException {
+  static void addPage(PDDocument pdf, int rotation, String... texts) throws IOException {
     PDPage page = new PDPage();
     page.setRotation(rotation);
     pdf.addPage(page);

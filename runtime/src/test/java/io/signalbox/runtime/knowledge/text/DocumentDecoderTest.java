@@ -52,6 +52,10 @@ class DocumentDecoderTest {
       x-MacRoman | Die Größe der Räume für Gäste ändert sich
       UTF-16LE | Leave is 25 days
       UTF-16BE | Отпуск: 28 дней в году
+      UTF-16LE | 员工每年可以申请十五天的休假，请在工作日联系财务部
+      UTF-16BE | 会議は月曜日の午後に行います。平日に連絡してください
+      UTF-16LE | Бухгалтерия;Делопроизводство
+      GB18030 | 员工每年可以申请十五天的休假，费用是50€，请在工作日联系𠮷先生
       UTF-32 | Leave is 25 days
       """)
   void anUnnamedEncodingIsDetected(String charset, String text) {
@@ -81,6 +85,20 @@ class DocumentDecoderTest {
                   .text())
           .isEqualTo(russian);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "windows-1251, KOI8-R, Отпуск составляет двадцать восемь дней",
+    "KOI8-R, windows-1251, Отпуск составляет двадцать восемь дней",
+    "ISO-8859-2, GBK, 员工每年可以申请十五天的休假请在工作日联系财务部",
+    "gb2312, Shift_JIS, 会議は月曜日の午後に行います。平日に連絡してください",
+    "windows-1251, windows-1251, Отпуск составляет двадцать восемь дней"
+  })
+  void aPageIsReadInItsRealEncodingWhateverItDeclares(String declared, String real, String text) {
+    String page = "<meta charset=" + declared + "><p>" + text;
+
+    assertThat(DocumentDecoder.decode(bytes(page, real), "text/html").text()).isEqualTo(page);
   }
 
   @Test
