@@ -126,7 +126,8 @@ final class HtmlReader {
           skipped.addLink();
         }
       }
-      case "aside", "footer", "nav", "figure", "dialog" -> add(sidebar(blocksOf(element, style, depth)));
+      case "aside", "footer", "nav", "figure", "dialog" ->
+          add(sidebar(blocksOf(element, style, depth)));
       case "br" -> line.append("\n");
       case "h1", "h2", "h3", "h4", "h5", "h6" ->
           add(
@@ -183,7 +184,11 @@ final class HtmlReader {
 
   private static List<DocumentBlock> sidebar(List<DocumentBlock> content) {
     if (content.stream().anyMatch(Heading.class::isInstance)) {
-      content.replaceAll(it -> it instanceof Heading own ? new Heading(SIDEBAR_LEVEL + own.level(), own.text()) : it);
+      content.replaceAll(
+          it ->
+              it instanceof Heading own
+                  ? new Heading(SIDEBAR_LEVEL + own.level(), own.text())
+                  : it);
       content.add(new Heading(SIDEBAR_LEVEL, ""));
     }
     return content;

@@ -1,8 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
-import org.apache.poi.hwpf.model.Ffn;
-import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.base.Splitter;
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
@@ -17,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.poi.hwpf.HWPFDocument;
+import org.apache.poi.hwpf.model.Ffn;
 import org.apache.poi.hwpf.model.StyleDescription;
 import org.apache.poi.hwpf.model.StyleSheet;
 import org.apache.poi.hwpf.usermodel.CharacterRun;
@@ -148,7 +148,9 @@ final class LegacyWordReader {
             ? styles.getStyleDescription(paragraph.getStyleIndex())
             : null;
     int level = style == null ? -1 : WordReader.headingLevel(String.valueOf(style.getName()));
-    return level < 0 ? BoldHeadings.paragraph(marker + text, bold) : new Heading(level, marker + text);
+    return level < 0
+        ? BoldHeadings.paragraph(marker + text, bold)
+        : new Heading(level, marker + text);
   }
 
   private static String symbol(CharacterRun run) {

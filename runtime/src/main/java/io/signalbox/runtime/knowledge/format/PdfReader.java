@@ -1,10 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.io.InputStream;
-import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.base.Strings;
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.PageStart;
@@ -12,6 +9,9 @@ import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -46,6 +46,7 @@ final class PdfReader {
 
   /** Some programs append padding or a signature after the marker that ends a PDF. */
   private static final int TAIL_LENGTH = 4_096;
+
   private final List<DocumentBlock> blocks = new ArrayList<>();
   private final List<PdfFragment> lines = new ArrayList<>();
   private final PdfLineJoiner joiner;
@@ -219,7 +220,12 @@ final class PdfReader {
     blocks.add(
         heading
             ? new Heading((int) depth - 4 * Math.round(first.size()), text)
-            : BoldHeadings.paragraph(text, !running.contains(first) && first.angle() == 0 && lines.size() <= 2 && lines.stream().allMatch(PdfFragment::bold)));
+            : BoldHeadings.paragraph(
+                text,
+                !running.contains(first)
+                    && first.angle() == 0
+                    && lines.size() <= 2
+                    && lines.stream().allMatch(PdfFragment::bold)));
     lines.clear();
   }
 }

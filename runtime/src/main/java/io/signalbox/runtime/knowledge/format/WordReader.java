@@ -1,7 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
-import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import com.google.common.primitives.Ints;
+import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
@@ -173,14 +173,19 @@ final class WordReader {
   }
 
   private void readRuns(
-      XmlNode parent, List<XmlNode> outer, XmlNode format, InlineMarkup line, List<DocumentBlock> after) {
+      XmlNode parent,
+      List<XmlNode> outer,
+      XmlNode format,
+      InlineMarkup line,
+      List<DocumentBlock> after) {
     RunStyle style = WordStyles.styleOf(format);
     for (XmlNode node : parent.elements()) {
       switch (node.name()) {
         case "r" -> readRuns(node, outer, styles.format(node, outer), line, after);
         case "t" ->
             line.append(
-                SymbolFonts.translate(format.child("rFonts").attribute("ascii"), node.text()), style);
+                SymbolFonts.translate(format.child("rFonts").attribute("ascii"), node.text()),
+                style);
         case "tab", "ptab" -> line.append("\t", style);
         case "br", "cr" -> line.append("\n");
         case "noBreakHyphen" -> line.append("-", style);
@@ -225,7 +230,8 @@ final class WordReader {
     String font = symbol.attribute("font");
     return code == null
         ? ""
-        : SymbolFonts.translate(font.isEmpty() ? "Symbol" : font, String.valueOf((char) (int) code));
+        : SymbolFonts.translate(
+            font.isEmpty() ? "Symbol" : font, String.valueOf((char) (int) code));
   }
 
   private Paragraph comment(XmlNode comment) {

@@ -93,7 +93,8 @@ public final class DocumentDecoder {
           .orElse(utf8.get());
     }
     if (labelled.isPresent()) {
-      // A declaration outlives conversions of its file. The sender's word is the remedy, and counts.
+      // A declaration outlives conversions of its file. The sender's word is the remedy, and
+      // counts.
       return NAMED.matcher(contentType).find()
           ? labelled.get()
           : EncodingDetector.correct(labelled.get(), content);

@@ -1,17 +1,17 @@
 package io.signalbox.runtime.knowledge.text;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.Optional;
 import io.signalbox.protocol.RefusalException;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Infers a legacy encoding. It decodes the bytes in each common encoding and rates how much the
@@ -25,6 +25,7 @@ final class EncodingDetector {
 
   /** So many characters outside ASCII are needed to overrule the encoding that a file declares. */
   private static final int MIN_EVIDENCE = 20;
+
   private static final List<Candidate> CANDIDATES =
       List.of(
           latin("windows-1252", ScriptPlausibility.WESTERN),
@@ -97,7 +98,9 @@ final class EncodingDetector {
         .orElse(1);
   }
 
-  /** Returns the text in the detected encoding if that is far more plausible than the declared one. */
+  /**
+   * Returns the text in the detected encoding if that is far more plausible than the declared one.
+   */
   static DocumentDecoder.DecodedText correct(DocumentDecoder.DecodedText declared, byte[] content) {
     if (declared.text().chars().filter(it -> it > 127).count() < MIN_EVIDENCE) {
       return declared;

@@ -48,9 +48,12 @@ class SavedDocumentsTest {
     List<String> parts =
         Stream.concat(
                 Stream.of(
-                    "[Content_Types].xml", "<Types/>",
-                    "_rels/.rels", links("officeDocument", "d.xml"),
-                    "d.xml", "<document><body>" + body + "</body></document>"),
+                    "[Content_Types].xml",
+                    "<Types/>",
+                    "_rels/.rels",
+                    links("officeDocument", "d.xml"),
+                    "d.xml",
+                    "<document><body>" + body + "</body></document>"),
                 Stream.of(further))
             .toList();
     ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -167,7 +170,8 @@ class SavedDocumentsTest {
       for (int page = 0; page < 3; page++) {
         addPage(pdf, 0, "72 700 The engine must stop at once.");
         try (var footer =
-            new PDPageContentStream(pdf, pdf.getPage(page), PDPageContentStream.AppendMode.APPEND, false)) {
+            new PDPageContentStream(
+                pdf, pdf.getPage(page), PDPageContentStream.AppendMode.APPEND, false)) {
           footer.beginText();
           footer.setFont(new PDType1Font(Standard14Fonts.FontName.HELVETICA_BOLD), 12);
           footer.newLineAtOffset(72, 40);
