@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,6 +26,9 @@ final class EncodingDetector {
 
   /** So many characters outside ASCII are needed to overrule the encoding that a file declares. */
   private static final int MIN_EVIDENCE = 20;
+
+  /** KOI8 and Windows-1251 both give letters for the other's text, but in the opposite case. */
+  private static final Pattern SWAPPED_CASE = Pattern.compile("(?<!\\p{L})[а-я][А-Я]{4}");
 
   private static final List<Candidate> CANDIDATES =
       List.of(
@@ -107,7 +111,12 @@ final class EncodingDetector {
     }
     try {
       DocumentDecoder.DecodedText detected = detect(content);
-      return rate(detected) > rate(declared) + MIN_LEAD_OVER_DECLARED ? detected : declared;
+      boolean swapped =
+          SWAPPED_CASE.matcher(sample(declared.text())).find()
+              && !SWAPPED_CASE.matcher(sample(detected.text())).find();
+      return rate(detected) > rate(declared) + (swapped ? 0 : MIN_LEAD_OVER_DECLARED)
+          ? detected
+          : declared;
     } catch (RefusalException _) {
       // Lists of names and rare characters are implausible in every encoding.
       return declared;

@@ -93,7 +93,7 @@ class DocumentDecoderTest {
     "KOI8-R, windows-1251, Отпуск составляет двадцать восемь дней",
     "ISO-8859-2, GBK, 员工每年可以申请十五天的休假请在工作日联系财务部",
     "gb2312, Shift_JIS, 会議は月曜日の午後に行います。平日に連絡してください",
-    "windows-1251, windows-1251, Отпуск составляет двадцать восемь дней"
+    "windows-1251, windows-1251, ОТПУСК СОСТАВЛЯЕТ ДВАДЦАТЬ ВОСЕМЬ ДНЕЙ"
   })
   void aPageIsReadInItsRealEncodingWhateverItDeclares(String declared, String real, String text) {
     String page = "<meta charset=" + declared + "><p>" + text;
