@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the shapes, tables, charts and diagrams that all Office Open XML formats share. */
 record DrawingReader(ZipPackage zip, String part, SkippedParts skipped) {
+  private static final Pattern PRIVATE_USE = Pattern.compile("\\p{Co}+");
+
   List<DocumentBlock> read(XmlNode node) {
     List<DocumentBlock> blocks = new ArrayList<>();
     switch (node.name()) {
@@ -54,7 +58,7 @@ record DrawingReader(ZipPackage zip, String part, SkippedParts skipped) {
       for (XmlNode run : paragraph.elements()) {
         XmlNode format = run.child("rPr");
         line.append(
-            run.is("br") ? "\n" : run.child("t").text(),
+            run.is("br") ? "\n" : shown(run.child("t").text(), format),
             RunStyle.of(
                 format.attribute("strike").matches("sng.*|dbl.*"), format.number("baseline", 0)));
         run.find("oMath").stream()
@@ -76,6 +80,17 @@ record DrawingReader(ZipPackage zip, String part, SkippedParts skipped) {
       blocks.add(new Paragraph("  ".repeat(level) + marker + text));
     }
     return blocks;
+  }
+
+  /** A run has one font for its letters, and another for the characters of the private use area. */
+  private static String shown(String text, XmlNode format) {
+    String symbols = format.child("sym").attribute("typeface");
+    return SymbolFonts.translate(
+        format.child("latin").attribute("typeface"),
+        PRIVATE_USE
+            .matcher(text)
+            .replaceAll(
+                it -> Matcher.quoteReplacement(SymbolFonts.translate(symbols, it.group()))));
   }
 
   private static List<DocumentBlock> table(XmlNode table) {

@@ -228,12 +228,7 @@ final class HtmlReader {
   }
 
   private List<DocumentBlock> readTable(Element table, RunStyle style, int depth) {
-    // Pages and mails are arranged with tables that contain their real tables and headings.
-    boolean layout =
-        table.attr("role").equals("presentation")
-            || (table.select("> * > tr > th, > thead").isEmpty()
-                && !table.select("> * > tr > td :is(table, h1, h2, h3)").isEmpty());
-    if (layout) {
+    if (HtmlTables.isLayout(table)) {
       return blocksOf(table, style, depth);
     }
     List<DocumentBlock> result = new ArrayList<>();

@@ -1,14 +1,17 @@
 package io.signalbox.runtime.knowledge.format;
 
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.runtime.knowledge.text.DocumentDecoder;
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.MarkdownReader;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +24,7 @@ import org.apache.james.mime4j.dom.Entity;
 import org.apache.james.mime4j.dom.Message;
 import org.apache.james.mime4j.dom.Multipart;
 import org.apache.james.mime4j.dom.SingleBody;
+import org.apache.james.mime4j.dom.field.ContentTypeField;
 import org.apache.james.mime4j.message.DefaultMessageBuilder;
 import org.apache.james.mime4j.stream.Field;
 import org.apache.james.mime4j.stream.MimeConfig;
@@ -30,7 +34,14 @@ record MailReader(SkippedParts skipped) {
   List<DocumentBlock> read(byte[] content) throws IOException {
     DefaultMessageBuilder parser = new DefaultMessageBuilder();
     parser.setMimeEntityConfig(MimeConfig.PERMISSIVE);
-    return readMessage(parser.parseMessage(new ByteArrayInputStream(content)));
+    Message message = parser.parseMessage(new ByteArrayInputStream(content));
+    if (message.getHeader().getField("Content-Type") instanceof ContentTypeField type
+        && type.isMultipart()
+        && !new String(content, StandardCharsets.ISO_8859_1)
+            .contains("--" + type.getBoundary() + "--")) {
+      skipped.add("end of the file", "The file ends early, so text may be missing.");
+    }
+    return readMessage(message);
   }
 
   private List<DocumentBlock> readMessage(Message message) throws IOException {
@@ -46,11 +57,25 @@ record MailReader(SkippedParts skipped) {
     return blocks;
   }
 
-  private static String header(Message message, String name) {
+  private String header(Message message, String name) {
     Field field = message.getHeader().getField(name);
-    return field == null
-        ? ""
-        : DecoderUtil.decodeEncodedWords(field.getBody(), DecodeMonitor.SILENT);
+    if (field == null) {
+      return "";
+    }
+    String value = field.getBody();
+    if (value.contains("\uFFFD") && field.getRaw() != null) {
+      // Some programs write headers in the encoding of the body, without encoded words.
+      Field type = message.getHeader().getField("Content-Type");
+      try {
+        String line =
+            DocumentDecoder.decode(field.getRaw().toByteArray(), type == null ? "" : type.getBody())
+                .text();
+        value = InlineMarkup.oneLine(line.substring(line.indexOf(':') + 1));
+      } catch (RefusalException _) {
+        skipped.add("part of the header " + name, "Its encoding could not be detected.");
+      }
+    }
+    return DecoderUtil.decodeEncodedWords(value, DecodeMonitor.SILENT);
   }
 
   private List<DocumentBlock> readPart(Entity part) throws IOException {

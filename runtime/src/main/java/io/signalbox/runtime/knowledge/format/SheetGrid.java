@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.poi.ss.usermodel.DataFormatter;
 import org.apache.poi.ss.usermodel.DateUtil;
@@ -30,6 +31,10 @@ import org.apache.poi.ss.util.CellRangeAddress;
 final class SheetGrid {
   private static final int MAX_CELLS = 5_000_000;
   private static final int MAX_MERGE = 100;
+  private static final char LITERAL_PERCENT = '％';
+  private static final Pattern QUOTED = Pattern.compile("\"[^\"]*+\"");
+  private static final Pattern GENERAL_WITH_UNIT =
+      Pattern.compile("(?i)General((?: |\\\\.|\"[^\"]*+\"){1,40}+)");
   private static final ThreadLocal<DataFormatter> FORMATTER =
       ThreadLocal.withInitial(() -> new DataFormatter(Locale.US));
   private final TreeMap<Integer, TreeMap<Integer, String>> rows = new TreeMap<>();
@@ -81,7 +86,10 @@ final class SheetGrid {
         .forEach(it -> it.putIfAbsent(left, text));
     // Only a cell above several filled cells names columns. Others are merged to make room.
     Map.Entry<Integer, TreeMap<Integer, String>> below = rows.higherEntry(range.getLastRow());
-    if (below != null && left > columns.first()) {
+    // In the first column, such a cell is a title or a label, unless it begins a row of names.
+    boolean beginsNames =
+        top == rows.firstKey() && rows.firstEntry().getValue().lastKey() > range.getLastColumn();
+    if (below != null && (left > columns.first() || beginsNames)) {
       below.getValue().subMap(left, false, range.getLastColumn(), true).keySet().stream()
           .limit(MAX_MERGE)
           .filter(it -> get(top, it).isEmpty())
@@ -135,6 +143,10 @@ final class SheetGrid {
           .stripTrailingZeros()
           .toPlainString();
     }
+    Matcher unit = GENERAL_WITH_UNIT.matcher(pattern);
+    if (unit.matches()) {
+      return format(stored, "", since1904) + unit.group(1).replaceAll("[\"\\\\]", "");
+    }
     String letters = pattern.replaceAll("\\[[^\\]]*]|\"[^\"]*\"", "").toLowerCase(Locale.ROOT);
     if (number >= 1
         && number < 2_958_466
@@ -148,12 +160,20 @@ final class SheetGrid {
       String shown =
           FORMATTER
               .get()
-              .formatRawCellContents(number, -1, pattern, since1904)
+              .formatRawCellContents(number, -1, protectPercent(pattern), since1904)
+              .replace(LITERAL_PERCENT, '%')
               .replaceAll("^\\*|(?<=\\p{Sc})\\*", "");
       return shown.isBlank() ? format(stored, "", since1904) : shown;
     } catch (IllegalArgumentException _) {
       return format(stored, "", since1904);
     }
+  }
+
+  /** A percent sign in quotes is only text, but the formatter would multiply the number by 100. */
+  private static String protectPercent(String pattern) {
+    return QUOTED
+        .matcher(pattern)
+        .replaceAll(it -> Matcher.quoteReplacement(it.group().replace('%', LITERAL_PERCENT)));
   }
 
   /** Returns the text of a page header or footer without its codes for fonts and fields. */

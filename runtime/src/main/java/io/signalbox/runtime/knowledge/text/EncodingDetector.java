@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.ToDoubleFunction;
@@ -30,6 +31,10 @@ final class EncodingDetector {
   /** KOI8 and Windows-1251 both give letters for the other's text, but in the opposite case. */
   private static final Pattern SWAPPED_CASE = Pattern.compile("(?<!\\p{L})[а-я][А-Я]{4}");
 
+  /** A text that is labelled with one of these encodings is rated like one in its relative. */
+  private static final Map<String, String> RATED_AS =
+      Map.of("KOI8-R", "KOI8-U", "ISO-8859-15", "windows-1252");
+
   private static final List<Candidate> CANDIDATES =
       List.of(
           latin("windows-1252", ScriptPlausibility.WESTERN),
@@ -44,7 +49,13 @@ final class EncodingDetector {
           alphabet("KOI8-U", "оеаинтсрвлі"),
           alphabet("IBM866", "оеаинтсрвлі"),
           alphabet("ISO-8859-5", "оеаинтсрвлі"),
-          alphabet("x-MacCyrillic", "оеаинтсрвлі"),
+          // The capitals of Windows-1251 are rare letters here, and its other letters are the same.
+          new Candidate(
+              Charset.forName("x-MacCyrillic"),
+              false,
+              it ->
+                  ScriptPlausibility.alphabet(
+                      it.replaceAll("[јЅќѕЎўЏџ]|(?<!\\p{L})ё", "\uFFFD"), "оеаинтсрвлі")),
           alphabet("windows-1253", "αοιετσνηυρςάίέό"),
           alphabet("ISO-8859-7", "αοιετσνηυρςάίέό"),
           alphabet("windows-1255", "יוהלארתמבש"),
@@ -95,8 +106,9 @@ final class EncodingDetector {
 
   private static double rate(DocumentDecoder.DecodedText decoded) {
     String sample = sample(decoded.text());
+    String name = RATED_AS.getOrDefault(decoded.charset().name(), decoded.charset().name());
     return CANDIDATES.stream()
-        .filter(it -> !sample.isEmpty() && it.charset().equals(decoded.charset()))
+        .filter(it -> !sample.isEmpty() && it.charset().name().equals(name))
         .mapToDouble(it -> it.rating().applyAsDouble(sample))
         .findFirst()
         .orElse(1);

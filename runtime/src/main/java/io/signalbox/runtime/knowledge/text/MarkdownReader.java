@@ -24,6 +24,9 @@ public final class MarkdownReader {
   private static final Pattern FENCE = Pattern.compile("\\s*+(`{3,}+(?=[^`]*+$)|~{3,}+).*");
   private static final Pattern HTML_ROW = Pattern.compile("(?is)<tr[\\s>].*?(?=<tr[\\s>]|$)");
   private static final Pattern HTML_CELL = Pattern.compile("(?i)<t[dh](?:\\s[^<>]*+)?>");
+  private static final Pattern COLUMN_SPAN = Pattern.compile("(?i)colspan *= *[\"']?(\\d{1,4})");
+  private static final Pattern ROW_SPAN = Pattern.compile("(?i)rowspan *= *[\"']?(\\d{1,4})");
+
   private final List<DocumentBlock> blocks = new ArrayList<>();
   private final StringBuilder paragraph = new StringBuilder();
   private final List<Character> underlines = new ArrayList<>();
@@ -185,14 +188,27 @@ public final class MarkdownReader {
       return keep(start, last);
     }
     paragraph.append(withoutTags(source.substring(0, row.start())));
-    List<TableRow> rows = new ArrayList<>();
+    TableAssembler table = new TableAssembler();
     do {
-      List<String> cells =
-          Stream.of(HTML_CELL.split(row.group(), -1)).map(MarkdownReader::withoutTags).toList();
-      rows.add(TableRow.of(cells.subList(cells.getFirst().isEmpty() ? 1 : 0, cells.size()), false));
+      String[] parts = HTML_CELL.splitWithDelimiters(row.group(), -1);
+      table.startRow(false);
+      if (!withoutTags(parts[0]).isEmpty()) {
+        table.addCell(List.of(new Paragraph(withoutTags(parts[0]))), 1, 1);
+      }
+      for (int i = 1; i + 1 < parts.length; i += 2) {
+        table.addCell(
+            List.of(new Paragraph(withoutTags(parts[i + 1]))),
+            span(COLUMN_SPAN, parts[i]),
+            span(ROW_SPAN, parts[i]));
+      }
     } while (row.find());
-    add(new Table(rows));
+    table.build().forEach(this::add);
     return last + 1;
+  }
+
+  private static int span(Pattern attribute, String tag) {
+    Matcher span = attribute.matcher(tag);
+    return span.find() ? Integer.parseInt(span.group(1)) : 1;
   }
 
   /** Removes the tags of the table's structure, and keeps those within cells. */

@@ -7,9 +7,11 @@ import static io.signalbox.runtime.knowledge.format.DocumentFormatsTest.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.runtime.knowledge.text.DocumentKind;
 import io.signalbox.runtime.knowledge.text.ExtractedDocument;
 import io.signalbox.runtime.knowledge.text.PassageSplitter.Passage;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +81,14 @@ class SavedDocumentsTest {
             {\\rtf1\\deff0{\\fonttbl{\\f0 Arial;}{\\f1\\fcharset2{\\*\\panose 05}Symbol;}{\\f2 Wingdings;}}
             5 \\f1 m\\plain g {\\f2 \\'fe}{\\f1 \\'b3}}""");
 
+    String slide =
+        "<txBody><p><r><rPr><sym typeface='Symbol'/></rPr><t>5 &#xF06D;g</t></r></p></txBody>";
+
     assertThat(List.of(text(word), text(rtf))).containsOnly(": 5 μg ☑≥");
+    assertThat(
+            DrawingReader.paragraphs(
+                XmlNode.parse(new ByteArrayInputStream(slide.getBytes(StandardCharsets.UTF_8)))))
+        .containsExactly(new Paragraph("5 μg"));
   }
 
   @Test

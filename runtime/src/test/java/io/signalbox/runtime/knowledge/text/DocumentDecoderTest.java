@@ -30,6 +30,8 @@ class DocumentDecoderTest {
       ISO-2022-JP | 会議は月曜日です
       windows-1251 | Отдел;Телефон;Бухгалтерия работает до пяти
       KOI8-R | Отпуск составляет двадцать восемь дней
+      windows-1251 | Отпуск сотрудников отдела
+      x-MacCyrillic | Отпуск составляет двадцать восемь дней
       IBM866 | Отпуск составляет двадцать восемь дней
       windows-1250 | Urlop wynosi dwadzieścia sześć dni, a zgłoszenie składa się wcześniej
       ISO-8859-2 | Urlop wynosi dwadzieścia sześć dni, a prośbę należy złożyć wcześniej
