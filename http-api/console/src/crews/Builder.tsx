@@ -1,9 +1,10 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQuery, useQueryClient, type QueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
-import { useState } from 'react'
+import { Fragment, useState } from 'react'
 import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
+import { requireNew } from '../api/lists'
 import { usePermissions } from '../api/permissions'
-import { isSuiteNotPassed, saveDraft } from '../drafts/api'
+import { draftQuery, isSuiteNotPassed, saveDraft } from '../drafts/api'
 import { Button } from '../ui/Button'
 import { splitList } from '../ui/Form'
 import { Card } from '../ui/Table'
@@ -13,9 +14,18 @@ import { SelectInput, TextInput } from './Inputs'
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
+/** Returns the digest of the crew's draft, or else its live version. */
+async function loadRevision(cache: QueryClient, name: string): Promise<string> {
+  const draft = await cache.fetchQuery(draftQuery({ kind: 'crew', name }))
+  return draft?.digest ?? (await cache.fetchQuery({ ...read('/v1/crews/{name}', { path: { name } }), staleTime: 0 })).version
+}
+
 /** Creates or edits a crew in a form, or edits its draft if it has one. Settings that have no field here are preserved. */
 export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schemas['Draft'] | null }) {
-  const [crew, change] = useState<Crew>((draft?.definition as Crew | undefined) ?? kept ?? { members: [] })
+  // The form follows the stored crew until the user edits it. `base` is the revision on which the edits began.
+  const [edits, setEdits] = useState<{ crew: Crew; base: string }>()
+  const crew = edits?.crew ?? (draft?.definition as Crew | undefined) ?? kept ?? { members: [] }
+  const base = edits?.base ?? draft?.digest ?? kept?.version ?? ''
   const [name, setName] = useState(kept?.name ?? '')
   const agents = useQuery(read('/v1/agents', { query: { limit: 500 } })).data?.items.map((it) => it.name).sort() ?? []
   const cache = useQueryClient()
@@ -23,6 +33,12 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
   const may = usePermissions()
   const keep = useMutation({
     mutationFn: async (asDraft: boolean) => {
+      if (!kept) await requireNew('/v1/crews', 'crew', name)
+      const stored = kept ? await loadRevision(cache, name) : base
+      if (stored !== base) {
+        setEdits({ crew, base: stored })
+        throw new Error(`The crew ${name} or its draft was changed after you began to edit it. Reload the page to see that change, or save again to replace it.`)
+      }
       if (asDraft) return saveDraft({ kind: 'crew', name }, toRequest(crew)).then(() => 'Saved as the draft.')
       const { version } = await unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) }))
       return `Saved as version ${version}.`
@@ -30,38 +46,42 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
     onSuccess: async (_, asDraft) => {
       await cache.invalidateQueries()
       await go({ to: '/crews/$name', params: { name } })
+      setEdits(undefined)
       if (!asDraft) return
       // The draft's changes and its next steps are at the top of the page.
       document.getElementById('content')?.focus({ preventScroll: true })
       scrollTo(0, 0)
     },
   })
-  const set = (more: Partial<Crew>) => { keep.reset(); change({ ...crew, ...more }) }
+  const set = (more: Partial<Crew>) => { keep.reset(); setEdits({ crew: { ...crew, ...more }, base }) }
   const faults = keep.error instanceof ApiError ? keep.error.problem.errors : undefined
   return (
     <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate(!!draft) }}>
-      <Card title="General" lead={draft && 'This form edits the draft.'}>
-        <div className={css.row}>
-          {!kept && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
-          <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
-          <SelectInput label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
-          {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
-          {has(crew, 'selector') && <SelectInput label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
-          {has(crew, 'vote') && <>
-            <TextInput label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: splitList(text) } })} />
-            <SelectInput label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
-          </>}
-        </div>
-      </Card>
-      <Members crew={crew} set={set} agents={agents} name={name} />
-      {has(crew, 'tasks') && <Tasks crew={crew} set={set} />}
-      <Card title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
-        <div className={css.row}>
-          <TextInput label="Maximum messages" number value={stopValue(crew, 'messages')} change={(text) => set({ until: withStopCondition(crew, 'messages', text) })} />
-          <TextInput label="Stop phrase" value={stopValue(crew, 'text')} change={(text) => set({ until: withStopCondition(crew, 'text', text) })} />
-          <TextInput label="Budget (USD)" number value={stopValue(crew, 'budget')} change={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
-        </div>
-      </Card>
+      {/* The fields keep their own text, so they start again with each revision. */}
+      <Fragment key={base}>
+        <Card title="General" lead={draft && 'This form edits the draft.'}>
+          <div className={css.row}>
+            {!kept && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
+            <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
+            <SelectInput label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
+            {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
+            {has(crew, 'selector') && <SelectInput label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
+            {has(crew, 'vote') && <>
+              <TextInput label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: splitList(text) } })} />
+              <SelectInput label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
+            </>}
+          </div>
+        </Card>
+        <Members crew={crew} set={set} agents={agents} name={name} />
+        {has(crew, 'tasks') && <Tasks crew={crew} set={set} />}
+        <Card title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
+          <div className={css.row}>
+            <TextInput label="Maximum messages" number value={stopValue(crew, 'messages')} change={(text) => set({ until: withStopCondition(crew, 'messages', text) })} />
+            <TextInput label="Stop phrase" value={stopValue(crew, 'text')} change={(text) => set({ until: withStopCondition(crew, 'text', text) })} />
+            <TextInput label="Budget (USD)" number value={stopValue(crew, 'budget')} change={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
+          </div>
+        </Card>
+      </Fragment>
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
       {isSuiteNotPassed(keep.error) && <p>Select “Save as draft”, and then “Run against a suite” at the top of this page.</p>}
       <p className={css.acts}>

@@ -43,7 +43,7 @@ function SavedCrew({ name }: { name: string }) {
       <Suspense><DraftCard owner={owner} /></Suspense>
       <div className={css.pair}>
         <div>
-          <Builder key={draft ? 'draft' : 'live'} kept={crew} draft={draft} />
+          <Builder kept={crew} draft={draft} />
           <Suspense><RequiredSuite owner={owner} /></Suspense>
         </div>
         <section className={css.blocks} aria-label="Steps">{main && <Blocks list={main} start="Starts with a topic" end="Result" selected={null} select={() => void go({ to: editor })} />}</section>

@@ -24,10 +24,12 @@ type Draft = Schemas['Draft']
 export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft: Draft) => ReactNode }) {
   const { data: draft, error } = useQuery(draftQuery(owner))
   const [published, setPublished] = useState<unknown>()
+  const [isDiscarded, setDiscarded] = useState(false)
   const may = usePermissions()
   const grants = useGrants()
   if (error && !draft) return <Notice>The draft could not be loaded. {error.message}</Notice>
   if (!draft) {
+    if (isDiscarded) return <Notice tone="success"><FocusTarget>The draft was discarded.</FocusTarget></Notice>
     return !!published && <>
       <Notice tone="success"><FocusTarget>The draft is now live as version {(published as { version: string }).version}.</FocusTarget></Notice>
       <SaveWarnings saved={published} />
@@ -35,9 +37,10 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
   }
   const { author, updatedAt, changes, digest, publishable, requiredSuite, detail = '' } = draft
   const obstacle = splitObstacle(detail)
+  // The digest is the key of the dialogs, so that they close if another user changes the draft while one is open.
   return (
     <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. The live ${owner.kind} stays as it is until you publish.`} actions={may(writePermission(owner)) && <>
-      <FormDialog button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setPublished(undefined)}>
+      <FormDialog key={`discard ${digest}`} button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setDiscarded(true)}>
         <p>Its changes are lost. The live {owner.kind} stays as it is.</p>
       </FormDialog>
       {edit?.(draft)}
@@ -45,7 +48,8 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
         <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={{ ...owner, version: 'draft' }} required={requiredSuite} /></DialogButton>
       )}
       {publishable && (
-        <FormDialog button="Publish …" look="main" title="Publish the draft?" act="Publish" fields={[]} send={() => publishDraft(owner, digest)} done={setPublished}>
+        <FormDialog key={`publish ${digest}`} button="Publish …" look="main" title="Publish the draft?" act="Publish" fields={[]} send={() => publishDraft(owner, digest)}
+          done={(saved) => { setDiscarded(false); setPublished(saved) }}>
           <p>The draft becomes the next version of {owner.name} and takes effect at once. It has {countOf(changes.length, 'change')}.</p>
         </FormDialog>
       )}
@@ -57,7 +61,7 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
         </Notice>
       )}
       <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
-        { name: 'Field', show: ({ pointer }) => pointer.split('/').slice(1).map(heading).join(', ') },
+        { name: 'Field', show: ({ pointer }) => describeField(pointer) },
         { name: 'Live', show: ({ from, to }) => <ChangedValue value={from} other={to} /> },
         { name: 'Draft', show: ({ from, to }) => <ChangedValue value={to} other={from} /> },
       ]} />
@@ -71,6 +75,10 @@ function LatestEvaluation({ suite, digest, id }: { suite: string; digest: string
   if (!latest && id) return <p><Link to="/evaluations/$id" params={{ id }}>Open the evaluation</Link></p>
   return latest && <p><Link to="/evaluations/$id" params={{ id: latest.id }}>Evaluation of {timestamp(latest.startedAt)}</Link> <EvaluationBadge evaluation={latest} /></p>
 }
+
+/** Names a field by its JSON pointer, and counts the items of a list from 1, as the forms do. */
+const describeField = (pointer: string) =>
+  pointer.split('/').slice(1).map((part) => (/^\d+$/.test(part) ? Number(part) + 1 : heading(part.replaceAll('~1', '/').replaceAll('~0', '~')))).join(', ')
 
 function format(value: unknown): string {
   if (Array.isArray(value) && value.length > 0 && value.every((item) => typeof item === 'string')) return value.join('\n')

@@ -15,8 +15,9 @@ import css from './Drafts.module.css'
 
 /** Names the suite that a change of an agent or a crew must pass. An administrator can change it. */
 export default function RequiredSuite({ owner }: { owner: Owner }) {
-  const required = useRequiredSuite(owner)
+  const { data: required, error } = useRequiredSuite(owner)
   const mayChange = usePermissions()('admin:suite:write')
+  if (required === undefined && error) return <section className={css.required}><h2>Required suite</h2><p role="alert">It could not be loaded. {error.message}</p></section>
   if (required === undefined || (!required && !mayChange)) return null
   return (
     <section className={css.required}>

@@ -27,7 +27,7 @@ export const draftQuery = (owner: Owner) => ({ queryKey: ['draft', owner], query
 
 export const useRequiredSuite = (owner: Owner) => useQuery({
   queryKey: ['required-suite', owner], queryFn: () => unwrap(gateway.GET(pathOf(owner, 'required-suite'), { params: paramsOf(owner) })).catch(nullIfAbsent),
-}).data
+})
 
 export const isSuiteNotPassed = (error: unknown): boolean => error instanceof ApiError && error.problem.code === 'suite_not_passed'
 

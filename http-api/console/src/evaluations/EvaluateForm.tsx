@@ -1,10 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { useGrants } from '../api/permissions'
 import { DEFAULT_OPTIONS, ReplayModelFields } from '../replay/ReplayModelFields'
+import { casesQuery } from '../suites/casesQuery'
 import { CommandLine } from '../ui/CommandLine'
 import { DialogButton, DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
 import { parseAmount, parseName } from '../ui/formValues'
@@ -74,10 +75,10 @@ export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
   )
 }
 
-/** Offers to evaluate a suite if the user may run a subject and read the cases. Only the first page of cases is examined. */
+/** Offers to evaluate a suite if the user may run a subject and read the cases. */
 export function EvaluateButton({ suite }: { suite: Schemas['Suite'] }) {
   const grants = useGrants()
-  const cases = useQuery(read('/v1/suites/{name}/cases', { path: { name: suite.name } })).data?.items
+  const cases = useQuery(casesQuery(suite.name)).data
   const isAllowed = useSubjects().length > 0 && cases?.every(({ source }) => mayReadCase(grants, source.kind))
   return isAllowed && <DialogButton button="Evaluate …" look="main"><EvaluateForm suite={suite} /></DialogButton>
 }

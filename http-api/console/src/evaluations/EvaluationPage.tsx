@@ -11,6 +11,7 @@ import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
+import { RefreshError } from '../ui/RefreshError'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
@@ -28,16 +29,19 @@ const TITLES = { running: 'is running', cancelled: 'was cancelled', interrupted:
 
 export default function EvaluationPage() {
   const { id } = useParams({ strict: false }) as { id: string }
-  const evaluation = useSuspenseQuery({
+  const { data: evaluation, error } = useSuspenseQuery({
     ...read('/v1/evaluations/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000,
-  }).data
+  })
   const { suite, subject, model, status, detail, trials } = evaluation
   const title = status === 'completed' ? `${trials.passed.toLocaleString('en')} of ${countOf(trials.total, 'trial')} passed` : `The evaluation ${TITLES[status]}`
   const used = model === 'live' ? subject.model : model
   const withModel = subject.kind === 'recording' || !used ? '' : `, with ${used === 'recorded' ? 'the recorded replies' : used}`
+  // Resuming and cancelling remove their buttons, so the title then takes the focus. Completing must not move it.
+  const phase = status === 'completed' ? 'running' : status
   return (
-    <Page title={<FocusTarget key={id}>{title}</FocusTarget>} actions={<Actions evaluation={evaluation} />}
+    <Page title={<FocusTarget key={`${id} ${phase}`}>{title}</FocusTarget>} actions={<Actions key={id} evaluation={evaluation} />}
       lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.{evaluation.allCases === false && ' This evaluation covers only some cases, so it does not count for publishing.'}</>}>
+      <RefreshError error={error} />
       <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
         {detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
         <Progress label="Trials that have ended" shares={[

@@ -12,6 +12,7 @@ import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
+import { RefreshError } from '../ui/RefreshError'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card } from '../ui/Table'
@@ -28,9 +29,10 @@ const SHOWN_TURNS = 25
 /** Shows how often another model chooses the tool calls that a thread recorded. */
 export default function ModelComparisonPage() {
   const { id } = useParams({ strict: false }) as { id: string }
-  const { thread, model, status, detail, counts, agreement, toolAgreement, recorded, candidate, turns, omittedTurns = 0 } = useSuspenseQuery({
+  const { data, error } = useSuspenseQuery({
     ...read('/v1/model-comparisons/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_500,
-  }).data
+  })
+  const { thread, model, status, detail, counts, agreement, toolAgreement, recorded, candidate, turns, omittedTurns = 0 } = data
   const agreed = counts.same + counts.reworded
   const answered = agreed + counts.different
   const title = status === 'running' ? `Comparing ${model}`
@@ -38,11 +40,12 @@ export default function ModelComparisonPage() {
   const cancel = () => unwrap(gateway.POST('/v1/model-comparisons/{id}/cancel', { params: { path: { id } } }))
   const skipped = turns.find(({ outcome }) => outcome === 'skipped')
   return (
-    <Page wide title={<FocusTarget key={id}>{title}</FocusTarget>}
+    <Page wide title={<FocusTarget key={`${id} ${status === 'cancelled'}`}>{title}</FocusTarget>}
       lead={<>Every turn gets the recorded history of <Link to="/threads/$id" params={{ id: thread }}>the thread</Link>, so this does not show where the model would have gone after a difference.</>}
       actions={status === 'running'
         ? <FormDialog button="Cancel comparison …" title="Cancel this comparison?" act="Cancel comparison" stop fields={[]} send={cancel}><p>The remaining turns are skipped.</p></FormDialog>
         : <CompareModelButton thread={thread} label="Try another model …" />}>
+      <RefreshError error={error} />
       {(status === 'cancelled' || status === 'interrupted') && <Notice>The comparison was {status}. {detail}</Notice>}
       {status === 'completed' && skipped && <Notice>The comparison skipped {countOf(counts.skipped, 'turn')}. {skipped.detail}</Notice>}
       {omittedTurns > 0 && <Notice>The comparison leaves out the last {countOf(omittedTurns, 'turn')} of the thread. Raise “Most turns” to include more.</Notice>}

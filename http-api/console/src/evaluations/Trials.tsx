@@ -1,14 +1,15 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { cost } from '../conversation/usage'
 import { CHECK_TYPES, type Check } from '../suites/checks'
 import { withVisibleCodes } from '../ui/invisible'
+import { RefreshError } from '../ui/RefreshError'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Card, Table } from '../ui/Table'
 import { span } from '../ui/time'
+import { useLongList } from '../ui/useLongList'
 import css from './Evaluations.module.css'
 import type { Evaluation } from './report'
 
@@ -24,17 +25,19 @@ const STATUSES: Record<Trial['status'], { state: State; word: string }> = {
 const ORDER = Object.keys(STATUSES)
 
 export function Trials({ evaluation: { id, status, repeats, trials: { total } } }: { evaluation: Evaluation }) {
-  const [limit, setLimit] = useState(SHOWN_TRIALS)
   const { data, error } = useQuery({
     queryKey: ['/v1/evaluations/{id}/trials', id, status], placeholderData: keepPreviousData,
     queryFn: ({ signal }) => fetchAll<Trial>(`/v1/evaluations/${encodeURIComponent(id)}/trials`, { limit: 500 }, signal),
     refetchInterval: status === 'running' && Math.max(2_000, 5 * total),
   })
-  const rows = (data ?? []).toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status))
+  const all = (data ?? []).toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status))
+  const { search, rows, more } = useLongList(all, 'Find a case', (trial) => trial.case, SHOWN_TRIALS)
   return (
     <Card title="Trials" lead="Select a trial to compare it with its recording. Those that did not pass come first.">
-      <Table label="Trials" rows={rows.slice(0, limit)} of={({ number }) => number} empty={error?.message ?? 'Loading …'}
-        more={rows.length > limit ? () => setLimit(limit * 4) : undefined} columns={[
+      {data && <RefreshError error={error} />}
+      {search}
+      <Table label="Trials" rows={rows} of={({ number }) => number} empty={data ? 'No trial matches.' : error?.message ?? 'Loading …'}
+        more={more} columns={[
           { name: 'Case', wraps: true, show: (trial) => {
             const name = repeats > 1 ? `${trial.case}, repeat ${trial.repeat}` : trial.case
             const isComparable = trial.run && trial.status !== 'running'
@@ -72,7 +75,7 @@ export function Findings({ trial: { checks = [], detail, warnings = [] } }: { tr
           <p>{withVisibleCodes(text.replaceAll('\n', ' '))}</p>
         </li>
       ))}
-      {warnings.map((warning) => <li key={warning} className="quiet">{warning}</li>)}
+      {[...new Set(warnings)].map((warning) => <li key={warning} className="quiet">{withVisibleCodes(warning)}</li>)}
     </ul>
   )
 }

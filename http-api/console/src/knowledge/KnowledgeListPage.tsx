@@ -1,5 +1,6 @@
 import { Link, useNavigate } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
+import { useGrants } from '../api/permissions'
 import { usePages } from '../operate/usePages'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -10,12 +11,14 @@ import { KnowledgeForm } from './KnowledgeForm'
 export default function KnowledgeListPage() {
   const { rows, ready, more } = usePages(['/v1/knowledge'], (cursor, signal) => unwrap(gateway.GET('/v1/knowledge', { params: { query: { cursor } }, signal })))
   const navigate = useNavigate()
+  // A grant may be limited to some names, so any grant that can write memory offers the form.
+  const mayCreate = useGrants().some(({ permission }) => /^(\*|memory:)/.test(permission) && /(\*|write)$/.test(permission))
   return (
     <Page title="Knowledge" lead="A knowledge base holds documents that agents can search."
-      actions={<KnowledgeForm created={(name) => void navigate({ to: '/knowledge/$name', params: { name } })} />}>
+      actions={mayCreate && <KnowledgeForm created={(name) => void navigate({ to: '/knowledge/$name', params: { name } })} />}>
       <Card title="All knowledge bases">
         <Table label="Knowledge bases" rows={rows} of={({ name }) => name} more={more}
-          empty={ready ? 'No knowledge bases yet. Select “New knowledge base” to create one.' : 'Loading …'} columns={[
+          empty={ready ? `No knowledge bases yet.${mayCreate ? ' Select “New knowledge base” to create one.' : ''}` : 'Loading …'} columns={[
             { name: 'Name', show: ({ name }) => <Link to="/knowledge/$name" params={{ name }}>{name}</Link> },
             { name: 'Documents', show: ({ documentCount }) => documentCount.toLocaleString('en') },
             { name: 'Passages', show: ({ passageCount }) => passageCount.toLocaleString('en') },

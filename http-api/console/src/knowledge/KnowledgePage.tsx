@@ -7,21 +7,24 @@ import { usePermissions } from '../api/permissions'
 import { Button } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
+import { withVisibleCodes } from '../ui/invisible'
+import { RefreshError } from '../ui/RefreshError'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, Toolbar, type Column } from '../ui/Table'
 import { moment } from '../ui/time'
 import { countOf } from '../ui/quantities'
+import { useLongList } from '../ui/useLongList'
 import css from './Knowledge.module.css'
 import { KnowledgeForm } from './KnowledgeForm'
 import { describeSources } from './sources'
 import { Uploads } from './Uploads'
 
-const PAGE_SIZE = 50
+const SHOWN_ROWS = 20
 
 export default function KnowledgePage() {
   const { name } = useParams({ strict: false }) as { name: string }
-  const knowledge = useSuspenseQuery({ ...read('/v1/knowledge/{name}', { path: { name } }), refetchInterval: 10_000 }).data
+  const { data: knowledge, error } = useSuspenseQuery({ ...read('/v1/knowledge/{name}', { path: { name } }), refetchInterval: 10_000 })
   const mayWrite = usePermissions()(`memory:knowledge:${name}:write`)
   const navigate = useNavigate()
   return (
@@ -32,6 +35,7 @@ export default function KnowledgePage() {
       </DeleteDialog>
       <KnowledgeForm knowledge={knowledge} />
     </>}>
+      <RefreshError error={error} />
       <Card title={knowledge.documents.length > 0 ? countOf(knowledge.documents.length, 'document') : 'Documents'}>
         {mayWrite && <Uploads key={name} knowledge={name} />}
         <Documents knowledge={knowledge} mayWrite={mayWrite} />
@@ -43,7 +47,8 @@ export default function KnowledgePage() {
 }
 
 function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Schemas['Knowledge']; mayWrite: boolean }) {
-  const [shown, setShown] = useState(PAGE_SIZE)
+  const failedFirst = documents.toSorted((a, b) => Number(!a.trouble) - Number(!b.trouble))
+  const { search, rows, more } = useLongList(failedFirst, 'Find a document', (document) => document.name, SHOWN_ROWS)
   // The name of an uploaded document has no slash. The others come from a URL or a folder and would be read again.
   const actions: Column<Schemas['KnowledgeDocument']> = { name: 'Actions', acts: true, show: ({ name: document }) => !document.includes('/') && (
     <FormDialog button="Remove …" title="Remove this document?" act="Remove" stop fields={[]}
@@ -52,18 +57,27 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
     </FormDialog>
   ) }
   return (
-    <Table label="Documents" rows={documents.slice(0, shown)} of={(document) => document.name} empty="There are no documents yet."
-      more={documents.length > shown ? () => setShown(shown * 4) : undefined} columns={[
-        { name: 'Document', wraps: true, show: (document) => document.name },
+    <>
+      {search}
+      <Table label="Documents" rows={rows} of={(document) => document.name} empty={documents.length > 0 ? 'No document matches.' : 'There are no documents yet.'} more={more} columns={[
+        { name: 'Document', wraps: true, show: (document) => withVisibleCodes(document.name) },
         { name: 'Content', show: (document) => <Content document={document} /> },
         { name: 'Last read', show: ({ readAt }) => moment(readAt) },
         ...(mayWrite ? [actions] : []),
       ]} />
+    </>
   )
 }
 
 function Content({ document: { passages, trouble, skipped = [], encoding, encodingDetected, outdated } }: { document: Schemas['KnowledgeDocument'] }) {
-  if (trouble) return <div><StatusBadge state="caution" word="Not read" small /><p>{trouble}</p></div>
+  if (trouble) {
+    return (
+      <div>
+        <StatusBadge state="caution" word="Not read" small /><p>{trouble}</p>
+        {passages > 0 && <p className="quiet">Agents still find {countOf(passages, 'passage')} from an earlier read.</p>}
+      </div>
+    )
+  }
   return (
     <div>
       {countOf(passages, 'passage')}{skipped.length > 0 && `, ${countOf(skipped.length, 'part')} skipped`}
@@ -75,19 +89,19 @@ function Content({ document: { passages, trouble, skipped = [], encoding, encodi
 
 /** Lists the files of folders and the parts of documents that are not indexed. */
 function Skipped({ knowledge: { documents, skipped = [] } }: { knowledge: Schemas['Knowledge'] }) {
-  const [shown, setShown] = useState(PAGE_SIZE)
-  const rows = [
+  const all = [
     ...documents.flatMap(({ name, skipped: parts = [] }) => parts.map(({ part, reason }) => ({ file: name, part, reason }))),
     ...skipped.map(({ part, reason }) => ({ file: part, part: 'The whole file', reason })),
   ].map(({ file, part, reason }, index) => ({ id: String(index), file, part, reason }))
-  return rows.length > 0 && (
+  const { search, rows, more } = useLongList(all, 'Find a skipped file', ({ file }) => file, SHOWN_ROWS)
+  return all.length > 0 && (
     <Card title="Skipped" lead="Agents do not find these files and parts of documents.">
-      <Table label="Skipped files and parts" rows={rows.slice(0, shown)} of={({ id }) => id} empty="Nothing was skipped."
-        more={rows.length > shown ? () => setShown(shown * 4) : undefined} columns={[
-          { name: 'File', wraps: true, show: ({ file }) => file },
-          { name: 'Part', show: ({ part }) => part },
-          { name: 'Reason', show: ({ reason }) => reason },
-        ]} />
+      {search}
+      <Table label="Skipped files and parts" rows={rows} of={({ id }) => id} empty="No file matches." more={more} columns={[
+        { name: 'File', wraps: true, show: ({ file }) => withVisibleCodes(file) },
+        { name: 'Part', wraps: true, show: ({ part }) => withVisibleCodes(part) },
+        { name: 'Reason', show: ({ reason }) => reason },
+      ]} />
     </Card>
   )
 }
@@ -97,18 +111,18 @@ function TestSearch({ knowledge }: { knowledge: string }) {
   const [typed, setTyped] = useState('')
   const [query, setQuery] = useState('')
   const search = read('/v1/memory/{scope}', { path: { scope: `knowledge:${knowledge}` }, query: { query, limit: 5 } })
-  const { data, error, isLoading } = useQuery({ ...search, enabled: query !== '' })
+  const { data, error, isLoading, refetch } = useQuery({ ...search, enabled: query !== '' })
+  const submit = () => (query !== '' && typed.trim() === query ? void refetch() : setQuery(typed.trim()))
   return (
     <Card title="Test search" lead="See the passages that an agent would find, with the best match first.">
-      <form onSubmit={(event) => { event.preventDefault(); setQuery(typed.trim()) }}>
+      <form onSubmit={(event) => { event.preventDefault(); submit() }}>
         <Toolbar>
           <TextField className={css.question!} value={typed} onChange={setTyped}><Label>Question</Label><Input /></TextField>
           <Button type="submit">Search</Button>
         </Toolbar>
       </form>
       {error && <p role="alert">{error.message}</p>}
-      {isLoading && <p role="status" className="quiet">Searching …</p>}
-      {data?.items.length === 0 && <p role="status">No passage matches.</p>}
+      <p role="status" className="quiet">{isLoading ? 'Searching …' : data && (data.items.length === 0 ? 'No passage matches.' : `The search found ${countOf(data.items.length, 'passage')}.`)}</p>
       {data && (
         <ol className={css.hits} aria-label="Passages">
           {data.items.map(({ id, text, source: { document, heading, page = 1 } }) => (

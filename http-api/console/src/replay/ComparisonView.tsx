@@ -51,7 +51,7 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
     <Page wide title={verdict} lead={<>{describeEffects(comparison)} {about}</>} actions={actions}>
       <div ref={summary} tabIndex={-1} className={css.summary}>
         {isOpen && <Notice>The replay has not ended, so the calls that it has not made yet count as missing.</Notice>}
-        {warnings.map(({ code, message }) => <Notice key={code}>{message}</Notice>)}
+        {warnings.map(({ code, message }) => <Notice key={code + message}>{message}</Notice>)}
         {children}
         <div className={css.cards}>
           <Differences comparison={comparison} show={show} />

@@ -3,6 +3,7 @@ import { Link, useParams } from '@tanstack/react-router'
 import { read } from '../api/gateway'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
+import { RefreshError } from '../ui/RefreshError'
 import type { Comparison } from './comparison'
 import { ComparisonView } from './ComparisonView'
 
@@ -28,7 +29,9 @@ function RunComparison({ id }: { id: string }) {
   // The view starts again when the replay ends, because its first divergence is known only then.
   return (
     <ComparisonView key={String(isProvisional)} comparison={compared.data} isOpen={isProvisional} about={<Origin comparison={compared.data} />}
-      actions={<ButtonLink href={`/runs/${encodeURIComponent(id)}`}>Open the replay’s run</ButtonLink>} />
+      actions={<ButtonLink href={`/runs/${encodeURIComponent(id)}`}>Open the replay’s run</ButtonLink>}>
+      <RefreshError error={error} />
+    </ComparisonView>
   )
 }
 

@@ -1,14 +1,15 @@
 import formCss from '../forms/Forms.module.css'
-import { useNameChoices } from '../forms/useChoices'
 import { modelChoices, routeChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
 import { Button } from '../ui/Button'
 import { FieldRow } from '../ui/DialogForm'
 import { Add, Delete } from '../ui/icons'
 import { Picker } from '../ui/Picker'
-import { SelectField, TextInput } from '../ui/TextInput'
+import { CheckInput, SelectField, TextInput } from '../ui/TextInput'
 import { CHECK_TYPES, toDraft, type CheckDraft } from './checks'
+import { keepFocusNear } from './keepFocusNear'
 import css from './Suites.module.css'
+import { ToolCallFields } from './ToolCallFields'
 
 const MAX_CHECKS = 50
 
@@ -17,7 +18,7 @@ interface CheckProps { check: CheckDraft; set: (change: Partial<CheckDraft>) => 
 /** Edits a list of checks. */
 export function CheckFields({ checks, onChange }: { checks: CheckDraft[]; onChange: (checks: CheckDraft[]) => void }) {
   return (
-    <>
+    <div className={css.items}>
       {checks.map((check, i) => {
         const set = (change: Partial<CheckDraft>) => onChange(checks.with(i, { ...check, ...change }))
         return (
@@ -27,21 +28,22 @@ export function CheckFields({ checks, onChange }: { checks: CheckDraft[]; onChan
               <TextInput label="Name in reports" optional value={check.name} onChange={(name) => set({ name })} />
             </FieldRow>
             <TypeFields check={check} set={set} />
-            <Button look="quiet" onPress={() => onChange(checks.toSpliced(i, 1))}><Delete size={15} aria-hidden />Remove check {i + 1}</Button>
+            <Button look="quiet" onPress={({ target }) => { keepFocusNear(target); onChange(checks.toSpliced(i, 1)) }}><Delete size={15} aria-hidden />Remove check {i + 1}</Button>
           </div>
         )
       })}
-      {checks.length < MAX_CHECKS && <div><Button onPress={() => onChange([...checks, toDraft({ type: 'toolCalled' })])}><Add size={15} aria-hidden />Add check</Button></div>}
-    </>
+      {checks.length < MAX_CHECKS && <div><Button data-adds onPress={() => onChange([...checks, toDraft({ type: 'toolCalled' })])}><Add size={15} aria-hidden />Add check</Button></div>}
+    </div>
   )
 }
 
 function TypeFields({ check, set }: CheckProps) {
   const amount = { kind: 'number' as const, value: check.amount, onChange: (text: string) => set({ amount: text }) }
+  const toolCall = <ToolCallFields call={check} set={set} hint="A pattern such as jira.* matches several tools." />
   switch (check.type) {
-    case 'sameEffects': return null
-    case 'toolCalled': return <><ToolFields check={check} set={set} /><TextInput label="Number of calls" optional hint="Without a number, one call or more passes." {...amount} /></>
-    case 'toolNotCalled': return <ToolFields check={check} set={set} />
+    case 'sameEffects': return <CheckInput checked={!!check.exactText} onChange={(exact) => set({ exactText: exact || undefined })}>Fail if free text, such as a mail’s body, is reworded</CheckInput>
+    case 'toolCalled': return <>{toolCall}<TextInput label="Number of calls" optional hint="Without a number, one call or more passes." {...amount} /></>
+    case 'toolNotCalled': return toolCall
     case 'maxCost': return <TextInput label="Dollars" hint="The most that the model calls of one trial may cost." {...amount} />
     case 'maxTurns': return <TextInput label="Model calls" hint="The most that one trial may make." {...amount} />
     case 'judge': return <JudgeFields check={check} set={set} />
@@ -50,23 +52,6 @@ function TypeFields({ check, set }: CheckProps) {
         hint="A jq expression that must give true for the result. It can also read $input, $recorded and $calls." />
     )
   }
-}
-
-function ToolFields({ check: { tool, arguments: rows }, set }: CheckProps) {
-  return (
-    <>
-      <Picker label="Tool" allowCustom options={useNameChoices('/v1/tools')} value={tool} onChange={(next) => set({ tool: next })} hint="A pattern such as jira.* matches several tools." />
-      {rows.map(([name, value], i) => (
-        <div key={i} className={css.argument}>
-          <TextInput label="Argument" value={name} onChange={(next) => set({ arguments: rows.with(i, [next, value]) })} />
-          <TextInput label="Value" value={value} onChange={(next) => set({ arguments: rows.with(i, [name, next]) })} />
-          <Button look="quiet" icon aria-label={`Remove argument ${i + 1}`} onPress={() => set({ arguments: rows.toSpliced(i, 1) })}><Delete size={15} aria-hidden /></Button>
-        </div>
-      ))}
-      {rows.length > 0 && <p className="quiet">Only calls with these values count. Put a text that looks like a number in double quotes.</p>}
-      <div><Button onPress={() => set({ arguments: [...rows, ['', '']] })}>Match an argument</Button></div>
-    </>
-  )
 }
 
 function JudgeFields({ check: { model, criteria }, set }: CheckProps) {

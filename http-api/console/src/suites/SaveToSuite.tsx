@@ -28,7 +28,9 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
   const [limit, setLimit] = useState('50')
   const send = () => {
     const { search, ...listed } = sources()
-    const body = search ? { search: { ...search, limit: parseAmount('Most cases', limit, 'whole') ?? 50 } } : listed
+    const most = parseAmount('Most cases', limit, 'whole') ?? 50
+    if (most < 1 || most > 500) throw new Error('“Most cases” must be between 1 and 500.')
+    const body = search ? { search: { ...search, limit: most } } : listed
     return unwrap(gateway.POST('/v1/suites/{name}/cases', { params: { path: { name: parseName('Suite', name) } }, body }))
   }
   return (
@@ -43,7 +45,7 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
         )}
       </>
     )}>
-      <p>A case keeps a copy of the recording, so that a changed agent can be tested against it. Retention does not remove it.</p>
+      <p>A case keeps a copy of the recording, so that a changed agent can be tested against it. Retention does not remove it. Work that is already a case gets a new recording and input, and keeps its checks.</p>
       {!suite && (
         <Picker label="Suite" allowCustom value={name} onChange={setName} hint="A new name creates a suite." empty="There is no suite yet. Type a name to create one."
           options={suites.map((it) => ({ value: it.name, description: countOf(it.cases, 'case') }))} />

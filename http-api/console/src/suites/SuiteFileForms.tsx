@@ -1,5 +1,5 @@
 import { useNavigate } from '@tanstack/react-router'
-import { useId, useState } from 'react'
+import { useId, useRef, useState } from 'react'
 import { requireNew } from '../api/lists'
 import { DialogForm } from '../ui/DialogForm'
 import { parseName } from '../ui/formValues'
@@ -29,7 +29,7 @@ function Exported({ report: { cases, pseudonyms, warnings } }: { report: ExportR
       <Notice tone="success">The export has {countOf(cases, 'case')}. {replaced ? `These values were replaced: ${replaced}.` : 'No value was replaced.'}</Notice>
       <Notice>
         <p><b>Read the files before you commit them.</b> The export does not find most names, postal addresses, customer numbers or the content of images.</p>
-        <ul>{warnings.map((warning) => <li key={warning}>{warning}</li>)}</ul>
+        <ul>{[...new Set(warnings)].map((warning) => <li key={warning}>{warning}</li>)}</ul>
       </Notice>
     </>
   )
@@ -39,6 +39,7 @@ function Exported({ report: { cases, pseudonyms, warnings } }: { report: ExportR
 export function ImportForm({ suite }: { suite?: string }) {
   const navigate = useNavigate()
   const id = useId()
+  const created = useRef('')
   const [folder, setFolder] = useState<File[]>([])
   const [typed, setTyped] = useState<string>()
   const [replace, setReplace] = useState(false)
@@ -46,8 +47,9 @@ export function ImportForm({ suite }: { suite?: string }) {
   const send = async () => {
     if (folder.length === 0) throw new Error('Choose the folder of an exported suite.')
     const target = parseName('Name', name)
-    if (!suite) await requireNew('/v1/suites', 'suite', target)
-    await importSuite(target, folder, replace)
+    // A large import that failed halfway has created the suite, and a second try must be able to replace it.
+    if (!suite && target !== created.current) await requireNew('/v1/suites', 'suite', target)
+    await importSuite(target, folder, replace, () => { created.current = target })
     return target
   }
   return (

@@ -1,16 +1,31 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { useNavigate } from '@tanstack/react-router'
-import { useState } from 'react'
+import { Link, useNavigate } from '@tanstack/react-router'
+import { useState, type ReactNode } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { requireNew } from '../api/lists'
 import { DialogForm } from '../ui/DialogForm'
 import { json } from '../ui/Form'
 import { parseName } from '../ui/formValues'
+import { Notice } from '../ui/Notice'
 import { TextInput } from '../ui/TextInput'
 import { CheckFields } from './CheckFields'
 import { toCheck, toDraft } from './checks'
+import { StandInFields } from './StandInFields'
+import { toStandIn, toStandInDraft, type StandIn } from './standIns'
+import css from './Suites.module.css'
 
 type Suite = Schemas['Suite']
+type CaseContent = Schemas['SuiteCaseContent']
+
+const ITEM_LABELS = { checks: 'Check', standIns: 'Stand-in' }
+
+/** Keeps the dialog open if the gateway has warned about what it saved, such as a check that names an unknown tool. */
+const warningsOf = ({ name, warnings = [] }: Suite | CaseContent, link?: ReactNode) => warnings.length > 0 && (
+  <Notice>
+    <p><b>{link ?? name}</b> was saved with warnings:</p>
+    <ul>{[...new Set(warnings)].map((warning) => <li key={warning}>{warning}</li>)}</ul>
+  </Notice>
+)
 
 const definitionText = ({ description, checks }: Suite) => JSON.stringify([description, checks])
 
@@ -32,7 +47,9 @@ export function SuiteForm({ suite }: { suite?: Suite }) {
     return unwrap<Suite>(gateway.PUT('/v1/suites/{name}', { params: { path }, body }))
   }
   return (
-    <DialogForm title={suite ? `Edit ${suite.name}` : 'New suite'} send={send} done={suite ? undefined : (saved) => void navigate({ to: '/suites/$name', params: { name: saved.name } })}>
+    <DialogForm title={suite ? `Edit ${suite.name}` : 'New suite'} send={send} labels={ITEM_LABELS}
+      outcome={(saved) => warningsOf(saved, suite ? undefined : <Link to="/suites/$name" params={{ name: saved.name }}>{saved.name}</Link>)}
+      done={(saved) => { if (!suite && !saved.warnings?.length) void navigate({ to: '/suites/$name', params: { name: saved.name } }) }}>
       {!suite && <TextInput label="Name" value={name} onChange={setName} />}
       <TextInput label="Description" optional value={description} onChange={setDescription} />
       <CheckFields checks={checks} onChange={setChecks} />
@@ -40,9 +57,9 @@ export function SuiteForm({ suite }: { suite?: Suite }) {
   )
 }
 
-/** Edits the input and the own checks of a case. */
+/** Edits the input, the own checks and the stand-ins of a case. */
 export function CaseForm({ suite, name }: { suite: string; name: string }) {
-  const { data, error } = useQuery({ ...read('/v1/suites/{name}/cases/{case}', { path: { name: suite, case: name } }), gcTime: 0 })
+  const { data, error } = useQuery(caseQuery(suite, name))
   if (data) return <LoadedCaseForm suite={suite} content={data} />
   return (
     <DialogForm title={`Edit ${name}`} send={() => Promise.reject(new Error('The case is not loaded, so it cannot be saved.'))}>
@@ -51,19 +68,32 @@ export function CaseForm({ suite, name }: { suite: string; name: string }) {
   )
 }
 
-function LoadedCaseForm({ suite, content }: { suite: string; content: Schemas['SuiteCaseContent'] }) {
-  const isText = typeof (content.input ?? '') === 'string'
+const caseQuery = (suite: string, name: string) => ({ ...read('/v1/suites/{name}/cases/{case}', { path: { name: suite, case: name } }), gcTime: 0, staleTime: 0 })
+const caseText = ({ input, checks, standIns }: CaseContent) => JSON.stringify([input, checks, standIns])
+
+function LoadedCaseForm({ suite, content }: { suite: string; content: CaseContent }) {
+  const cache = useQueryClient()
+  const [original] = useState(content)
+  const { name } = original
+  const isText = typeof (original.input ?? '') === 'string'
   const [input, setInput] = useState<string>()
-  const [checks, setChecks] = useState(content.checks.map(toDraft))
-  const send = () => {
-    const body = { checks: checks.map(toCheck), input: input === undefined || isText ? input : json(input) }
-    return unwrap(gateway.PUT('/v1/suites/{name}/cases/{case}', { params: { path: { name: suite, case: content.name } }, body }))
+  const [checks, setChecks] = useState(original.checks.map(toDraft))
+  const [standIns, setStandIns] = useState((original.standIns as unknown as StandIn[]).map(toStandInDraft))
+  const send = async () => {
+    if (!isText && input?.trim() === '') throw new Error('Fill in “Input as JSON”.')
+    const body = { checks: checks.map(toCheck), standIns: standIns.map(toStandIn) as never, input: input === undefined || isText ? input : json(input) }
+    if (caseText(await cache.fetchQuery(caseQuery(suite, name))) !== caseText(original)) {
+      throw new Error(`The case ${name} was changed after you opened this form. Cancel and open it again.`)
+    }
+    return unwrap(gateway.PUT('/v1/suites/{name}/cases/{case}', { params: { path: { name: suite, case: name } }, body }))
   }
   return (
-    <DialogForm title={`Edit ${content.name}`} send={send}>
-      <TextInput label={isText ? 'Input' : 'Input as JSON'} rows={4} value={input ?? (isText ? String(content.input ?? '') : JSON.stringify(content.input, null, 2))} onChange={setInput} />
-      <p>The checks below apply to this case, in addition to those of the suite.</p>
+    <DialogForm title={`Edit ${name}`} send={send} labels={ITEM_LABELS} outcome={warningsOf}>
+      <TextInput label={isText ? 'Input' : 'Input as JSON'} rows={4} value={input ?? (isText ? String(original.input ?? '') : JSON.stringify(original.input, null, 2))} onChange={setInput} />
+      <div className={css.section}><h3>Checks</h3><p className="quiet">They apply to this case, in addition to those of the suite.</p></div>
       <CheckFields checks={checks} onChange={setChecks} />
+      <div className={css.section}><h3>Stand-ins</h3><p className="quiet">They answer tool calls that the recording lacks. Such a call otherwise fails.</p></div>
+      <StandInFields standIns={standIns} onChange={setStandIns} />
     </DialogForm>
   )
 }

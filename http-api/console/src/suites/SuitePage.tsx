@@ -1,10 +1,11 @@
-import { useSuspenseQuery } from '@tanstack/react-query'
+import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams } from '@tanstack/react-router'
 import { Link as PathLink } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
-import { usePermissions } from '../api/permissions'
+import { useGrants, usePermissions } from '../api/permissions'
 import { sessionPath } from '../conversation/fromCrew'
 import { cost } from '../conversation/usage'
+import { mayReadCase } from '../evaluations/access'
 import { EvaluateButton } from '../evaluations/EvaluateForm'
 import { EvaluationBadge } from '../evaluations/EvaluationBadge'
 import { RateBar } from '../evaluations/RateBar'
@@ -14,12 +15,15 @@ import { DialogButton } from '../ui/DialogForm'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
+import { RefreshError } from '../ui/RefreshError'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, type Column } from '../ui/Table'
 import { moment, timestamp } from '../ui/time'
+import { useLongList } from '../ui/useLongList'
 import { heading } from '../workflow/names'
 import { AddCasesForm } from './AddCasesForm'
+import { casesQuery } from './casesQuery'
 import { describeCheck } from './checks'
 import { RequiredBy } from './RequiredBy'
 import { ExportForm, ImportForm } from './SuiteFileForms'
@@ -60,17 +64,18 @@ export default function SuitePage() {
         <ul className={css.checks}>{suite.checks.map((check, i) => <li key={i}>{check.name && <b>{check.name}: </b>}{describeCheck(check)}</li>)}</ul>
       </Card>
       <Evaluations suite={name} />
-      <Cases suite={suite} mayWrite={mayWrite} />
+      <Cases key={name} suite={suite} mayWrite={mayWrite} />
     </Page>
   )
 }
 
 function Evaluations({ suite: name }: { suite: string }) {
-  const { rows, ready, more } = usePages(['/v1/suites/{name}/evaluations', name], (cursor, signal) =>
+  const { rows, ready, more, error } = usePages(['/v1/suites/{name}/evaluations', name], (cursor, signal) =>
     unwrap(gateway.GET('/v1/suites/{name}/evaluations', { params: { path: { name }, query: { cursor, limit: 5 } }, signal })), 5_000)
   return (
     <Card title="Evaluations">
-      <Table label="Evaluations" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'The suite has not been evaluated yet.' : 'Loading …'} columns={[
+      <RefreshError error={error} />
+      <Table label="Evaluations" rows={rows} of={({ id }) => id} more={more} empty={ready || error ? 'The suite has not been evaluated yet.' : 'Loading …'} columns={[
         { name: 'Started', show: ({ id, startedAt }) => <Link to="/evaluations/$id" params={{ id }}>{timestamp(startedAt)}</Link> },
         { name: 'Subject', show: (evaluation) => (
           <>{describeSubject(evaluation.subject).replace(/^./, (letter) => letter.toUpperCase())}<p className="quiet">{describeVariant(evaluation)}</p></>
@@ -84,11 +89,15 @@ function Evaluations({ suite: name }: { suite: string }) {
 }
 
 function Cases({ suite: { name, cases }, mayWrite }: { suite: Schemas['Suite']; mayWrite: boolean }) {
-  const { rows, ready, more } = usePages(['/v1/suites/{name}/cases', name], (cursor, signal) =>
-    unwrap(gateway.GET('/v1/suites/{name}/cases', { params: { path: { name }, query: { cursor } }, signal })))
+  const grants = useGrants()
+  const { data, error } = useQuery(casesQuery(name))
+  // Erased and missing cases come first, because they keep every evaluation from passing.
+  const all = (data ?? []).toSorted((a, b) => Number(a.status === 'ready') - Number(b.status === 'ready'))
+  const { search, rows, more } = useLongList(all, 'Find a case', (saved) => saved.name)
+  const none = all.length > 0 ? 'No case matches.' : `The suite has no cases.${mayWrite ? ' Select “Add cases” to save past work.' : ''}`
   const actions: Column<SuiteCase> = { name: 'Actions', acts: true, show: (saved) => (
     <>
-      {saved.status === 'ready' && <DialogButton button="Edit …"><CaseForm suite={name} name={saved.name} /></DialogButton>}
+      {saved.status === 'ready' && mayReadCase(grants, saved.source.kind) && <DialogButton button="Edit …"><CaseForm suite={name} name={saved.name} /></DialogButton>}
       <FormDialog button="Remove …" title={`Remove ${saved.name}?`} act="Remove" stop fields={[]}
         send={() => unwrap(gateway.DELETE('/v1/suites/{name}/cases/{case}', { params: { path: { name, case: saved.name } } }))}>
         <p>The case and the runs of its trials are deleted permanently.</p>
@@ -97,8 +106,10 @@ function Cases({ suite: { name, cases }, mayWrite }: { suite: Schemas['Suite']; 
   ) }
   return (
     <Card title={cases > 0 ? countOf(cases, 'case') : 'Cases'} actions={mayWrite && <DialogButton button="Add cases …" look="plain"><AddCasesForm suite={name} /></DialogButton>}>
+      {data && <RefreshError error={error} />}
+      {search}
       <Table label="Cases" rows={rows} of={(saved) => saved.name} more={more}
-        empty={ready ? `The suite has no cases.${mayWrite ? ' Select “Add cases” to save past work.' : ''}` : 'Loading …'} columns={[
+        empty={data ? none : error?.message ?? 'Loading …'} columns={[
           { name: 'Case', wraps: true, show: (saved) => saved.name },
           { name: 'Source', show: (saved) => (saved.status === 'ready' ? <Source source={saved.source} /> : <StatusBadge state="caution" word={heading(saved.status)} small />) },
           { name: 'Model calls', figures: true, show: ({ modelCalls }) => modelCalls },

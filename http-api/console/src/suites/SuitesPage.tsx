@@ -36,8 +36,10 @@ export default function SuitesPage() {
 }
 
 function LatestEvaluation({ suite }: { suite: string }) {
-  const page = useQuery(read('/v1/suites/{name}/evaluations', { path: { name: suite }, query: { limit: 1 } })).data
+  const { data: page, error } = useQuery({
+    ...read('/v1/suites/{name}/evaluations', { path: { name: suite }, query: { limit: 1 } }), refetchInterval: ({ state }) => state.data?.items[0]?.status === 'running' && 5_000,
+  })
   const latest = page?.items[0]
-  if (!latest) return <span className="quiet">{page && 'None'}</span>
+  if (!latest) return <span className="quiet">{page ? 'None' : error?.message}</span>
   return <span className={css.latest}><EvaluationBadge evaluation={latest} /><Link to="/evaluations/$id" params={{ id: latest.id }}>{moment(latest.startedAt)}</Link></span>
 }

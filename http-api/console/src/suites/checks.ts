@@ -12,7 +12,7 @@ export const CHECK_TYPES: Record<Check['type'], string> = {
 }
 
 /** A check while it is edited. Its values stay text, so that a typing error is reported when it is saved. */
-export interface CheckDraft { type: Check['type']; name: string; tool: string; arguments: [string, string][]; amount: string; expression: string; model: string; criteria: string; exactText?: boolean }
+export interface CheckDraft { type: Check['type']; name: string; tool: string; arguments: ArgumentRows; amount: string; expression: string; model: string; criteria: string; exactText?: boolean | undefined }
 
 /** Reads text as a number, a flag, a list or an object if it is written as one. Anything else is text. */
 export function parseValue(text: string): unknown {
@@ -26,22 +26,32 @@ export function parseValue(text: string): unknown {
 /** Writes a value so that `parseValue` returns it. Only a text that looks like another value gets quotes. */
 export const valueText = (value: unknown): string => (typeof value === 'string' && parseValue(value) === value && !value.includes('\n') ? value : JSON.stringify(value))
 
-export const toDraft = ({ type, name = '', tool = '', arguments: given = {}, times, dollars: money, turns, expression = '', model = '', criteria = '', exactText }: Check): CheckDraft => ({
-  type, name, tool, expression, model, criteria, exactText, amount: amountText(times ?? money ?? turns), arguments: Object.entries(given).map(([key, value]) => [key, valueText(value)]),
+export type ArgumentRows = [name: string, value: string][]
+
+export const toArgumentRows = (given: object = {}): ArgumentRows => Object.entries(given).map(([key, value]) => [key, valueText(value)])
+
+/** Returns the arguments that a call must have. `owner` names the check or the stand-in in an error. */
+export function toArguments(rows: ArgumentRows, owner: string): Record<string, unknown> | undefined {
+  const given = rows.filter((row) => row.join('') !== '').map(([key, value]) => [requireText('Argument', owner, key), parseValue(value)] as const)
+  if (new Map(given).size < given.length) throw new Error(`An argument is named twice in ${owner}.`)
+  return given.length > 0 ? Object.fromEntries(given) : undefined
+}
+
+export function requireText(label: string, owner: string, text: string): string {
+  if (text.trim() === '') throw new Error(`Fill in “${label}” of ${owner}.`)
+  return text.trim()
+}
+
+export const toDraft = ({ type, name = '', tool = '', arguments: given, times, dollars: money, turns, expression = '', model = '', criteria = '', exactText }: Check): CheckDraft => ({
+  type, name, tool, expression, model, criteria, exactText, amount: amountText(times ?? money ?? turns), arguments: toArgumentRows(given),
 })
 
 /** Returns the check with the fields of its type, or throws an error that names the check and the field. */
 export function toCheck(draft: CheckDraft, index: number): Check {
-  const need = (label: string, text: string) => {
-    if (text.trim() === '') throw new Error(`Fill in “${label}” of check ${index + 1}.`)
-    return text.trim()
-  }
+  const owner = `check ${index + 1}`
+  const need = (label: string, text: string) => requireText(label, owner, text)
   const common = { type: draft.type, name: draft.name.trim() || undefined }
-  const toolCall = () => {
-    const given = draft.arguments.filter((row) => row.join('') !== '').map(([key, value]) => [need('Argument', key), parseValue(value)] as const)
-    if (new Map(given).size < given.length) throw new Error(`Check ${index + 1} names an argument twice.`)
-    return { ...common, tool: need('Tool', draft.tool), arguments: given.length > 0 ? (Object.fromEntries(given) as Check['arguments']) : undefined }
-  }
+  const toolCall = () => ({ ...common, tool: need('Tool', draft.tool), arguments: toArguments(draft.arguments, owner) as Check['arguments'] })
   switch (draft.type) {
     case 'sameEffects': return { ...common, exactText: draft.exactText }
     case 'toolCalled': return { ...toolCall(), times: parseAmount('Number of calls', draft.amount, 'whole') }

@@ -21,12 +21,13 @@ export async function exportSuite(name: string, rules: { keep: string[]; replace
   return { ...report, cases: files.length - 1 }
 }
 
-/** Sends the files' bytes, so that the gateway detects their encoding. */
-export async function importSuite(name: string, folder: File[], replace: boolean): Promise<void> {
+/** Sends the files' bytes, so that the gateway detects their encoding. `onStored` runs after each request that succeeds. */
+export async function importSuite(name: string, folder: File[], replace: boolean, onStored: () => void): Promise<void> {
   const batches = toBatches(folder)
   for (const [i, batch] of batches.entries()) {
     const files = await Promise.all(batch.map(async ({ path, file }) => ({ path, base64: await toBase64(file) })))
     await unwrap(gateway.POST('/v1/suites/{name}/import', { params: { path: { name } }, body: { files, append: i > 0, more: i < batches.length - 1, replace } }))
+    onStored()
   }
 }
 

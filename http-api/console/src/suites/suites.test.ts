@@ -3,16 +3,28 @@ import { expect, test } from 'vitest'
 import { toBatches } from './batches'
 import { toCheck, toDraft, type Check } from './checks'
 import { caseSearchOf } from './sources'
+import { EMPTY_STAND_IN, toStandIn, toStandInDraft, type StandIn } from './standIns'
 import { zip } from './zip'
 
 test('a check that is opened and saved stays as it was', () => {
   const given = { order: '4711', amount: 42.5, urgent: true, note: 'two\nlines', quoted: '"a"', to: ['ann'], empty: '' }
   const checks = [
-    { type: 'sameEffects' }, { type: 'toolCalled', name: 'pays', tool: 'pay', arguments: given, times: 2 }, { type: 'toolNotCalled', tool: 'mail.*' },
+    { type: 'sameEffects' }, { type: 'sameEffects', exactText: true }, { type: 'toolCalled', name: 'pays', tool: 'pay', arguments: given, times: 2 }, { type: 'toolNotCalled', tool: 'mail.*' },
     { type: 'maxCost', dollars: 0.0000005 }, { type: 'maxTurns', turns: 3 }, { type: 'judge', model: 'a/b', criteria: 'Polite' },
   ] as Check[]
   expect(checks.map(toDraft).map(toCheck)).toEqual(checks)
   expect(toDraft({ type: 'toolCalled', arguments: { id: 7 } } as never).arguments).toEqual([['id', '7']])
+})
+
+test('a stand-in that is opened and saved stays as it was', () => {
+  const results = [{ id: 'p-1', lines: [1] }, 'Sent.', '41', 41, '', ' ', '{broken', '"quoted"', 'two\nlines', false]
+  const standIns: StandIn[] = [...results.map((result) => ({ tool: 'pay', result })), { tool: 'pay', arguments: { amount: 41, order: '7' }, error: 'Declined' }]
+  expect(standIns.map(toStandInDraft).map(toStandIn)).toEqual(standIns)
+})
+
+test('a stand-in without an answer, or with mistyped JSON, is refused', () => {
+  expect(() => toStandIn({ ...EMPTY_STAND_IN, tool: 'pay' }, 1)).toThrow('Fill in “Result” of stand-in 2.')
+  expect(() => toStandIn({ ...EMPTY_STAND_IN, tool: 'pay', result: '{"id": 1' }, 0)).toThrow('not valid JSON')
 })
 
 test('a limit that is empty or mistyped is refused', () => {

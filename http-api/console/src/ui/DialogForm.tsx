@@ -25,9 +25,9 @@ interface DialogFormProps<T> {
   /** Saves the form. It throws an error whose message tells the user what to correct. */
   send: () => Promise<T>
   done?: ((saved: T) => void) | undefined
-  /** Keeps the dialog open after a successful save, and shows this in place of the fields. */
+  /** Keeps the dialog open after a successful save, and shows this in place of the fields. If it returns nothing, the dialog closes. */
   outcome?: (saved: T) => ReactNode
-  /** The labels of the request's fields, where they differ from the field names in the gateway's errors. */
+  /** The labels of the request's fields, where they differ from the field names in the gateway's errors. A list's label names one of its items. */
   labels?: Record<string, string>
   children: ReactNode
 }
@@ -42,16 +42,17 @@ export function DialogForm<T>({ title, act = 'Save', send, done, outcome, labels
     gcTime: 0,
     onSuccess: (saved) => {
       done?.(saved)
-      if (!outcome) dialog?.close()
+      if (!outcome?.(saved)) dialog?.close()
     },
     // A form that sends several requests may have saved some of them before it failed.
     onSettled: () => void cache.invalidateQueries(),
   })
-  if (outcome && run.isSuccess) {
+  const shownOutcome = run.isSuccess && outcome?.(run.data)
+  if (shownOutcome) {
     return (
       <form onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); dialog?.close() }}>
         <Heading slot="title">{title}</Heading>
-        <div id={outcomeId} className={css.outcome}>{outcome(run.data)}</div>
+        <div id={outcomeId} className={css.outcome}>{shownOutcome}</div>
         {/* The button that had the focus is gone. */}
         {/* oxlint-disable-next-line jsx-a11y/no-autofocus */}
         <div className={css.acts}><Button key="close" type="submit" look="main" aria-describedby={outcomeId} autoFocus>Close</Button></div>
@@ -75,7 +76,8 @@ function describeFailure(error: Error, labels: Record<string, string>): string[]
   const fields = error instanceof ApiError ? error.problem.errors ?? [] : []
   if (fields.length === 0) return [error.message]
   return fields.map((fault) => {
-    const name = fault.pointer.split('/')[1] ?? ''
+    const [, name = '', index = '', field] = fault.pointer.split('/')
+    if (labels[name] && /^\d+$/.test(index)) return `${labels[name]} ${Number(index) + 1}: ${field ? formatFieldError(heading(field), { ...fault, pointer: '' }) : fault.message}`
     return formatFieldError(labels[name] ?? heading(name), fault)
   })
 }

@@ -4,5 +4,6 @@ export function download(name: string, parts: BlobPart[]): void {
   link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }))
   link.download = name
   link.click()
-  URL.revokeObjectURL(link.href)
+  // Some browsers read the data only after the user has confirmed the download.
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
 }
