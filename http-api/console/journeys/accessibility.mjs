@@ -5,6 +5,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+const PHONE = { width: 390, height: 844 }
 /** The dark theme changes only colours. It comes first, so that the page is left in the light theme. */
 const THEMES = { dark: { runOnly: { type: 'rule', values: ['color-contrast', 'link-in-text-block'] } }, light: {} }
 
@@ -20,4 +21,13 @@ export async function assertAccessible(page, name) {
     assert.deepEqual(serious.map((it) => `${name}, ${theme}: ${it.id} ${it.nodes[0].html.slice(0, 120)}`), [])
   }
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`)
+}
+
+/** Checks the page in a wide window and in that of a phone. */
+export async function assertAccessibleAtBothWidths(page, name) {
+  await assertAccessible(page, name)
+  const size = page.viewportSize()
+  await page.setViewportSize(PHONE)
+  await assertAccessible(page, `${name}-narrow`)
+  await page.setViewportSize(size)
 }

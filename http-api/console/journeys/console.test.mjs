@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { editorJourneys } from './editor.mjs'
+import { evaluationJourneys } from './evaluations.mjs'
 import { formJourneys } from './forms.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
@@ -10,7 +11,7 @@ import { administrationJourneys } from './administration.mjs'
 import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
-import { runJourneys } from './runs.mjs'
+import { crashJourneys, runJourneys } from './runs.mjs'
 import { suiteJourneys } from './suites.mjs'
 import { toolJourneys } from './tools.mjs'
 import { browserPath, Environment } from './environment.mjs'
@@ -50,7 +51,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[suiteJourneys, mouse], [administrationJourneys, keyboard], [formJourneys, mouse]]
+    ? [[suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [crashJourneys, keyboard]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

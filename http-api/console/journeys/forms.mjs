@@ -1,6 +1,7 @@
 // Journeys through the editor's suggestions and the forms for guardrails, channels and knowledge.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { assertAccessibleAtBothWidths } from './accessibility.mjs'
 import { until } from './environment.mjs'
 
 const STEP_OUTPUTS = JSON.parse(readFileSync(new URL('../src/workflow/stepOutputs.json', import.meta.url), 'utf8'))
@@ -105,6 +106,13 @@ export const formJourneys = {
     await user.write(page, 'Question', 'leave')
     await user.press(page, 'button', 'Search')
     await page.getByRole('list', { name: 'Passages' }).getByText(/30 days of leave/).waitFor()
+    const withPicture = file('returns-and-refunds-policy-for-marketplace-sellers.html', '<html><body><p>Goods can be returned.</p><img src="label.png"></body></html>')
+    await page.locator('input[type=file]').setInputFiles([withPicture, ...Array.from({ length: 20 }, (_, i) => file(`office-${i}.md`, `Office ${i} opens at nine.`))])
+    await page.getByText(/^Finished (\d+) of \1 files, \d with a problem\.$/).waitFor({ timeout: 120_000 })
+    await page.getByRole('heading', { name: '22 documents' }).waitFor()
+    await user.write(page, 'Find a document', 'RETURNS')
+    await page.getByText('1 of 1 shown').waitFor()
+    await assertAccessibleAtBothWidths(page, 'knowledge')
     await user.fill(page, 'Delete …', [], /^Delete$/)
     await assert.rejects(env.request('GET', `/v1/knowledge/${name}`), /404/)
   },

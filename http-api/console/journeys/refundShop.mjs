@@ -35,14 +35,24 @@ function judge([instructions, work]) {
 /** Only an odd order has cents to round. */
 const priceOf = (order) => (order % 2 === 1 ? 42.5 : 30)
 
-/** Registers the provider `name` and the tools `name.order`, `name.refund` and `name.mail`. `requests` lists the calls that reach the shop. */
+/**
+ * Registers the provider `name` and the tools `name.order`, `name.refund` and `name.mail`. `requests` lists the calls that reach the shop.
+ * `holdModel` delays the model's replies, and returns a function that releases them.
+ */
 export async function startRefundShop(env, name) {
   const requests = []
+  let released
+  const holdModel = () => {
+    let release
+    released = new Promise((resolve) => { release = resolve })
+    return release
+  }
   const server = createServer(async (request, response) => {
     const body = JSON.parse(await text(request) || '{}')
     const send = (json) => response.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(json))
     if (request.url.startsWith('/v1/models')) return send({ object: 'list', data: [{ id: 'large' }, { id: 'small' }] })
     if (request.url.startsWith('/v1/')) {
+      await released
       const message = nextReply(body)
       const choices = [{ index: 0, finish_reason: message.tool_calls ? 'tool_calls' : 'stop', message }]
       return send({ id: 'completion', object: 'chat.completion', model: body.model, choices, usage: { prompt_tokens: 900 + 150 * body.messages.length, completion_tokens: 60 } })
@@ -79,5 +89,5 @@ export async function startRefundShop(env, name) {
     await env.request('DELETE', `/jobs/${job}`)
     return run
   }
-  return { requests, runAgent, tools: Object.keys(risks).map((tool) => `${name}.${tool}`) }
+  return { requests, runAgent, holdModel, tools: Object.keys(risks).map((tool) => `${name}.${tool}`) }
 }

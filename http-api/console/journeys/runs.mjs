@@ -13,7 +13,8 @@ export async function bills(env, name) {
   return { good, bad }
 }
 
-export const runJourneys = {
+/** Only the long tier runs these, because starting the gateway again takes longer than five other journeys. */
+export const crashJourneys = {
   async 'the run page recovers from a server crash and shows the end of the run'({ env, user, open }) {
     const { id } = await env.review()
     const page = await open(`/approvals/${id}`, env.carol)
@@ -26,7 +27,9 @@ export const runJourneys = {
     await env.request('POST', `/v1/approvals/${id}/decisions`, { decision: 'approve', reason: 'fine' }, env.carol)
     await page.getByText(/^Ended at/).first().waitFor({ timeout: 60_000 })
   },
+}
 
+export const runJourneys = {
   async 'a failed run is diagnosed and compared with a successful one'({ env, user, open, name }) {
     await bills(env, name)
     const page = await open(`/runs?workflow=${name}&namespace=default`)

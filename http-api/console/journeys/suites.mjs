@@ -5,12 +5,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { assertAccessible } from './accessibility.mjs'
+import { assertAccessible, assertAccessibleAtBothWidths } from './accessibility.mjs'
 import { until } from './environment.mjs'
 import { startRefundShop } from './refundShop.mjs'
 import { focusedStep } from './replays.mjs'
 
-const PHONE = { width: 390, height: 844 }
 const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor()
 
 async function pick(page, label, text) {
@@ -28,13 +27,6 @@ async function saveToSuite(page, user, suite, cases) {
   await pick(page, 'Suite', suite)
   await user.press(page, 'button', /^Save$/)
   await page.getByText(`has received ${cases}.`).waitFor()
-}
-
-async function onPhone(page, name) {
-  const size = page.viewportSize()
-  await page.setViewportSize(PHONE)
-  await assertAccessible(page, `${name}-narrow`)
-  await page.setViewportSize(size)
 }
 
 /** Writes the files of an archive whose entries are not compressed. */
@@ -86,8 +78,7 @@ export const suiteJourneys = {
     await title(page, '2 of 4 trials passed')
     await page.getByRole('row', { name: /4712, repeat 2 Passed.*Opinion of the model/ }).waitFor()
     assert.match(await page.getByRole('list', { name: 'Pass rates' }).innerText(), /All cases\s+50%[^]*15% to 85%/)
-    await assertAccessible(page, 'evaluation')
-    await onPhone(page, 'evaluation')
+    await assertAccessibleAtBothWidths(page, 'evaluation')
     assert.match(String(await downloaded(page, 'Download JUnit XML')), /failures="2"/)
     await user.press(page, 'link', `${name}-4711, repeat 1`)
     await page.getByText('The trial did not pass.').waitFor()
@@ -95,7 +86,7 @@ export const suiteJourneys = {
 
     await page.goto(`${env.url}/suites/${name}`)
     await page.getByRole('row', { name: /Did not pass/ }).waitFor()
-    await assertAccessible(page, 'suite')
+    await assertAccessibleAtBothWidths(page, 'suite')
     await user.press(page, 'button', 'Export …')
     const archive = await downloaded(page, 'Export')
     await page.getByText('The export has 2 cases.').waitFor()
@@ -143,11 +134,11 @@ export const suiteJourneys = {
     await page.getByRole('alert').getByText('Select “Save as draft”').waitFor()
     await user.press(page, 'button', 'Save as draft')
     await page.getByRole('table', { name: 'Changes of the draft' }).locator('mark', { hasText: 'Round up.' }).waitFor()
-    await assertAccessible(page, 'draft')
+    await assertAccessibleAtBothWidths(page, 'draft')
     await evaluate('0 of 1 trial passed')
     await page.getByRole('table', { name: 'Trials' }).getByRole('link').click()
     await focusedStep(page, /refund effect.*First divergence/)
-    await onPhone(page, 'replay')
+    await assertAccessibleAtBothWidths(page, 'trial-divergence')
 
     await page.goto(`${env.url}/agents/${name}`)
     await user.fill(page, 'Edit draft …', [[/^Instructions/, 'You handle refunds for a shop. Be brief.']], /^Save draft$/)
@@ -163,7 +154,8 @@ export const suiteJourneys = {
   async 'a crew is replayed with a button, and its draft is published'({ env, user, open, name }) {
     await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', script: [{ reply: 'The fence is green.' }] })
     await env.request('PUT', `/v1/crews/${name}-inner`, { members: [name], tasks: [{ name: 'paint', description: 'Paint it', member: name }] })
-    await env.request('PUT', `/v1/crews/${name}`, { members: [{ crew: `${name}-inner` }], tasks: [{ name: 'order', description: 'Have it painted', member: `${name}-inner` }] })
+    const crew = { members: [{ crew: `${name}-inner` }], tasks: [{ name: 'order', description: 'Have it painted', member: `${name}-inner` }] }
+    await env.request('PUT', `/v1/crews/${name}`, crew)
     const { id } = await env.request('POST', '/v1/runs?wait=PT30S', { workflow: { namespace: 'crews', name }, input: { topic: 'The fence' } })
     await env.ended(id)
     const page = await open(`/runs/${id}`)
@@ -180,6 +172,17 @@ export const suiteJourneys = {
     await assertAccessible(page, 'crew-draft')
     await user.fill(page, 'Publish …', [], /^Publish$/)
     assert.equal((await env.request('GET', `/v1/crews/${name}`)).description, 'Paints fences')
+
+    await page.getByText('The draft is now live').waitFor()
+    await user.write(page, /^Description/, 'Paints gates')
+    await env.request('PUT', `/v1/crews/${name}`, { ...crew, description: 'Paints walls' })
+    await user.press(page, 'button', 'Save as draft')
+    await page.getByRole('alert').getByText('was changed after you began to edit it').waitFor()
+    await user.press(page, 'button', 'Save as draft')
+    await page.getByRole('row', { name: 'Description Paints walls Paints gates' }).waitFor()
+    await user.fill(page, 'Discard …', [], /^Discard$/)
+    await page.getByText('The draft was discarded.').waitFor()
+    await until('the form shows the live crew', async () => await page.getByLabel(/^Description/).first().inputValue() === 'Paints walls', 30_000)
   },
 
   async 'a running evaluation is cancelled, and a reader is offered no change'({ env, user, open, name }) {
@@ -231,7 +234,7 @@ export const suiteJourneys = {
     await title(page, `${name}/small agrees in 3 of 4 turns`)
     await page.getByRole('row', { name: /^Cost .* 9\d% less$/ }).waitFor()
     await page.getByRole('listitem').filter({ hasText: /Turn 2\s*Different/ }).locator('[data-change=value] mark', { hasText: '43' }).waitFor()
-    await assertAccessible(page, 'model-comparison')
+    await assertAccessibleAtBothWidths(page, 'model-comparison')
     assert.equal(shop.requests.length, 3)
   },
 

@@ -59,7 +59,7 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
   const [before, after] = [others.find((other) => other.version === base), shown].map(toYaml)
   const navigate = useNavigate()
   const may = usePermissions()
-  const required = useRequiredSuite({ kind: 'agent', name })
+  const required = useRequiredSuite({ kind: 'agent', name }).data
   const rollBack = () => unwrap(gateway.POST('/v1/agents/{name}/rollback', { params: { path: { name } }, body: { version } }))
   return (
     <section className={css.detail} aria-label={`Version ${version}`}>

@@ -1,5 +1,5 @@
 import { useMutation, useQuery, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
-import { Link, useParams } from '@tanstack/react-router'
+import { Link, useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
@@ -43,11 +43,11 @@ export default function EvaluationPage() {
       lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.{evaluation.allCases === false && ' This evaluation covers only some cases, so it does not count for publishing.'}</>}>
       <RefreshError error={error} />
       <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
-        {detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
+        {status === 'interrupted' ? <Interruption evaluation={evaluation} /> : detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
         <Progress label="Trials that have ended" shares={[
           { label: 'passed', count: trials.passed, tone: 'good' }, { label: 'failed', count: trials.failed, tone: 'bad' },
           { label: 'with an error', count: trials.error, tone: 'warning' }, { label: 'skipped', count: trials.skipped, tone: 'neutral' },
-          { label: 'running', count: trials.running }, { label: 'not started', count: trials.pending },
+          { label: status === 'interrupted' ? 'interrupted' : 'running', count: trials.running }, { label: 'not started', count: trials.pending },
         ]} />
         <Facts evaluation={evaluation} />
       </Card>
@@ -59,18 +59,32 @@ export default function EvaluationPage() {
 
 function Actions({ evaluation: { id, suite, subject, status, passed, startedBy } }: { evaluation: Evaluation }) {
   const cache = useQueryClient()
-  const mayEvaluate = usePermissions()('suite:evaluate')
+  const navigate = useNavigate()
+  const may = usePermissions()
+  const mayEvaluate = may('suite:evaluate')
   const isOwn = useQuery(me).data?.principal === startedBy
   const params = { path: { id } }
   const resume = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/evaluations/{id}/resume', { params })), onSettled: () => cache.invalidateQueries() })
   const junit = useMutation({
     mutationFn: async () => download(`${suite}-junit.xml`, [await unwrap<string>(gateway.GET('/v1/evaluations/{id}/junit', { params, parseAs: 'text' }))]),
   })
+  const remove = async () => {
+    await unwrap(gateway.DELETE('/v1/evaluations/{id}', { params }))
+    await navigate({ to: '/suites/$name', params: { name: suite } })
+    // The browser's Back button would otherwise show the deleted results.
+    cache.removeQueries({ queryKey: read('/v1/evaluations/{id}', params).queryKey })
+  }
+  const hasEnded = status === 'completed' || status === 'cancelled'
   const error = resume.error ?? junit.error
   return (
     <>
       {error && <Notice tone="failure">{error.message}</Notice>}
-      {mayEvaluate && (status === 'running' || status === 'interrupted') && (
+      {may('suite:write') && hasEnded && (
+        <FormDialog button="Delete …" title="Delete this evaluation?" act="Delete" stop fields={[]} send={remove}>
+          <p>Its results are deleted permanently. The suite and the runs of the trials stay.</p>
+        </FormDialog>
+      )}
+      {mayEvaluate && !hasEnded && (
         <FormDialog button="Cancel evaluation …" title="Cancel this evaluation?" act="Cancel evaluation" stop fields={[]} send={() => unwrap(gateway.POST('/v1/evaluations/{id}/cancel', { params }))}>
           <p>The results so far are kept, and the remaining trials are skipped. A cancelled evaluation cannot be resumed.</p>
         </FormDialog>
@@ -80,6 +94,12 @@ function Actions({ evaluation: { id, suite, subject, status, passed, startedBy }
       {subject.name && <ButtonLink look={passed && subject.version !== 'live' ? 'main' : 'plain'} href={`/${subject.kind}s/${subject.name}`}>Open the {subject.kind}</ButtonLink>}
     </>
   )
+}
+
+/** The page has a button for the request that the gateway's detail names, unless a client runs the trials. */
+function Interruption({ evaluation: { id, subject, startedBy, detail = '' } }: { evaluation: Evaluation }) {
+  const cause = subject.kind === 'external' ? detail : detail.replace(` Resume it with POST /v1/evaluations/${id}/resume.`, '')
+  return <p>{cause} Only {formatPrincipal(startedBy)}, who started it, can resume it.</p>
 }
 
 function Facts({ evaluation: { subject, costMicros, budget, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {

@@ -23,6 +23,7 @@ const STATUSES: Record<Trial['status'], { state: State; word: string }> = {
   skipped: { state: 'skipped', word: 'Skipped' }, passed: { state: 'done', word: 'Passed' }, pending: { state: 'ahead', word: 'Not started' },
 }
 const ORDER = Object.keys(STATUSES)
+const INTERRUPTED = { state: 'waits', word: 'Interrupted' } as const
 
 export function Trials({ evaluation: { id, status, repeats, trials: { total } } }: { evaluation: Evaluation }) {
   const { data, error } = useQuery({
@@ -43,9 +44,9 @@ export function Trials({ evaluation: { id, status, repeats, trials: { total } } 
             const isComparable = trial.run && trial.status !== 'running'
             return isComparable ? <Link to="/evaluations/$id/trials/$trial" params={{ id, trial: String(trial.number) }}>{name}</Link> : name
           } },
-          { name: 'Result', show: (trial) => <StatusBadge {...STATUSES[trial.status]} small /> },
+          { name: 'Result', show: (trial) => <StatusBadge {...(status === 'interrupted' && trial.status === 'running' ? INTERRUPTED : STATUSES[trial.status])} small /> },
           { name: 'Findings', show: (trial) => <Findings trial={trial} /> },
-          { name: 'Cost', figures: true, show: ({ costMicros }) => cost(costMicros) },
+          { name: 'Cost', figures: true, show: (trial) => trial.status !== 'pending' && cost(trial.costMicros) },
           { name: 'Duration', figures: true, show: ({ durationMs }) => durationMs !== undefined && span(durationMs) },
         ]} />
     </Card>

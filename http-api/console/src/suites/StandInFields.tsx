@@ -20,7 +20,7 @@ export function StandInFields({ standIns, onChange }: { standIns: StandInDraft[]
             <ToolCallFields call={standIn} set={set} />
             <SelectField label="Answer" value={standIn.answer} options={ANSWERS} onChange={(answer) => set({ answer })} />
             {standIn.answer === 'result'
-              ? <TextInput label="Result" rows={3} value={standIn.result} onChange={(result) => set({ result })} hint="JSON or plain text." />
+              ? <TextInput label="Result" kind="code" rows={3} value={standIn.result} onChange={(result) => set({ result })} hint="JSON or plain text." />
               : <TextInput label="Error" rows={2} value={standIn.error} onChange={(error) => set({ error })} />}
             <Button look="quiet" onPress={({ target }) => { keepFocusNear(target); onChange(standIns.toSpliced(i, 1)) }}><Delete size={15} aria-hidden />Remove stand-in {i + 1}</Button>
           </div>

@@ -89,7 +89,7 @@ function LoadedCaseForm({ suite, content }: { suite: string; content: CaseConten
   }
   return (
     <DialogForm title={`Edit ${name}`} send={send} labels={ITEM_LABELS} outcome={warningsOf}>
-      <TextInput label={isText ? 'Input' : 'Input as JSON'} rows={4} value={input ?? (isText ? String(original.input ?? '') : JSON.stringify(original.input, null, 2))} onChange={setInput} />
+      <TextInput label={isText ? 'Input' : 'Input as JSON'} kind={isText ? 'text' : 'code'} rows={isText ? 4 : 7} value={input ?? (isText ? String(original.input ?? '') : JSON.stringify(original.input, null, 2))} onChange={setInput} />
       <div className={css.section}><h3>Checks</h3><p className="quiet">They apply to this case, in addition to those of the suite.</p></div>
       <CheckFields checks={checks} onChange={setChecks} />
       <div className={css.section}><h3>Stand-ins</h3><p className="quiet">They answer tool calls that the recording lacks. Such a call otherwise fails.</p></div>

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { Link, Outlet } from '@tanstack/react-router'
+import { Link, Outlet, useLocation } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import { PREFIX } from '../api/prefix'
 import { useLive } from '../api/live'
@@ -7,7 +7,7 @@ import { me, myApprovals } from '../api/reads'
 import { Button } from './Button'
 import { Moon, More, SignOut, Sun } from './icons'
 import { Logo } from './Logo'
-import { useNavigation } from './navigation'
+import { PARENT_ENTRIES, useNavigation } from './navigation'
 import { toWords } from '../workflow/condition'
 import css from './Shell.module.css'
 
@@ -16,6 +16,8 @@ export function Shell() {
   const who = useQuery(me).data
   const up = useLive()
   const { daily, groups } = useNavigation()
+  const parent = useLocation({ select: ({ pathname }) => PARENT_ENTRIES[pathname.split('/')[1] ?? ''] })
+  const statusOf = (to: string) => (to === parent ? 'active' : undefined)
   return (
     <div className={css.shell}>
       <a href="#content" className={css.skip}>Skip to content</a>
@@ -23,7 +25,7 @@ export function Shell() {
         <Link to="/" className={css.name}><Logo />Signalbox</Link>
         <nav aria-label="Main">
           {daily.map(({ to, label, icon: Icon }) => (
-            <Link key={to} to={to} activeOptions={{ exact: to === '/', includeSearch: false }} className={css.place}>
+            <Link key={to} to={to} activeOptions={{ exact: to === '/', includeSearch: false }} className={css.place} data-status={statusOf(to)}>
               <Icon size={18} strokeWidth={1.9} aria-hidden />
               <span>{label}</span>
               {to === '/approvals' && waiting > 0 && <b><span className="hidden">pending: </span>{waiting}</b>}
@@ -36,7 +38,7 @@ export function Shell() {
             <nav key={title} aria-label={title}>
               <p aria-hidden>{title}</p>
               {entries.map(({ to, label, icon: Icon }) => (
-                <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place}>
+                <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place} data-status={statusOf(to)}>
                   <Icon size={16} strokeWidth={1.9} aria-hidden />
                   <span>{label}</span>
                 </Link>

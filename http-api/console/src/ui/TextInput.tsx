@@ -9,7 +9,7 @@ interface TextInputProps {
   hint?: ReactNode
   placeholder?: string
   optional?: boolean
-  kind?: 'text' | 'number' | 'secret' | 'date'
+  kind?: 'text' | 'number' | 'secret' | 'date' | 'code'
   /** Makes the field take several lines. */
   rows?: number
 }
@@ -20,7 +20,7 @@ export function TextInput({ label, value, onChange, hint, placeholder, optional,
   return (
     <TextField value={value} onChange={onChange} type={type} inputMode={kind === 'number' ? 'decimal' : undefined} autoComplete={kind === 'secret' ? 'new-password' : 'off'}>
       <Label>{label} {optional && <span>optional</span>}</Label>
-      {rows ? <TextArea rows={rows} placeholder={placeholder} spellCheck={false} /> : <Input placeholder={placeholder} spellCheck={false} />}
+      {rows ? <TextArea rows={rows} className={kind === 'code' ? css.code! : ''} placeholder={placeholder} spellCheck={false} /> : <Input placeholder={placeholder} spellCheck={false} />}
       {hint && <Text slot="description" className="quiet">{hint}</Text>}
     </TextField>
   )

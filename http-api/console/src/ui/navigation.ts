@@ -51,6 +51,9 @@ const GROUPS: Record<string, NavigationEntry[]> = {
   ],
 }
 
+/** The entries of the pages whose paths do not begin with that of an entry, by the first part of the path. */
+export const PARENT_ENTRIES: Record<string, string> = { evaluations: '/suites', threads: '/calls', 'model-comparisons': '/calls' }
+
 /** Returns the entries that the signed-in user may open. */
 export function useNavigation(): { daily: NavigationEntry[]; groups: { title: string; entries: NavigationEntry[] }[] } {
   const may = usePermissions()
