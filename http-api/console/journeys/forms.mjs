@@ -108,7 +108,7 @@ export const formJourneys = {
     await page.getByRole('list', { name: 'Passages' }).getByText(/30 days of leave/).waitFor()
     const withPicture = file('returns-and-refunds-policy-for-marketplace-sellers.html', '<html><body><p>Goods can be returned.</p><img src="label.png"></body></html>')
     await page.locator('input[type=file]').setInputFiles([withPicture, ...Array.from({ length: 20 }, (_, i) => file(`office-${i}.md`, `Office ${i} opens at nine.`))])
-    await page.getByText(/^Finished (\d+) of \1 files, \d with a problem\.$/).waitFor({ timeout: 120_000 })
+    await page.getByText('Finished 23 of 23 files, 2 with a problem.').waitFor({ timeout: 120_000 })
     await page.getByRole('heading', { name: '22 documents' }).waitFor()
     await user.write(page, 'Find a document', 'RETURNS')
     await page.getByText('1 of 1 shown').waitFor()
