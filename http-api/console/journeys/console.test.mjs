@@ -51,7 +51,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [crashJourneys, keyboard]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })
