@@ -144,7 +144,8 @@ public final class CliException extends Exception {
     }
     if (code.equals("suite_not_passed")) {
       return "Save the definition with `signalbox drafts save`, and run the suite with"
-          + " `signalbox eval SUITE --agent NAME` or `--crew NAME`.";
+          + " `signalbox eval SUITE --agent NAME` or `--crew NAME`. For the draft of a member, add"
+          + " `--member KIND/NAME`.";
     }
     if (code.equals("arguments_invalid")) {
       return "Correct the arguments. GET /v1/tools/NAME returns their schema as `parameters`.";

@@ -5016,7 +5016,9 @@ components:
       properties:
         kind: {enum: [external, recording, agent, crew], description: "`external` is an agent that the client runs. `recording` sends the recorded calls again, without an agent."}
         name: {type: string, description: The name of the agent or crew.}
-        version: {enum: [draft, live], description: The default is `draft`.}
+        version: {enum: [draft, live], description: "The default is `draft`, or `live` with `member`."}
+        member: {type: string, description: "A member of the agent or crew, as `agent/NAME` or `crew/NAME`. Its draft runs in place of its live version."}
+        membersDigest: {type: string, readOnly: true, description: The digest of all agents and crews that the definition can reach. It is absent if there are none.}
         digest: {type: string, readOnly: true, description: The digest of the definition that is evaluated.}
         model: {type: string, readOnly: true, description: The model that the evaluated agent's definition names.}
     EvaluationStatus: {enum: [running, completed, cancelled, interrupted]}

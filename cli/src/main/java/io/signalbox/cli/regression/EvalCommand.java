@@ -57,6 +57,12 @@ public final class EvalCommand extends ServerCommand {
   @Option(names = "--published", description = "Evaluate the live definition, not the draft.")
   private boolean isPublished;
 
+  @Option(
+      names = "--member",
+      paramLabel = "KIND/NAME",
+      description = "Evaluate the live agent or crew with the draft of this member.")
+  private Optional<String> member = Optional.empty();
+
   @Option(names = "--case", paramLabel = "NAME", description = "Run only this case. Repeatable.")
   private List<String> cases = List.of();
 
@@ -136,13 +142,16 @@ public final class EvalCommand extends ServerCommand {
     }
     Optional<String> hosted = agent.or(() -> crew);
     if (hosted.isPresent()) {
-      return CliJson.object()
-          .put("kind", agent.isPresent() ? "agent" : "crew")
-          .put("name", hosted.get())
-          .put("version", isPublished ? "live" : "draft");
+      ObjectNode subject =
+          CliJson.object()
+              .put("kind", agent.isPresent() ? "agent" : "crew")
+              .put("name", hosted.get())
+              .put("version", isPublished || member.isPresent() ? "live" : "draft");
+      member.ifPresent(it -> subject.put("member", it));
+      return subject;
     }
-    if (isPublished) {
-      throw usage("--published needs --agent or --crew.");
+    if (isPublished || member.isPresent()) {
+      throw usage((isPublished ? "--published" : "--member") + " needs --agent or --crew.");
     }
     if (command.isEmpty() && options.model().filter(it -> !it.equals("recorded")).isPresent()) {
       throw usage(

@@ -102,11 +102,10 @@ record DraftRoutes(
                     .orElseGet(Json::object),
                 shown)));
     drafts.store().findRequirement(key).ifPresent(it -> json.set("requiredSuite", Json.tree(it)));
-    boolean isLive =
-        live.filter(it -> DefinitionDraft.digestOf(it.body()).equals(draft.digest())).isPresent();
+    DraftStore.Candidate candidate =
+        new DraftStore.Candidate(key, draft.definition(), draft.digest());
     Optional<String> obstacle =
-        findLostChange(draft, live)
-            .or(() -> isLive ? Optional.empty() : drafts.store().findObstacle(key, draft.digest()));
+        findLostChange(draft, live).or(() -> drafts.store().findObstacle(candidate));
     obstacle.ifPresent(it -> json.put("detail", it));
     return ApiResponse.ok(json.put("publishable", obstacle.isEmpty()));
   }

@@ -93,17 +93,42 @@ record DraftService(ModuleClients modules, DraftStore store) {
   }
 
   /**
-   * Returns the stored form of an agent or a crew that the caller evaluates. A draft is checked
-   * with the caller as its author, so an evaluation lends nobody the permissions of another.
+   * Returns the definitions that the caller evaluates. A draft is checked with the caller as its
+   * author, so an evaluation lends nobody the permissions of another.
    */
-  CatalogResource resolve(ApiCall call, Evaluation.Subject subject) {
+  TrialDefinitions resolve(ApiCall call, Evaluation.Subject subject) {
     DraftStore.Key key =
         new DraftStore.Key(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
-    boolean isDraft = subject.version().equals(Optional.of("draft"));
+    CatalogResource definition = resolve(call, key, subject.version().equals(Optional.of("draft")));
+    Optional<DraftStore.Key> memberKey =
+        subject
+            .member()
+            .map(it -> it.split("/", 2))
+            .map(it -> new DraftStore.Key(call.tenant(), it[0], it[1]));
+    Optional<CatalogResource> member = memberKey.map(it -> resolve(call, it, true));
+    DraftStore.Members members =
+        store.findMembers(
+            DraftStore.Candidate.of(key, definition.body()),
+            member.map(it -> DraftStore.Candidate.of(memberKey.orElseThrow(), it.body())));
+    if (memberKey.isPresent() && !members.contains(memberKey.get())) {
+      throw ProblemException.invalid(
+          "The %s '%s' does not use %s, so that draft would not run."
+              .formatted(key.kind(), key.name(), memberKey.get().text()));
+    }
+    return new TrialDefinitions(definition, member, members.digest());
+  }
+
+  private CatalogResource resolve(ApiCall call, DraftStore.Key key, boolean isDraft) {
     require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
     if (isDraft) {
       require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
-      return stage(call, key, require(key).definition(), true);
+      DefinitionDraft draft = require(key);
+      CatalogResource staged = stage(call, key, draft.definition(), true);
+      String digest = DefinitionDraft.digestOf(staged.body());
+      if (!digest.equals(draft.digest())) {
+        store.replaceDigest(key, draft.digest(), digest);
+      }
+      return staged;
     }
     return findLive(key)
         .orElseThrow(

@@ -3,7 +3,6 @@ package io.signalbox.http.evaluation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.recording.ReplayOptions;
-import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A request to evaluate a suite.
@@ -22,6 +22,8 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
   static final int MAX_REPEATS = 100;
   static final Duration STANDARD_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration MAX_TIMEOUT = Duration.ofHours(2);
+  private static final Pattern MEMBER =
+      Pattern.compile("(agent|crew)/(?:" + ResourceNames.PATTERN + ")");
 
   EvaluationRequest {
     cases = Set.copyOf(cases);
@@ -62,22 +64,25 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
 
   private static Evaluation.Subject readSubject(JsonFieldReader fields) {
     fields.requiredText("kind");
-    fields.ignore("digest", "model");
+    fields.ignore("digest", "model", "membersDigest");
     Evaluation.Kind kind =
         Evaluation.Kind.valueOf(
             fields
                 .choice("kind", List.of("external", "recording", "agent", "crew"))
                 .toUpperCase(Locale.ROOT));
     if (kind != Evaluation.Kind.AGENT && kind != Evaluation.Kind.CREW) {
-      return new Evaluation.Subject(
-          kind, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+      return Evaluation.Subject.of(kind, Optional.empty());
     }
     fields.requiredText("name");
+    Optional<String> member = fields.matching("member", MEMBER, "must be agent/NAME or crew/NAME");
+    List<String> versions = List.of("draft", "live");
     return new Evaluation.Subject(
         kind,
         fields.matching("name", ResourceNames.PATTERN, ResourceNames.RULE),
-        Optional.of(fields.choice("version", List.of("draft", "live"))),
+        Optional.of(fields.choice("version", member.isEmpty() ? versions : versions.reversed())),
         Optional.empty(),
+        Optional.empty(),
+        member,
         Optional.empty());
   }
 
@@ -94,15 +99,9 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
   }
 
   /** Returns the settings with what was found out about the definition and the cases. */
-  Evaluation.Settings resolved(Optional<JsonNode> definition, boolean hasAllCases) {
-    Evaluation.Subject subject = settings.subject();
+  Evaluation.Settings resolved(Optional<TrialDefinitions> definitions, boolean hasAllCases) {
     return new Evaluation.Settings(
-        new Evaluation.Subject(
-            subject.kind(),
-            subject.name(),
-            subject.version(),
-            definition.map(DefinitionDraft::digestOf),
-            definition.map(it -> it.path("model").textValue())),
+        definitions.map(it -> it.describe(settings.subject())).orElse(settings.subject()),
         settings.model(),
         settings.liveReads(),
         hasAllCases,

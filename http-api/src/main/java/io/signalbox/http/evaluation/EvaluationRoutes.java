@@ -10,10 +10,8 @@ import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.http.suite.SuiteRoutes;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.recording.ReplayOptions;
-import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.EvaluationStore;
 import io.signalbox.protocol.suite.Suite;
@@ -84,14 +82,14 @@ record EvaluationRoutes(
     List<SuiteCase> cases = select(suite, all, request);
     cases.forEach(it -> SuiteAccess.requireReadable(call, it));
     requireUpgradedCluster.run();
-    Optional<CatalogResource> definition = authorize(call, suite, request.settings());
+    Optional<TrialDefinitions> definition = authorize(call, suite, request.settings());
     InstantSource clock = trials.subjects().clock();
     Evaluation evaluation =
         new Evaluation(
             EvaluationLookup.newId(clock),
             Optional.of(suite.name()),
             suite.revision(),
-            request.resolved(definition.map(CatalogResource::body), cases.size() == all.size()),
+            request.resolved(definition, cases.size() == all.size()),
             Evaluation.Status.RUNNING,
             Optional.empty(),
             call.caller().id(),
@@ -134,7 +132,7 @@ record EvaluationRoutes(
    * Checks that the caller may use the models and the subject, and returns the subject's
    * definition.
    */
-  private Optional<CatalogResource> authorize(
+  private Optional<TrialDefinitions> authorize(
       ApiCall call, Suite suite, Evaluation.Settings settings) {
     Stream.concat(
             Stream.of(settings.model().replaceFirst("^route:", ModelRoute.PREFIX))
@@ -160,7 +158,7 @@ record EvaluationRoutes(
   private void drive(
       ApiCall call,
       Evaluation evaluation,
-      Optional<CatalogResource> definition,
+      Optional<TrialDefinitions> definition,
       EvaluationStore.Lease lease) {
     if (!isExternal(evaluation)) {
       ApiCall detached = InternalRequests.detach(call);
@@ -192,12 +190,11 @@ record EvaluationRoutes(
     if (evaluation.status() == Evaluation.Status.INTERRUPTED) {
       Suite suite = trials.access().require(call, evaluation.suite().orElseThrow());
       trials.access().allCases(call, suite).forEach(it -> SuiteAccess.requireReadable(call, it));
-      Optional<CatalogResource> definition = authorize(call, suite, evaluation.settings());
-      if (!definition
-          .map(it -> DefinitionDraft.digestOf(it.body()))
-          .equals(evaluation.settings().subject().digest())) {
+      Optional<TrialDefinitions> definition = authorize(call, suite, evaluation.settings());
+      Evaluation.Subject subject = evaluation.settings().subject();
+      if (definition.filter(it -> !it.describe(subject).equals(subject)).isPresent()) {
         throw ProblemException.conflict(
-            "The definition has changed since the evaluation began. Start a new evaluation.");
+            "The definition or one of its members has changed since the evaluation began. Start a new evaluation.");
       }
       EvaluationStore.Lease lease = isExternal(evaluation) ? EXTERNAL : driver.newLease(call);
       if (lookup.store().resume(evaluation.id(), lease)) {

@@ -104,12 +104,7 @@ record ModelComparisonRoutes(
     EvaluationStore.Lease lease = driver.newLease(call);
     InstantSource clock = trials.subjects().clock();
     Evaluation.Subject subject =
-        new Evaluation.Subject(
-            Evaluation.Kind.THREAD,
-            Optional.of(recording.source().id()),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+        Evaluation.Subject.of(Evaluation.Kind.THREAD, Optional.of(recording.source().id()));
     Evaluation comparison =
         new Evaluation(
             EvaluationLookup.newId(clock),

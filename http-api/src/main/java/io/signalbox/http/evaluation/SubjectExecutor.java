@@ -10,7 +10,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -45,7 +44,7 @@ record SubjectExecutor(
   Ending execute(
       ApiCall call,
       Evaluation evaluation,
-      Optional<CatalogResource> definition,
+      Optional<TrialDefinitions> definition,
       TrialRunner.Started started) {
     String name = TrialRuns.name(evaluation, started.trial());
     Duration timeout = evaluation.settings().limits().trialTimeout();
@@ -54,15 +53,21 @@ record SubjectExecutor(
       sendRecordedCalls(call, name, started, deadline);
       return new Ending(started.recording().result(), Optional.empty());
     }
-    CatalogResource subject = definition.get();
+    CatalogResource subject = definition.get().subject();
     JsonNode input = started.content().input();
     if (evaluation.settings().subject().kind() == Evaluation.Kind.AGENT) {
-      return runAgent(call, name, subject, started, timeout);
+      return runAgent(call, name, definition.get(), started, timeout);
     }
     RunId run = new RunId(call.tenant(), name);
     ReplayMode mode =
         jobs.replays()
-            .prepare(call, List.of(name), started.recording(), started.options(), List.of());
+            .prepare(
+                call,
+                List.of(name),
+                started.recording(),
+                started.options(),
+                definition.get().agents())
+            .withCrews(definition.get().crews());
     StartRun start =
         new StartRun(
             new WorkflowRef(subject.namespace(), subject.name(), subject.version()),
@@ -83,9 +88,10 @@ record SubjectExecutor(
   private Ending runAgent(
       ApiCall call,
       String name,
-      CatalogResource agent,
+      TrialDefinitions definitions,
       TrialRunner.Started started,
       Duration timeout) {
+    CatalogResource agent = definitions.subject();
     JsonNode messages = messagesOf(started.content().input());
     for (int turn = 2; turn <= messages.size(); turn++) {
       if (!suites.registerCopy(
@@ -112,7 +118,8 @@ record SubjectExecutor(
             agent.name(),
             recording,
             started.options(),
-            List.of(Json.fromTree(agent.body(), AgentDefinition.class)),
+            definitions.agents(),
+            definitions.crews(),
             timeout);
     List<RunView> turns = new TrialRuns(jobs.modules().runs()).find(call, name);
     RunView last = turns.getLast();

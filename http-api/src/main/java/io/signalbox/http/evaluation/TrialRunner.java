@@ -12,7 +12,6 @@ import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingComparator;
@@ -47,7 +46,7 @@ record TrialRunner(
    * Runs a trial of a subject that the gateway executes. It throws only if the gateway itself
    * fails.
    */
-  void run(ApiCall call, Evaluation evaluation, Optional<CatalogResource> definition, int number) {
+  void run(ApiCall call, Evaluation evaluation, Optional<TrialDefinitions> definition, int number) {
     Trial before = require(evaluation, number);
     if (before.status() == Trial.Status.RUNNING) {
       cancelRun(call, evaluation, before, "The trial is started again.");

@@ -101,6 +101,7 @@ public record ReplayService(JobService jobs) {
       Recording recording,
       ReplayOptions options,
       List<AgentDefinition> drafts,
+      Map<String, String> crewDrafts,
       Duration timeout) {
     List<JsonNode> messages = recording.input().path("messages").valueStream().toList();
     if (messages.isEmpty() || !messages.stream().allMatch(JsonNode::isObject)) {
@@ -110,7 +111,7 @@ public record ReplayService(JobService jobs) {
         IntStream.range(0, messages.size())
             .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
             .toList();
-    ReplayMode mode = prepare(call, runs, recording, options, drafts);
+    ReplayMode mode = prepare(call, runs, recording, options, drafts).withCrews(crewDrafts);
     long deadline = System.nanoTime() + timeout.toNanos();
     for (int i = 0; i < runs.size(); i++) {
       ObjectNode input = Json.object().set("data", Json.object());
@@ -168,7 +169,8 @@ public record ReplayService(JobService jobs) {
             options.liveReads(),
             tools(recording, options),
             drafts.stream().map(Json::tree).toList(),
-            Optional.of(histories));
+            Optional.of(histories),
+            Optional.empty());
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param tools the recording's tools, which count as registered unless the tenant has its own
  * @param agents the definitions that replace the tenant's agents of the same names
  * @param histories the conversations that the recorded run continued; absent if there are none
+ * @param crews the digests of the workflows that replace nested crews, by name; absent if none does
  */
 public record ReplayMode(
     String id,
@@ -23,7 +25,8 @@ public record ReplayMode(
     boolean liveReads,
     List<ToolDefinition> tools,
     List<JsonNode> agents,
-    Optional<List<History>> histories) {
+    Optional<List<History>> histories,
+    Optional<Map<String, String>> crews) {
   /** The model that each request names answers it. */
   public static final String LIVE = "live";
 
@@ -47,6 +50,7 @@ public record ReplayMode(
     tools = List.copyOf(tools);
     agents = List.copyOf(agents);
     histories = histories.filter(it -> !it.isEmpty()).map(List::copyOf);
+    crews = crews.filter(it -> !it.isEmpty()).map(Map::copyOf);
   }
 
   /** Creates the mode of a replay whose agents begin with empty sessions. */
@@ -56,7 +60,12 @@ public record ReplayMode(
       boolean liveReads,
       List<ToolDefinition> tools,
       List<JsonNode> agents) {
-    this(id, model, liveReads, tools, agents, Optional.empty());
+    this(id, model, liveReads, tools, agents, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns a copy in which the workflows with these digests replace the crews of their names. */
+  public ReplayMode withCrews(Map<String, String> digests) {
+    return new ReplayMode(id, model, liveReads, tools, agents, histories, Optional.of(digests));
   }
 
   /** The replay's copy of this session begins as the session was before the given message. */

@@ -58,13 +58,23 @@ public record Evaluation(
    * @param version {@code draft} or {@code live}, for an agent or a crew
    * @param digest the {@link DefinitionDraft#digestOf digest} of its definition
    * @param model the model that an agent's definition names
+   * @param member the member, as {@code KIND/NAME}, whose draft ran in place of its live version
+   * @param membersDigest the {@link DraftStore.Members#digest digest} of the members that ran
    */
   public record Subject(
       Kind kind,
       Optional<String> name,
       Optional<String> version,
       Optional<String> digest,
-      Optional<String> model) {}
+      Optional<String> model,
+      Optional<String> member,
+      Optional<String> membersDigest) {
+    /** Returns a subject that has no definition. */
+    public static Subject of(Kind kind, Optional<String> name) {
+      Optional<String> none = Optional.empty();
+      return new Subject(kind, name, none, none, none, none, none);
+    }
+  }
 
   /**
    * The options of an evaluation.

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -50,7 +51,14 @@ record CrewDeployer(
   /** The latest workflow with the crew's name, and the dependencies that do not exist. */
   private record Lookup(Optional<CatalogResource> previous, List<CrewDependency> missing) {}
 
+  /** Deploys the crew as its next major version. */
   CompletionStage<CatalogReply> put(PutCrew command) {
+    return put(command, (_, previous) -> nextMajorVersion(previous));
+  }
+
+  /** Deploys the crew as the version that the function derives from it and from the live one. */
+  CompletionStage<CatalogReply> put(
+      PutCrew command, BiFunction<CrewCompiler, Optional<CatalogResource>, String> version) {
     return CompletableFuture.supplyAsync(
             () -> new CrewCompiler(command.name(), command.definition()), database.threads())
         .thenCompose(
@@ -58,7 +66,8 @@ record CrewDeployer(
                 database
                     .call(connection -> lookUp(connection, command, crew))
                     .thenComposeAsync(
-                        lookup -> compileAndDeploy(command, crew, lookup), database.threads()))
+                        lookup -> compileAndDeploy(command, crew, lookup, version),
+                        database.threads()))
         .exceptionallyCompose(
             failure ->
                 failure.getCause() instanceof RefusalException refused
@@ -116,7 +125,10 @@ record CrewDeployer(
   }
 
   private CompletionStage<CatalogReply> compileAndDeploy(
-      PutCrew command, CrewCompiler crew, Lookup lookup) {
+      PutCrew command,
+      CrewCompiler crew,
+      Lookup lookup,
+      BiFunction<CrewCompiler, Optional<CatalogResource>, String> version) {
     lookup.missing().forEach(it -> it.reportMissing().run());
     Optional<CatalogResource> previous = lookup.previous();
     if (previous.isPresent()) {
@@ -133,7 +145,7 @@ record CrewDeployer(
         return CompletableFuture.completedStage(new Saved(latest, false));
       }
     }
-    String text = toYaml(crew.compile(nextMajorVersion(previous)));
+    String text = toYaml(crew.compile(version.apply(crew, previous)));
     return deploy
         .apply(new DeployWorkflow(command.by(), text, command.replyTo()))
         .thenApply(

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -25,12 +26,8 @@ record DraftStager(CatalogService service, boolean isRunnable) {
     return switch (command) {
       case CatalogCommand.PutAgent it -> CompletableFuture.completedStage(stageAgent(it));
       case CatalogCommand.PutCrew it ->
-          new CrewDeployer(
-                  service.database(),
-                  service.builtinTools(),
-                  deployment -> stageCrew(it, deployment),
-                  _ -> false)
-              .put(it);
+          new CrewDeployer(service.database(), service.builtinTools(), this::stageCrew, _ -> false)
+              .put(it, (crew, _) -> draftVersion(it, crew));
       default -> throw new IllegalArgumentException("Only agents and crews have drafts.");
     };
   }
@@ -56,19 +53,16 @@ record DraftStager(CatalogService service, boolean isRunnable) {
    * Nodes cache a definition with the limit of its author, so each author gets a version of its
    * own.
    */
-  private CompletionStage<CatalogReply> stageCrew(
-      CatalogCommand.PutCrew crew, CatalogCommand.DeployWorkflow deployment) {
+  private static String draftVersion(CatalogCommand.PutCrew command, CrewCompiler crew) {
     JsonNode identity =
-        Json.tree(List.of(crew.definition(), Json.tree(deployment.author().orElseThrow())));
-    String text =
-        new CrewCompiler(crew.name(), crew.definition())
-            .compile("0.0.0-draft.d" + JsonDigest.of(identity))
-            .toString();
-    CatalogCommand.DeployWorkflow draft =
-        new CatalogCommand.DeployWorkflow(crew.by(), text, crew.replyTo());
+        Json.tree(List.of(crew.compile("0.0.0"), Json.tree(WorkflowAuthor.of(command.by()))));
+    return "0.0.0-draft.d" + JsonDigest.of(identity);
+  }
+
+  private CompletionStage<CatalogReply> stageCrew(CatalogCommand.DeployWorkflow draft) {
     Database database = isRunnable ? service.database() : service.database().withoutCommits();
     return service.ifDeployable(
-        text,
+        draft.text(),
         draft.rights(),
         definition ->
             WorkflowDeployer.check(service.catalogs(), draft, definition)

@@ -177,7 +177,9 @@ final class ResourceRepository {
             deleted.namespace(),
             deleted.name());
     return previous.isEmpty()
-        ? Optional.empty()
+        ? new PublicationGate(
+                connection, new DraftStore.Key(tenant, DefinitionDraft.CREW, deleted.name()))
+            .checkDeletion()
         : checkRequiredSuite(
             connection, tenant, deleted.namespace(), deleted.name(), previous.get().body());
   }
@@ -185,6 +187,14 @@ final class ResourceRepository {
   static CatalogReply delete(Connection connection, String tenant, String kind, String name)
       throws SQLException {
     lock(connection, tenant, kind, "", name);
+    Optional<CatalogReply> guarded =
+        kind.equals(DefinitionDraft.AGENT)
+            ? new PublicationGate(connection, new DraftStore.Key(tenant, kind, name))
+                .checkDeletion()
+            : Optional.empty();
+    if (guarded.isPresent()) {
+      return guarded.get();
+    }
     int deleted =
         ResourceRows.update(
             connection,

@@ -72,6 +72,20 @@ public record PostgresDraftStore(Database database) implements DraftStore {
   }
 
   @Override
+  public void replaceDigest(Key key, String digest, String replacement) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "update definition_draft set digest = ?" + IS_KEY + " and digest = ?",
+                replacement,
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                digest));
+  }
+
+  @Override
   public void delete(Key key, String digest) {
     database.callOrRefuse(
         it ->
@@ -125,7 +139,18 @@ public record PostgresDraftStore(Database database) implements DraftStore {
   }
 
   @Override
-  public Optional<String> findObstacle(Key key, String digest) {
-    return database.callOrRefuse(it -> new PublicationGate(it, key).findObstacle(digest));
+  public Members findMembers(Candidate subject, Optional<Candidate> member) {
+    return database.callOrRefuse(
+        connection -> {
+          MemberFinder finder = new MemberFinder(connection, subject.key().tenant());
+          member.ifPresent(finder::assumeLive);
+          return finder.findMembers(subject);
+        });
+  }
+
+  @Override
+  public Optional<String> findObstacle(Candidate candidate) {
+    return database.callOrRefuse(
+        it -> new PublicationGate(it, candidate.key()).findObstacle(candidate));
   }
 }

@@ -17,12 +17,6 @@ import java.util.Optional;
 /** Keeps evaluations in the tables {@code evaluation} and {@code evaluation_trial}. */
 public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
     implements EvaluationStore {
-  /**
-   * The number of evaluations that are kept for each suite, and of model comparisons for each
-   * tenant.
-   */
-  private static final int KEPT = 200;
-
   private static final String LEASE_END = "now() + ? * interval '1 millisecond'";
   private static final String IS_OPEN = "status in ('pending', 'running')";
 
@@ -39,14 +33,6 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
       insert into evaluation_trial (evaluation, number, case_id, case_name, repeat)
       select ?, row_number() over (order by r, c.position), c.id, c.name, r
       from unnest(cast(? as text[]), cast(? as text[])) with ordinality c (id, name, position), generate_series(1, ?) r
-      """;
-
-  private static final String PRUNE =
-      """
-      with old as (delete from evaluation where id in (select id from evaluation
-        where tenant = ? and coalesce(suite, '') = ? order by started_at desc offset ?)
-        and (status <> 'running' or lease_until < now()) returning id, suite)
-      select distinct t.case_id from old join evaluation_trial t on t.evaluation = old.id where old.suite is null
       """;
 
   @Override
@@ -76,10 +62,7 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
               Sql.textArray(connection, cases, SuiteCase::id),
               Sql.textArray(connection, cases, SuiteCase::name),
               evaluation.settings().repeats());
-          SuiteCaseEraser eraser =
-              new SuiteCaseEraser(
-                  connection, tenant, "system:retention", "Its model comparison was removed.");
-          eraser.delete(eraser.findIds(PRUNE, tenant, suite, KEPT));
+          new EvaluationRemover(connection, tenant).prune(evaluation.suite());
           return true;
         });
   }
@@ -279,7 +262,8 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
   public void delete(String tenant, String id) {
     database.callOrRefuse(
         connection -> {
-          new EvaluationRemover(connection, tenant, id).delete();
+          SuiteCaseEraser.lock(connection, tenant);
+          new EvaluationRemover(connection, tenant).delete(id);
           return true;
         });
   }

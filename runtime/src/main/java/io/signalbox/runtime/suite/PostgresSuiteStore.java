@@ -83,13 +83,12 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
                         .formatted(suite, String.join(", ", requiredBy)))
                 .withCode(ErrorCode.RESOURCE_IN_USE);
           }
+          new EvaluationRemover(connection, tenant).deleteAll(suite);
           new SuiteCaseEraser(connection, tenant, by, "Its suite was deleted.")
               .delete(
                   cases(connection, tenant).query("suite = ?", suite).stream()
                       .map(SuiteCase::id)
                       .toList());
-          Sql.update(
-              connection, "delete from evaluation where tenant = ? and suite = ?", tenant, suite);
           return Sql.update(
               connection, "delete from suite where tenant = ? and name = ?", tenant, suite);
         });
@@ -172,6 +171,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
     change(
         tenant,
         connection -> {
+          new EvaluationRemover(connection, tenant).requireUnheldCases(List.of(caseId));
           new SuiteCaseEraser(connection, tenant, by, "Its case was deleted.")
               .delete(List.of(caseId));
           return revise(connection, tenant, suite);
@@ -198,6 +198,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
                   .filter(it -> !isImported(it) || !brought.contains(it.name()))
                   .map(SuiteCase::id)
                   .toList();
+          new EvaluationRemover(connection, tenant).requireUnheldCases(removed);
           new SuiteCaseEraser(connection, tenant, by, "Its case was replaced by an import.")
               .delete(removed);
           for (String name : imported.missing()) {

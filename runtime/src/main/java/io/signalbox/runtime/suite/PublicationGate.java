@@ -6,7 +6,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.EvaluationStore;
 import io.signalbox.protocol.suite.TrialCounts;
@@ -18,7 +17,9 @@ import java.util.Optional;
 
 /**
  * Decides whether a definition of an agent or a crew may become live. The catalog asks in the
- * transaction that stores the definition, so no route can change it without being checked.
+ * transaction that stores the definition, so no route can change it without being checked. A
+ * required suite guards its definition together with that definition's {@link MemberFinder
+ * members}.
  */
 public record PublicationGate(Connection connection, DraftStore.Key key) {
   private static final String LATEST =
@@ -27,49 +28,121 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         on (s.tenant, s.name, s.revision) = (e.tenant, e.suite, e.suite_revision)
       where e.tenant = ? and e.suite = ? and e.status = 'completed'
         and cast(e.settings as jsonb) @> cast(? as jsonb) and cast(e.settings ->> 'repeats' as integer) >= ?
+        and coalesce(e.settings #>> '{subject,membersDigest}', '') = ?
       order by e.started_at desc limit 1
       """;
+
+  /** A definition and the suite that it requires. */
+  private record Guard(DraftStore.Key key, DraftStore.Requirement required) {}
 
   /**
    * Returns the refusal if the stored form of a definition has not passed a suite that is required.
    */
   public Optional<CatalogReply> check(JsonNode stored) throws SQLException {
-    return findObstacle(DefinitionDraft.digestOf(stored))
-        .map(
-            it ->
-                new CatalogReply.Refused(
-                    new Refusal.Conflict(it).withCode(ErrorCode.SUITE_NOT_PASSED)));
+    return lockIfGuarded()
+        ? findObstacle(DraftStore.Candidate.of(key, stored)).map(PublicationGate::refuse)
+        : Optional.empty();
+  }
+
+  /** Returns the refusal if the definition is a member of one that requires a suite. */
+  public Optional<CatalogReply> checkDeletion() throws SQLException {
+    if (!lockIfGuarded()) {
+      return Optional.empty();
+    }
+    MemberFinder finder = new MemberFinder(connection, key.tenant());
+    for (Guard guard : listGuards()) {
+      Optional<DraftStore.Candidate> subject = finder.findLive(guard.key());
+      if (subject.isPresent() && finder.findMembers(subject.get()).contains(key)) {
+        return Optional.of(
+            refuse(
+                "%s Publish a version of the %s '%s' that does not use it, and then delete it."
+                    .formatted(describe(guard), guard.key().kind(), guard.key().name())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Two members that have passed one by one must not become live together. */
+  private boolean lockIfGuarded() throws SQLException {
+    return !Sql.query(
+            connection,
+            "select pg_advisory_xact_lock(hashtextextended(?, 7))"
+                + " where exists (select from required_suite where tenant = ?)",
+            _ -> true,
+            key.tenant() + "|required-suites",
+            key.tenant())
+        .isEmpty();
+  }
+
+  private static CatalogReply refuse(String detail) {
+    return new CatalogReply.Refused(
+        new Refusal.Conflict(detail).withCode(ErrorCode.SUITE_NOT_PASSED));
   }
 
   Optional<DraftStore.Requirement> findRequirement() throws SQLException {
+    return listGuards().stream().filter(it -> it.key().equals(key)).map(Guard::required).findAny();
+  }
+
+  /** Lists the requirements of the tenant, with the definition's own first. */
+  private List<Guard> listGuards() throws SQLException {
     return Sql.query(
-            connection,
-            "select suite, min_pass_rate, min_repeats from required_suite where tenant = ? and kind = ? and name = ?",
-            row -> new DraftStore.Requirement(row.getString(1), row.getDouble(2), row.getInt(3)),
-            key.tenant(),
-            key.kind(),
-            key.name())
-        .stream()
-        .findFirst();
+        connection,
+        "select kind, name, suite, min_pass_rate, min_repeats from required_suite where tenant = ?"
+            + " order by (kind, name) <> (?, ?), kind, name",
+        row ->
+            new Guard(
+                new DraftStore.Key(key.tenant(), row.getString(1), row.getString(2)),
+                new DraftStore.Requirement(row.getString(3), row.getDouble(4), row.getInt(5))),
+        key.tenant(),
+        key.kind(),
+        key.name());
+  }
+
+  /** A definition that is live already changes nothing, so it has no obstacle. */
+  Optional<String> findObstacle(DraftStore.Candidate candidate) throws SQLException {
+    MemberFinder finder = new MemberFinder(connection, key.tenant());
+    if (finder.findLive(key).filter(it -> it.digest().equals(candidate.digest())).isPresent()) {
+      return Optional.empty();
+    }
+    finder.assumeLive(candidate);
+    for (Guard guard : listGuards()) {
+      Optional<DraftStore.Candidate> subject = finder.findLive(guard.key());
+      if (subject.isEmpty()) {
+        continue;
+      }
+      DraftStore.Members members = finder.findMembers(subject.get());
+      Optional<String> shortfall =
+          guard.key().equals(key) || members.contains(key)
+              ? findShortfall(guard, subject.get().digest(), members)
+              : Optional.empty();
+      if (shortfall.isPresent()) {
+        return Optional.of(describe(guard) + " " + shortfall.get());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String describe(Guard guard) {
+    String whose =
+        guard.key().equals(key)
+            ? ""
+            : " is used by the %s '%s', which".formatted(guard.key().kind(), guard.key().name());
+    return "The %s '%s'%s must pass the suite '%s' before a change becomes live."
+        .formatted(key.kind(), key.name(), whose, guard.required().suite());
   }
 
   /**
-   * Only the latest evaluation counts that ran all current cases with the definition's own models.
+   * Only the latest evaluation counts that ran all current cases with these definitions and their
+   * own models.
    */
-  Optional<String> findObstacle(String digest) throws SQLException {
-    Optional<DraftStore.Requirement> found = findRequirement();
-    if (found.isEmpty()) {
-      return Optional.empty();
-    }
-    DraftStore.Requirement required = found.get();
-    String rule =
-        "The %s '%s' must pass the suite '%s' before a change becomes live."
-            .formatted(key.kind(), key.name(), required.suite());
+  private Optional<String> findShortfall(Guard guard, String digest, DraftStore.Members members)
+      throws SQLException {
+    DraftStore.Requirement required = guard.required();
     ObjectNode settings = Json.object().put("model", "live").put("hasAllCases", true);
     settings
         .putObject("subject")
-        .put("kind", key.kind())
-        .put("name", key.name())
+        .put("kind", guard.key().kind())
+        .put("name", guard.key().name())
         .put("digest", digest);
     List<String> latest =
         Sql.query(
@@ -79,15 +152,13 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             key.tenant(),
             required.suite(),
             settings.toString(),
-            required.minRepeats());
+            required.minRepeats(),
+            members.digest().orElse(""));
     if (latest.isEmpty()) {
       return Optional.of(
-          "%s This definition has no completed evaluation of all current cases with its own model%s. Evaluate it as a draft, and then publish it."
+          "This definition has no completed evaluation of all current cases with its own model%s. Save it as a draft, run `%s`, and then publish it."
               .formatted(
-                  rule,
-                  required.minRepeats() > 1
-                      ? " and at least " + required.minRepeats() + " repeats"
-                      : ""));
+                  members.digest().isPresent() ? " and the current members" : "", command(guard)));
     }
     TrialCounts counts = TrialCounts.NONE;
     for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.getFirst())) {
@@ -95,6 +166,17 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
     }
     return counts
         .findShortfall(required.minPassRate())
-        .map(it -> "%s Its latest evaluation is %s. %s".formatted(rule, latest.getFirst(), it));
+        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.getFirst(), it));
+  }
+
+  private String command(Guard guard) {
+    int repeats = guard.required().minRepeats();
+    return "signalbox eval %s --%s %s%s%s"
+        .formatted(
+            guard.required().suite(),
+            guard.key().kind(),
+            guard.key().name(),
+            guard.key().equals(key) ? "" : " --member " + key.text(),
+            repeats > 1 ? " --repeats " + repeats : "");
   }
 }

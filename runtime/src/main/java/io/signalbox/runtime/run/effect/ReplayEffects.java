@@ -41,8 +41,17 @@ final class ReplayEffects {
                   it.child(), it.key(), it.order().inReplay(mode), it.retry(), it.parentDigest()));
       // The session belongs to the replay, and its tool calls come back to the run.
       case RunEffect.SendToSession _ -> Stream.of(effect);
-      case RunEffect.FindChild _, RunEffect.CancelChild _, RunEffect.ReportToParent _ ->
-          Stream.of(effect);
+      case RunEffect.FindChild it ->
+          Stream.of(
+              new RunEffect.FindChild(
+                  it.key(),
+                  it.namespace(),
+                  it.name(),
+                  it.version(),
+                  mode.crews()
+                      .filter(_ -> it.namespace().equals(InternalTools.CREWS))
+                      .map(drafts -> drafts.get(it.name()))));
+      case RunEffect.CancelChild _, RunEffect.ReportToParent _ -> Stream.of(effect);
       case RunEffect.AnswerFromRecording _, RunEffect.SkipPublication _ -> Stream.of(effect);
     };
   }

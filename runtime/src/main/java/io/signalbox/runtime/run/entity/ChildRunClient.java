@@ -47,9 +47,7 @@ final class ChildRunClient {
 
   void find(RunEffect.FindChild childEffect) {
     context.pipeToSelf(
-        definitions
-            .resolve(
-                run.tenant(), childEffect.namespace(), childEffect.name(), childEffect.version())
+        resolve(childEffect)
             .thenCompose(
                 found ->
                     new AgentUseFinder(definitions, run.tenant())
@@ -57,6 +55,16 @@ final class ChildRunClient {
                         .thenApply(
                             it -> new InternalRunCommand.ChildFound(childEffect.key(), found, it))),
         (found, failure) -> failure == null ? found : retryLater(childEffect.key(), childEffect));
+  }
+
+  private CompletionStage<Optional<DefinitionCache.ResolvedVersion>> resolve(
+      RunEffect.FindChild child) {
+    return child.draft().isEmpty()
+        ? definitions.resolve(run.tenant(), child.namespace(), child.name(), child.version())
+        : definitions
+            .byDigest(run.tenant(), child.draft().get())
+            .thenApply(
+                it -> Optional.of(new DefinitionCache.ResolvedVersion(it.ref(), it.digest())));
   }
 
   /**

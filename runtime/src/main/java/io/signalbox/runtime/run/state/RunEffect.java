@@ -42,9 +42,19 @@ public sealed interface RunEffect {
 
   record Unsubscribe(String subscription) implements RunEffect {}
 
-  /** Looks up the workflow that a task runs. {@code version} may be {@code latest}. */
-  record FindChild(String key, String namespace, String name, String version)
-      implements RunEffect {}
+  /**
+   * Looks up the workflow that a task runs.
+   *
+   * @param version a version, or {@code latest}
+   * @param draft the digest of the workflow that a replay runs in its place
+   */
+  record FindChild(
+      String key, String namespace, String name, String version, Optional<String> draft)
+      implements RunEffect {
+    public FindChild(String key, String namespace, String name, String version) {
+      this(key, namespace, name, version, Optional.empty());
+    }
+  }
 
   /**
    * Starts a child run, or gets its outcome if it has already started.

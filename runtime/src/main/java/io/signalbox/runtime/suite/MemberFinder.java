@@ -1,0 +1,116 @@
+package io.signalbox.runtime.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.reference.ReferenceExtractor;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.reference.ResourceReference;
+import io.signalbox.protocol.suite.DefinitionDraft;
+import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.suite.DraftStore.Candidate;
+import io.signalbox.protocol.suite.DraftStore.Members;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the agents and crews that a definition can reach: a crew's members, manager and judges, the
+ * agents and crews that an agent hands off to, messages or calls, and so on for each of those. It
+ * reads each live definition at most once, in the transaction of the given connection.
+ */
+final class MemberFinder {
+  private static final Set<String> KINDS = Set.of(DefinitionDraft.AGENT, DefinitionDraft.CREW);
+  private static final String LIVE =
+      " from resource where tenant = ? and kind = ? and namespace = ? and deleted_at is null";
+
+  private final Connection connection;
+  private final String tenant;
+  private final Map<DraftStore.Key, Optional<Candidate>> known = new HashMap<>();
+
+  MemberFinder(Connection connection, String tenant) {
+    this.connection = connection;
+    this.tenant = tenant;
+  }
+
+  /** Lets a definition take the place of the live one. */
+  void assumeLive(Candidate candidate) {
+    known.put(candidate.key(), Optional.of(candidate));
+  }
+
+  Optional<Candidate> findLive(DraftStore.Key key) throws SQLException {
+    Optional<Candidate> found = known.get(key);
+    if (found == null) {
+      boolean isAgent = key.kind().equals(DefinitionDraft.AGENT);
+      found =
+          Sql.query(
+                  connection,
+                  "select body" + LIVE + " and name = ? order by ordinal desc limit 1",
+                  row -> Candidate.of(key, Sql.parseJson(row.getString(1), JsonNode.class)),
+                  tenant,
+                  isAgent ? ResourceId.AGENT : ResourceId.WORKFLOW,
+                  isAgent ? "" : InternalTools.CREWS,
+                  key.name())
+              .stream()
+              .findFirst();
+      known.put(key, found);
+    }
+    return found;
+  }
+
+  Members findMembers(Candidate subject) throws SQLException {
+    Map<String, String> digests = new HashMap<>();
+    Set<ResourceId> seen = new HashSet<>();
+    seen.add(new ResourceId(subject.key().kind(), subject.key().name()));
+    Queue<ResourceId> open = new ArrayDeque<>(namedBy(subject));
+    for (ResourceId next = open.poll(); next != null; next = open.poll()) {
+      if (!seen.add(next)) {
+        continue;
+      }
+      if (next.kind().equals(ResourceId.AGENT) && next.name().contains("*")) {
+        open.addAll(findMatches(next.name()));
+      } else {
+        Optional<Candidate> member = findLive(new DraftStore.Key(tenant, next.kind(), next.name()));
+        if (member.isPresent()) {
+          digests.put(member.get().key().text(), member.get().digest());
+          open.addAll(namedBy(member.get()));
+        }
+      }
+    }
+    return new Members(digests);
+  }
+
+  private static List<ResourceId> namedBy(Candidate it) {
+    return ReferenceExtractor.extract(it.key().kind(), it.definition()).stream()
+        .map(ResourceReference::target)
+        .filter(target -> KINDS.contains(target.kind()))
+        .toList();
+  }
+
+  /**
+   * Only agents can be named by a pattern. It also matches an agent that is about to be created.
+   */
+  private List<ResourceId> findMatches(String pattern) throws SQLException {
+    List<String> stored =
+        Sql.query(
+            connection,
+            "select distinct name" + LIVE,
+            row -> row.getString(1),
+            tenant,
+            ResourceId.AGENT,
+            "");
+    return Stream.concat(stored.stream(), known.keySet().stream().map(DraftStore.Key::name))
+        .filter(it -> GlobPattern.matches(pattern, it))
+        .map(it -> new ResourceId(ResourceId.AGENT, it))
+        .toList();
+  }
+}
