@@ -125,6 +125,17 @@ class ReplayCommandTest {
   }
 
   @Test
+  void aModelComparisonReportsTheTurnsThatItLeftOut() throws IOException {
+    String comparison =
+        """
+        {"id": "c", "status": "completed", "counts": {"total": 1, "same": 1}, "omittedTurns": 7}
+        """;
+    try (CliHarness cli = new CliHarness().at("/v1/threads/t/model-comparisons", 201, comparison)) {
+      assertThat(cli.run("compare-models", "t", "a/b").out()).contains("Turns left out: 7.");
+    }
+  }
+
+  @Test
   void anExportStaysInItsFolderAndRemovesOnlyItsOwnCases(@TempDir Path folder) throws IOException {
     String export = "{\"files\": [{\"path\": \"%s\", \"content\": \"{\\\"name\\\": \\\"s\\\"}\"}]}";
     Path old = Files.createDirectories(folder.resolve("cases")).resolve("old.json");

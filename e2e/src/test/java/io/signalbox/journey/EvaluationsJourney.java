@@ -9,9 +9,11 @@ import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Evaluates a crew's drafts, and holds trials and judges to an evaluation's budget. */
 @Tag("long")
@@ -161,6 +163,48 @@ class EvaluationsJourney {
                 .path("status")
                 .asText())
         .isEqualTo("skipped");
+  }
+
+  @Test
+  void aModelComparisonDoesNotReportAGuardrailsJudgeAsTheModel() throws Exception {
+    GATEWAY.record("inspected", "inspected-1");
+    GATEWAY.outside().on("/inspect", _ -> RecordingService.Said.json(200, "{\"score\": 0}"));
+    admin
+        .put(
+            "/v1/guardrails/inspected",
+            "checks: [{detector: judge, url: '%s/inspect', 'on': [output], action: block}]"
+                .formatted(GATEWAY.outside().url()))
+        .expect(201);
+    try {
+      JsonNode started =
+          admin.post("/v1/threads/inspected-1/model-comparisons", "model: openai/cheap").json();
+
+      JsonNode report = await(admin, "/v1/model-comparisons/" + started.path("id").asText());
+
+      assertThat(GATEWAY.outside().received("/inspect")).isNotEmpty();
+      assertThat(report.path("turns"))
+          .extracting(it -> it.at("/candidate/model").asText())
+          .containsExactly("openai/cheap", "openai/cheap");
+      assertThat(report.at("/candidate/costMicros").asLong()).isEqualTo(200);
+    } finally {
+      admin.send("DELETE", "/v1/guardrails/inspected", "").expect(204);
+    }
+  }
+
+  @Test
+  void theCommandLineWarnsOfACheckForAnUnknownTool(@TempDir Path folder) throws Exception {
+    admin.put("/v1/suites/misspelled", "checks: [{type: sameEffects}]");
+
+    String output =
+        CliSession.of(admin, folder)
+            .run(
+                "suites",
+                "checks",
+                "misspelled",
+                "[{\"type\": \"toolNotCalled\", \"tool\": \"refnud\"}]")
+            .expect(0);
+
+    assertThat(output).containsPattern("warning .*refnud");
   }
 
   @Test

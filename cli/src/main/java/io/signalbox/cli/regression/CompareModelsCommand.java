@@ -84,6 +84,10 @@ public final class CompareModelsCommand extends ServerCommand {
     } else {
       out.println("The model " + model + " answered no turn, so there is nothing to compare.");
     }
+    int omitted = comparison.path("omittedTurns").asInt();
+    if (omitted > 0) {
+      out.println("Turns left out: " + omitted + ". Raise --max-turns to compare more.");
+    }
     if (comparison.hasNonNull("detail")) {
       out.println(comparison.path("detail").asText());
     }

@@ -139,6 +139,7 @@ public final class SuitesCommand extends ServerCommand {
         printJson(saved);
       } else {
         saved.path("checks").forEach(it -> out.println("Check: " + it));
+        ComparisonPrinter.printWarnings(saved.path("warnings"));
       }
       return 0;
     }

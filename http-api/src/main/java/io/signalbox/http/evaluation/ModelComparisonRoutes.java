@@ -239,10 +239,11 @@ record ModelComparisonRoutes(
         Optional.of(content.put("outcome", outcome).set("candidate", Json.tree(candidate))));
   }
 
+  /** The judges of guardrails are logged in the same run, but under a caller of their own. */
   private JsonNode lastCall(ApiCall call, RunId run) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-            Optional.empty(),
+            Optional.of(call.caller().id()),
             Optional.empty(),
             Optional.empty(),
             Optional.of(run.id()),
