@@ -241,7 +241,10 @@ public final class ArgumentComparator {
         && !TextDefects.isDamaged(one, other)
         && !TextDefects.areUnrelated(first, second)
         && !TextDefects.swapsParties(first, second)
-        && !first.contradicts(second);
+        && !first.contradicts(second)
+        && (kind == ArgumentNames.TextKind.SEARCH
+            ? TextLanguage.differOnlyInEnglishLetters(one, other)
+            : TextLanguage.differOnlyInEnglish(one, other));
   }
 
   /** A search for something else is another call, even if it has no number and no name. */

@@ -17,7 +17,9 @@ final class ArgumentNames {
           "to|cc|bcc|from|recipient|payee|name|address|street|account|customer|user|id|key|path"
               + "|file|url|uri|sql|command|cmd|code|script|patch|diff|statu|date|time|amount");
   private static final Pattern UNORDERED =
-      Pattern.compile("to|cc|bcc|recipient|tag|label|assignee|reviewer|attendee");
+      Pattern.compile(
+          "to|cc|bcc|recipient|tag|label|assignee|reviewer|attendee|email|member|participant"
+              + "|invitee|guest|watcher|categorie|permission|scope|role");
   private static final Pattern IDENTIFYING =
       Pattern.compile("id|key|path|file|order|invoice|ticket|account|table|branch|folder|resource");
   private static final Pattern SCOPE =

@@ -1,5 +1,10 @@
 package io.signalbox.protocol.recording;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Suppliers;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
@@ -19,12 +24,18 @@ final class CallComparator {
   /** A call is compared with at most this many others, which bounds the time. */
   static final int MAX_CANDIDATES = 50;
 
+  /** Two calls can have the same shorter text, such as a subject, by chance. */
+  private static final int MIN_SPACES = 3;
+
   private static final ArgumentSchema NO_SCHEMA = ArgumentSchema.of(Json.object());
 
   private final Map<String, ArgumentSchema> schemas = new HashMap<>();
   private final Set<String> gatewayTools = new TreeSet<>();
   private final GeneratedValues generated;
   private final boolean isThread;
+
+  /** Each longer text of a recorded call, after the name of its tool. */
+  private final Supplier<Set<List<String>>> sentences;
 
   /** Creates the comparator for a recording, and for the gateway tools that its replay called. */
   CallComparator(Recording recorded, List<String> calledTools) {
@@ -34,6 +45,13 @@ final class CallComparator {
     gatewayTools.addAll(calledTools);
     this.generated = GeneratedValues.of(recorded);
     this.isThread = recorded.source().kind().equals("thread");
+    this.sentences =
+        Suppliers.memoize(
+            () ->
+                recorded
+                    .toolSteps()
+                    .flatMap(call -> sentencesIn(call.arguments()).map(it -> List.of(call.tool(), it)))
+                    .collect(Collectors.toSet()));
   }
 
   /** Returns the tool steps of the recording or of its replay. */
@@ -71,11 +89,33 @@ final class CallComparator {
 
   /** Returns the differences between a recorded call and these normalized arguments. */
   List<ReplayComparison.Change> compare(IndexedCall recorded, JsonNode arguments) {
-    return ArgumentComparator.compare(
-        recorded.arguments(),
-        arguments,
-        schemas.getOrDefault(recorded.tool(), NO_SCHEMA),
-        generated);
+    List<ReplayComparison.Change> changes =
+        ArgumentComparator.compare(
+            recorded.arguments(),
+            arguments,
+            schemas.getOrDefault(recorded.tool(), NO_SCHEMA),
+            generated);
+    changes.replaceAll(
+        it ->
+            recorded.isEffect() && isTextOfAnotherEffect(recorded, it)
+                ? new ReplayComparison.Change("value", it.path(), it.recorded(), it.replayed())
+                : it);
+    return changes;
+  }
+
+  /** The exact text of another recorded effect was mixed up or repeated, and not reworded. */
+  private boolean isTextOfAnotherEffect(IndexedCall recorded, ReplayComparison.Change change) {
+    return change.kind().equals(ArgumentComparator.WORDING)
+        && change
+            .replayed()
+            .filter(it -> sentences.get().contains(List.of(recorded.step().tool(), it.asText())))
+            .isPresent();
+  }
+
+  private static Stream<String> sentencesIn(JsonNode value) {
+    return value.isContainerNode()
+        ? value.valueStream().flatMap(CallComparator::sentencesIn)
+        : Stream.of(value.asText()).filter(it -> CharMatcher.is(' ').countIn(it) >= MIN_SPACES);
   }
 
   boolean isReworded(IndexedCall recorded, JsonNode arguments) {

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.recording;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.run.Outcome;
 import java.util.Comparator;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  * reworded ones, and then the most similar of the same tool. It is pure, and takes linear time.
  */
 final class CallPairing {
+  /** Reading free text is slow, so only the calls with the most equal arguments are read. */
+  private static final int MAX_FINALISTS = 4;
+
   private final Map<Integer, IndexedCall> unpaired = new LinkedHashMap<>();
   private final List<IndexedCall> replayed;
   private final SortedMap<Integer, Pair> pairs = new TreeMap<>();
@@ -44,6 +48,11 @@ final class CallPairing {
         _ -> "",
         (call, candidates) ->
             candidates
+                .map(it -> Map.entry(it, countUnequal(it.arguments(), call.arguments())))
+                .sorted(Map.Entry.comparingByValue())
+                .limit(MAX_FINALISTS)
+                .map(Map.Entry::getKey)
+                .sorted(Comparator.comparingInt(IndexedCall::index))
                 .map(it -> Map.entry(it, distance(comparator.compare(it, call.arguments()))))
                 .min(Comparator.comparingLong(Map.Entry::getValue))
                 .map(Map.Entry::getKey));
@@ -55,6 +64,15 @@ final class CallPairing {
     return !call.isEffect() && call.step().outcome().orElse(null) instanceof Outcome.Succeeded it
         ? call.digest() + JsonDigest.of(it.result())
         : call.digest();
+  }
+
+  private static long countUnequal(JsonNode one, JsonNode other) {
+    if (one.isObject() && other.isObject()) {
+      return one.propertyStream()
+          .mapToLong(it -> countUnequal(it.getValue(), other.path(it.getKey())))
+          .sum();
+    }
+    return one.equals(other) ? 0 : 1;
   }
 
   private static long distance(List<ReplayComparison.Change> changes) {

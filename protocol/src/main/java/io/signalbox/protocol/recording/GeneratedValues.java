@@ -35,6 +35,8 @@ final class GeneratedValues {
   /** People choose such times. A clock rarely shows one in both runs. */
   private static final Pattern FULL_MINUTE = Pattern.compile(".{16}:00(\\.0+)?(Z|[+-].*)?");
 
+  private static final Pattern WHOLE_EPOCH_SECOND = Pattern.compile("\\d{10}(000)?");
+
   /** For each id and time of the recording, whether the agent got it before it first used it. */
   private final Supplier<Map<String, Boolean>> given;
 
@@ -96,7 +98,13 @@ final class GeneratedValues {
     return TIME_FIELD.matcher(field).matches()
         && isNewTime(one)
         && isNewTime(other)
-        && !(FULL_MINUTE.matcher(one).matches() && FULL_MINUTE.matcher(other).matches());
+        && !(isFullMinute(one) && isFullMinute(other));
+  }
+
+  private static boolean isFullMinute(String time) {
+    return FULL_MINUTE.matcher(time).matches()
+        || (WHOLE_EPOCH_SECOND.matcher(time).matches()
+            && Long.parseLong(time.substring(0, 10)) % 60 == 0);
   }
 
   private boolean isNewTime(String value) {

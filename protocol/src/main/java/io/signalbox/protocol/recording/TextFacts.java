@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * The parts of a free text that a rewording keeps: amounts, dates, identifiers, names, negations
  * and words that have an opposite. The word lists are English, with the negations of a few other
- * languages. All methods are pure.
+ * languages for mixed sentences. {@link TextLanguage} covers the rest. All methods are pure.
  *
  * @param values the numbers, dates, currencies, addresses and identifiers, in order
  * @param words all words and values, in lower case and in order
@@ -50,8 +50,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
       Map.of(
           "$", "usd", "dollar", "usd", "€", "eur", "euro", "eur", "£", "gbp", "pound", "gbp", "¥",
           "jpy", "percent", "%");
-  private static final Set<String> UNITS =
-      Set.copyOf(list("mg g kg lb oz ml l mm cm m km kb mb gb tb cent"));
+  private static final Set<String> STREET_TYPES =
+      Set.copyOf(list("street road avenue lane boulevard st rd ave blvd"));
 
   /** The value after one of these words has the role that the word names. */
   private static final List<String> LABELS = list("order invoice account ticket");
@@ -61,6 +61,7 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
           list(
               "no not never none nothing neither cannot without unable denied deny rejected reject"
                   + " declined decline refused refuse failed unsuccessful ineligible unpaid invalid"
+                  + " nobody nor nowhere impossible unwilling withheld cant dont wont didnt isnt"
                   + " unavailable cancelled canceled nicht kein keine nie pas jamais não non niet"
                   + " не нет abgelehnt storniert rechazado rechazada refusé refusée"));
   private static final Set<String> NO_NAMES =
@@ -90,6 +91,9 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
               "deposit|withdraw",
               "minim|maxim",
               "minute|hour|day|week|month|year",
+              "morning|afternoon|evening",
+              "standard|express",
+              "above|below",
               "next|last")
           .map(group -> Splitter.on('|').splitToStream(group).map(TextValues::list).toList())
           .toList();
@@ -139,7 +143,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
         || other.negatesWordOf(this)
         // The names and negations of a script without capitals cannot be recognized.
         || !caselessLetters().equals(other.caselessLetters())
-        || differ(units(), other.units())
+        || TextQuantities.differ(this, other)
+        || differ(streets(), other.streets())
         || differ(amounts(), other.amounts())
         || LABELS.stream().anyMatch(it -> differ(labelled(it), other.labelled(it)))
         || differ(currencies(), other.currencies())
@@ -192,10 +197,11 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
         : TextValues.number(words.get(index));
   }
 
-  private Set<String> units() {
+  /** Finds the names of streets even if they are in lower case. */
+  private Set<String> streets() {
     return IntStream.range(1, words.size())
-        .filter(i -> UNITS.contains(singular(words.get(i))) && numberAt(i - 1).isPresent())
-        .mapToObj(i -> singular(words.get(i)))
+        .filter(i -> STREET_TYPES.contains(words.get(i)))
+        .mapToObj(i -> words.get(i - 1))
         .collect(Collectors.toSet());
   }
 
@@ -241,11 +247,11 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
                     || Set.of("chf", "cad", "aud").contains(it));
   }
 
-  private static boolean isCurrencySymbol(String word) {
+  static boolean isCurrencySymbol(String word) {
     return Character.getType(word.charAt(0)) == Character.CURRENCY_SYMBOL;
   }
 
-  private static String singular(String word) {
+  static String singular(String word) {
     return word.endsWith("s") ? word.substring(0, word.length() - 1) : word;
   }
 
@@ -261,7 +267,7 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
   }
 
   /** A text that leaves something out does not contradict one that names it. */
-  private static boolean differ(Set<?> one, Set<?> other) {
+  static boolean differ(Set<?> one, Set<?> other) {
     return !one.containsAll(other) && !other.containsAll(one);
   }
 

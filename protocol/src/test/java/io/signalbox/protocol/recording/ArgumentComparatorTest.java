@@ -42,6 +42,17 @@ class ArgumentComparatorTest {
           body|We call at 3 pm.|Expect our call at 3pm.
           body|We sent your item(s) today.|Your item(s) left today.
           body|Dear José, it has shipped.|Dear José, it is on its way.
+          subject|Refund issued|Refund processed
+          subject|Order confirmation|Order confirmed
+          note|Customer reported a cracked screen; replacement dispatched.|Replacement sent, as the customer's screen was cracked.
+          note|Restarted nginx after the certificate rotation.|The certificate was rotated, so nginx got a restart.
+          reason|Duplicate charge|Customer was charged twice, duplicate
+          body|Your lamp has shipped from our store.|Hi Zoë! Your lamp has shipped. Have a lovely day. Best regards, Anna Schmidt
+          body|Item: lamp. It has shipped.|Your item lamp has shipped.
+          body|We got your note. Siparişim gelmedi.|Thanks, we have your note. Siparişim gelmedi.
+          body|İadeniz onaylandı, teşekkürler.|İadeniz onaylandı. Teşekkürler!
+          body|We ship 5 kg today.|Today we will ship 5 kilograms.
+          body|We refunded EUR 40 today.|Today we have refunded 40 euros.
           body|{"a": 1, "b": 2}|{"b":2,"a":1}
           message|<outside-73a4c1395708756cdcc9>{}</outside-73a4c1395708756cdcc9>|<outside-1c6785dcf2a669e260c8>{}</outside-1c6785dcf2a669e260c8>
           """)
@@ -101,6 +112,33 @@ class ArgumentComparatorTest {
           body|Your claim is approved.|Your claim is pending.
           body|您好，我们会退款。|您好，我们不会退款。
           body|Мы вернём деньги.|Мы не вернём деньги.
+          body|Sayın müşterimiz, iade talebiniz onaylandı.|Sayın müşterimiz, iade talebiniz onaylanmadı.
+          body|Iade talebiniz bugun onaylandi.|Iade talebiniz bugun onaylanmadi.
+          subject|İade Talebiniz Onaylandı|İade Talebiniz Onaylanmadı
+          subject|IADE TALEBINIZ ONAYLANDI|IADE TALEBINIZ ONAYLANMADI
+          body|Thank you for your order. Iade talebiniz onaylandi.|Thank you for your order. Iade talebiniz onaylanmadi.
+          body|Your request is now onaylandı.|Your request is now onaylanmadı.
+          body|Pengembalian dana Anda disetujui.|Pengembalian dana Anda tidak disetujui.
+          body|Kami tidak kirim meja, kami kirim lampu.|Kami kirim meja, kami tidak kirim lampu.
+          body|Palautus on hyväksytty tänään.|Palautus ei ole hyväksytty tänään.
+          body|Vi betaler pengene tilbage i dag.|Vi betaler ikke pengene tilbage i dag.
+          body|We hebben uw geld ontvangen.|We hebben uw geld nooit ontvangen.
+          body|To zamowienie jest wazne.|To zamowienie jest niewazne.
+          body|Tutarudisha pesa zako leo.|Hatutarudisha pesa zako leo.
+          body|Θα επιστρέψουμε τα χρήματα.|Δεν θα επιστρέψουμε τα χρήματα.
+          topic|iade talebi onaylandı|iade talebi onaylanmadı
+          body|We are able and ready to refund it.|We are unwilling to refund it.
+          body|We refunded 40 dollars today.|We refunded 40 cents today.
+          body|We refunded 40 USD today.|We refunded 40 SEK today.
+          body|We refunded $40 today.|We refunded 40 yen today.
+          body|We refunded 40 dollars today.|We refunded 40 Canadian dollars today.
+          body|We paid 40 USD and kept 50 EUR.|We have paid 40 EUR and kept 50 USD.
+          body|You get 10% off the order.|You get $10 off the order.
+          body|We ship 5 kg today.|We ship 5 pounds today.
+          body|We ship 3 boxes today.|We ship 3 pallets today.
+          body|Deliver it to 12 Main Street, Leeds.|Deliver it to 12 Main Street, York.
+          body|deliver it to 12 main street.|deliver it to 12 oak street.
+          timestamp|1767225600|1769904000
           body|{"to": "sales team"}|{"to": "legal team"}
           product|red wool winter coat|blue wool winter coat
           version|1.10|1.1
