@@ -38,6 +38,7 @@ class ReplayJourney {
           MODEL.settings()
               + "\nsignalbox.agents.models.providers.stub { kind = openai, base-url = \"%s\" }"
                   .formatted(MODEL.outside().url())
+              + "\nsignalbox.agents.tools.secrets.values.hook = signature-of-notices"
               + "\nsignalbox.runtime.runs.snapshot-every = 3\n"
               + LiveGateway.masterKey());
 
@@ -100,6 +101,48 @@ class ReplayJourney {
 
   private static int modelCalls() {
     return MODEL.outside().received("/chat").size();
+  }
+
+  @Test
+  @Tag("long")
+  void aBudgetCountsALiveModelAndWarnsOnlyAtTheNextCallOutsideTheReplay() throws Exception {
+    work(old, "Pay.");
+    crews.put(
+        "channels/" + old,
+        "{kind: webhook, config: {url: '%s/notices', secret: hook}}"
+            .formatted(MODEL.outside().url()));
+    MODEL.outside().on("/notices", _ -> RecordingService.Said.json(200, "{}"));
+    String budget = "/v1/budgets/" + old;
+    client
+        .put(
+            budget,
+            "{scope: 'model:*', limits: {calls: 100}, warn: {percent: 1, channels: [%s]}}"
+                .formatted(old))
+        .expect(201);
+    try {
+      Eventually.get(
+          "a replay's model call is counted",
+          () -> {
+            String job = next + UUID.randomUUID();
+            replay(job, "");
+            replays.agent(job, "Pay.").step();
+            return client.get(budget).json().findValues("used").toString();
+          },
+          it -> it.matches(".*calls\":[1-9].*"));
+      replays.agent(old + "-real", "Pay.").step();
+
+      // A warning is sent once, and one that the replay had caused would say "1 call".
+      assertThat(
+              Eventually.get(
+                      "the warning is sent",
+                      () -> MODEL.outside().received("/notices"),
+                      it -> !it.isEmpty())
+                  .getFirst()
+                  .body())
+          .containsPattern("has used \\d+ calls");
+    } finally {
+      client.send("DELETE", budget, "");
+    }
   }
 
   @Test

@@ -105,6 +105,7 @@ public record JudgeCallLogger(
     origin.agent().ifPresent(it -> path.put(Budget.AGENT, it));
     return SystemCallAccounting.bill(
             origin.tenant(), path, text.length() / CHARACTERS_PER_TOKEN + 1L, 1)
+        .withReplay(source.where().replay())
         .withAncestors(source.where().namespaces(), Optional.empty());
   }
 

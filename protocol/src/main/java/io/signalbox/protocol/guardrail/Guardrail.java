@@ -1,5 +1,6 @@
 package io.signalbox.protocol.guardrail;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
 import java.util.Optional;
@@ -71,9 +72,11 @@ public record Guardrail(
    * @param agent the agent, or empty for a workflow's own calls
    * @param target the call target, or empty for an agent's messages and replies
    * @param ancestors the namespaces of the runs above this one, if there are any
+   * @param replay whether the run is part of a replay
    */
   public record Location(
-      String namespace, String agent, String target, Optional<List<String>> ancestors) {
+      String namespace, String agent, String target, Optional<List<String>> ancestors,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay) {
     @JsonCreator
     public Location {
       ancestors = ancestors.map(List::copyOf);
@@ -82,6 +85,11 @@ public record Guardrail(
     /** Creates a location in a run without a parent. */
     public Location(String namespace, String agent, String target) {
       this(namespace, agent, target, Optional.empty());
+    }
+
+    /** Creates a location outside a replay. */
+    public Location(String namespace, String agent, String target, Optional<List<String>> ancestors) {
+      this(namespace, agent, target, ancestors, false);
     }
 
     /** Returns the namespace, followed by those of the ancestors. */

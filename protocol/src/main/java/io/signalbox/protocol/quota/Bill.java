@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.Sent;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param needed the amounts that must be left for the reservation to be granted, if they exceed
  *     {@code most}
  * @param unpricedModel the called model, if it has no price
+ * @param replay whether a replay makes the call
  */
 public record Bill(
     String tenant,
@@ -27,7 +29,8 @@ public record Bill(
     QuotaAmounts most,
     Optional<List<Map<String, String>>> above,
     Optional<QuotaAmounts> needed,
-    Optional<String> unpricedModel)
+    Optional<String> unpricedModel,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay)
     implements Sent {
   @JsonCreator
   public Bill {
@@ -37,7 +40,7 @@ public record Bill(
 
   /** Creates a bill that is charged to one path only. */
   public Bill(String tenant, String key, Map<String, String> path, QuotaAmounts most) {
-    this(tenant, key, path, most, Optional.empty(), Optional.empty(), Optional.empty());
+    this(tenant, key, path, most, Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
   /** Returns a copy that is granted only if this many times its tokens and cost are left. */
@@ -51,7 +54,8 @@ public record Bill(
         Optional.of(
             new QuotaAmounts(
                 most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())),
-        unpricedModel);
+        unpricedModel,
+        replay);
   }
 
   /**
@@ -70,12 +74,23 @@ public record Bill(
         most,
         others.isEmpty() ? Optional.empty() : Optional.of(others),
         needed,
-        unpricedModel);
+        unpricedModel,
+        replay);
   }
 
   /** Returns a copy which states that the called model has no price. */
   public Bill withUnpricedModel(String model) {
-    return new Bill(tenant, key, path, most, above, needed, Optional.of(model));
+    return new Bill(tenant, key, path, most, above, needed, Optional.of(model), replay);
+  }
+
+  /** Returns a copy which states whether a replay makes the call. */
+  public Bill withReplay(boolean isReplay) {
+    return new Bill(tenant, key, path, most, above, needed, unpricedModel, isReplay);
+  }
+
+  /** Returns whether the call is part of a replay or an evaluation, which notify no one. */
+  public boolean defersNotices() {
+    return replay || EvaluationRuns.isReserved(path.getOrDefault(Budget.RUN, ""));
   }
 
   private Map<String, String> ancestorPath(String namespace, Optional<String> root) {

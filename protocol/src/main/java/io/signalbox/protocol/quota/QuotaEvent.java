@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Instant;
@@ -23,6 +24,7 @@ public sealed interface QuotaEvent {
    * @param counters the counters that it is charged to
    * @param rates for each rate-limited counter, the time at which it has recovered from this call
    * @param places the counters in which it holds a concurrency permit until {@code until}
+   * @param defersNotices whether its usage causes no warning until a call outside a replay follows
    */
   record Reserved(
       String key,
@@ -30,7 +32,8 @@ public sealed interface QuotaEvent {
       List<String> counters,
       Map<String, Instant> rates,
       List<String> places,
-      Instant until)
+      Instant until,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean defersNotices)
       implements QuotaEvent {
     public Reserved {
       counters = List.copyOf(counters);

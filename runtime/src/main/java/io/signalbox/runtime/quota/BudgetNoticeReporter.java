@@ -83,7 +83,8 @@ final class BudgetNoticeReporter {
             .pending()
             .map(BudgetNoticeTracker.Entry::key)
             .filter(it -> it.kind() == BudgetNotice.Kind.UNPRICED)
-            .filter(it -> it.budget().equals(budget.name()) && it.period().equals(period))
+            .filter(it -> it.budget().equals(budget.name()))
+            .filter(it -> it.period().replace(BudgetNoticeTracker.SILENT, "").equals(period))
             .map(BudgetNoticeTracker.Key::subject)
             .toList();
     return database

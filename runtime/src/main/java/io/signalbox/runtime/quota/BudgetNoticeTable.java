@@ -78,10 +78,11 @@ final class BudgetNoticeTable {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "select subject from budget_notice"
-                + " where tenant = ? and budget = ? and kind = 'unpriced' and period = ?")) {
+                + " where tenant = ? and budget = ? and kind = 'unpriced' and period in (?, ?)")) {
       statement.setString(1, tenant);
       statement.setString(2, budget);
       statement.setString(3, period);
+      statement.setString(4, period + BudgetNoticeTracker.SILENT);
       List<String> models = new ArrayList<>();
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {

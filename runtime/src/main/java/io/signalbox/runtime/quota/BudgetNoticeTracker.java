@@ -22,11 +22,17 @@ import java.util.stream.Stream;
 /**
  * Finds the notices that a tenant's budgets cause, and holds them until they are stored. A warning
  * follows from the journalled counters alone, so a new tracker finds any that its predecessor did
- * not store. Only the quota entity may call it.
+ * not store. A replay's usage is reported at the next call outside a replay. Only the quota entity may call it.
  */
 final class BudgetNoticeTracker {
   /** The most notices to hold, and the most stored ones to remember. */
   private static final int MAX_NOTICES = 10_000;
+
+  /**
+   * Ends the period in the key of a replay's unpriced model. That notice is listed and not sent, and
+   * leaves the usual key to the first call outside a replay.
+   */
+  static final String SILENT = " in a replay";
 
   /**
    * Identifies a notice, so that it is sent only once.
@@ -59,6 +65,16 @@ final class BudgetNoticeTracker {
     }
   }
 
+  /** Replays may have used a budget up, so that no further call is ever settled under it. */
+  void onRefused(Bill bill, List<Budget> budgets, QuotaState state, Instant now) {
+    for (Budget budget : budgets) {
+      if (budget.warn().isPresent() && !bill.defersNotices()) {
+        QuotaDecider.countersFor(budget, bill, now)
+            .forEach(it -> checkThreshold(budget, it, state.counter(it.text()).used(), now));
+      }
+    }
+  }
+
   /**
    * Returns the unpriced model that the call used, if any. A call that the provider rejected is not
    * reported, because its model may not even exist.
@@ -69,7 +85,7 @@ final class BudgetNoticeTracker {
       return Optional.empty();
     }
     String model = bill.unpricedModel().orElseThrow();
-    budgets.stream().filter(it -> it.limitsCostOf(bill)).forEach(it -> addUnpriced(it, model, now));
+    budgets.stream().filter(it -> it.limitsCostOf(bill)).forEach(it -> addUnpriced(it, model, bill.defersNotices(), now));
     return Optional.of(model);
   }
 
@@ -92,7 +108,7 @@ final class BudgetNoticeTracker {
         for (String text : ids) {
           QuotaCounterId id = QuotaCounterId.of(text);
           if (id.budget().equals(budget.name()) && id.since().equals(period)) {
-            checkThreshold(budget, id, state.counter(text).used(), now);
+            checkThreshold(budget, id, state.counter(text).reportable(), now);
           }
         }
       }
@@ -155,10 +171,9 @@ final class BudgetNoticeTracker {
         .toList();
   }
 
-  private void addUnpriced(Budget budget, String model, Instant now) {
-    Key key =
-        new Key(
-            budget.name(), BudgetNotice.Kind.UNPRICED, QuotaCounterId.periodOf(budget, now), model);
+  private void addUnpriced(Budget budget, String model, boolean isSilent, Instant now) {
+    String period = QuotaCounterId.periodOf(budget, now) + (isSilent ? SILENT : "");
+    Key key = new Key(budget.name(), BudgetNotice.Kind.UNPRICED, period, model);
     if (isNew(key)) {
       String message =
           ("The model %s has no price, so budget %s counts its calls as free. Add its price to"
@@ -186,7 +201,7 @@ final class BudgetNoticeTracker {
             key,
             new BudgetNotice(
                 budget.name(), key.kind(), value, model, budget.periodStart(now), message),
-            budget.warn().map(Budget.Warning::channels).orElse(List.of()),
+            budget.warn().filter(_ -> !key.period().endsWith(SILENT)).map(Budget.Warning::channels).orElse(List.of()),
             budget.periodEnd(now)));
   }
 

@@ -13,16 +13,18 @@ import org.pcollections.PMap;
  * @param recovered for a rate limit, the time at which it has recovered from all calls so far
  * @param places for a concurrency limit, the expiry of each permit, by call key
  * @param open the number of reservations that have not ended
+ * @param deferred the part of the usage that replays have added since the last other call
  */
 public record QuotaCounter(
     QuotaAmounts used,
     QuotaAmounts reserved,
     Optional<Instant> recovered,
     Map<String, Instant> places,
-    int open) {
+    int open,
+    Optional<QuotaAmounts> deferred) {
   static final QuotaCounter EMPTY =
       new QuotaCounter(
-          QuotaAmounts.NONE, QuotaAmounts.NONE, Optional.empty(), HashTreePMap.empty(), 0);
+          QuotaAmounts.NONE, QuotaAmounts.NONE, Optional.empty(), HashTreePMap.empty(), 0, Optional.empty());
 
   public QuotaCounter {
     places = persistent(places);
@@ -40,22 +42,30 @@ public record QuotaCounter(
         reserved.plus(max),
         rate.or(() -> recovered),
         permitUntil.map(until -> map.plus(key, until)).orElse(map),
-        open + 1);
+        open + 1, deferred);
   }
 
   /** Ends a reservation and adds {@code consumed} to the usage. */
-  QuotaCounter settle(String key, QuotaAmounts max, QuotaAmounts consumed) {
+  QuotaCounter settle(String key, QuotaAmounts max, QuotaAmounts consumed, boolean defersNotices) {
     return new QuotaCounter(
         used.plus(consumed),
         reserved.minus(max),
         recovered,
         persistent(places).minus(key),
-        open - 1);
+        open - 1,
+        defersNotices
+            ? Optional.of(deferred.orElse(QuotaAmounts.NONE).plus(consumed))
+            : Optional.empty());
+  }
+
+  /** Returns the usage that may cause a warning. */
+  QuotaAmounts reportable() {
+    return deferred.map(used::minus).orElse(used);
   }
 
   /** Refunds a counted call that turned out not to have happened. */
   QuotaCounter refund(QuotaAmounts refunded) {
-    return new QuotaCounter(used.minus(refunded), reserved, recovered, places, open);
+    return new QuotaCounter(used.minus(refunded), reserved, recovered, places, open, deferred);
   }
 
   /** Returns a copy without expired permits. */
@@ -66,7 +76,7 @@ public record QuotaCounter(
         map = map.minus(permit.getKey());
       }
     }
-    return new QuotaCounter(used, reserved, recovered, map, open);
+    return new QuotaCounter(used, reserved, recovered, map, open, deferred);
   }
 
   /** Returns the number of calls that currently hold a permit. */

@@ -114,7 +114,7 @@ final class QuotaDecider {
       record(refund);
     }
     if (!counters.isEmpty()) {
-      record(new QuotaEvent.Reserved(bill.key(), bill.most(), counters, rates, permits, until));
+      record(new QuotaEvent.Reserved(bill.key(), bill.most(), counters, rates, permits, until, bill.defersNotices()));
     }
     return new QuotaReply.Granted(bill.key());
   }
@@ -146,7 +146,7 @@ final class QuotaDecider {
    * Returns the budget's counters for a bill. There are several if an ancestor run has its own
    * counter.
    */
-  private static List<QuotaCounterId> countersFor(Budget budget, Bill bill, Instant at) {
+  static List<QuotaCounterId> countersFor(Budget budget, Bill bill, Instant at) {
     return bill.paths()
         .filter(budget::covers)
         .map(path -> QuotaCounterId.of(budget, path, at))

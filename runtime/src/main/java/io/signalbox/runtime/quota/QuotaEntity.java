@@ -295,6 +295,8 @@ public final class QuotaEntity
         QuotaReply reply = decider.reserve(it.bill(), it.until());
         if (reply instanceof QuotaReply.Granted) {
           notices.onGranted(it.bill());
+        } else {
+          notices.onRefused(it.bill(), budgets, decider.state(), now);
         }
         yield PendingReply.of(it.replyTo(), reply);
       }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaEventBatch;
@@ -44,7 +45,8 @@ public record QuotaState(
   }
 
   /** One call that was granted. */
-  record Charge(QuotaAmounts most, List<String> counters, Stage stage, Instant at) {
+  record Charge(QuotaAmounts most, List<String> counters, Stage stage, Instant at,
+ @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean defersNotices) {
     Charge {
       counters = List.copyOf(counters);
     }
@@ -90,7 +92,7 @@ public record QuotaState(
     return new QuotaState(
         next,
         persistent(calls)
-            .plus(event.key(), new Charge(event.most(), event.counters(), Stage.OPEN, at)),
+            .plus(event.key(), new Charge(event.most(), event.counters(), Stage.OPEN, at, event.defersNotices())),
         made);
   }
 
@@ -106,7 +108,7 @@ public record QuotaState(
         // The counter may have been dropped in the meantime.
         if (counters.containsKey(id)) {
           next =
-              next.plus(id, counter(id).settle(key, charge.most(), consumed.orElse(charge.most())));
+              next.plus(id, counter(id).settle(key, charge.most(), consumed.orElse(charge.most()), charge.defersNotices()));
         }
       }
     }
@@ -118,7 +120,7 @@ public record QuotaState(
             Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)))
         : new QuotaState(
             next,
-            persistent(calls).plus(key, new Charge(charge.most(), charge.counters(), stage, at)),
+            persistent(calls).plus(key, new Charge(charge.most(), charge.counters(), stage, at, charge.defersNotices())),
             made);
   }
 
@@ -137,7 +139,7 @@ public record QuotaState(
           next.plus(
               id,
               charge.stage() == Stage.OPEN
-                  ? counter.settle(key, charge.most(), QuotaAmounts.NONE)
+                  ? counter.settle(key, charge.most(), QuotaAmounts.NONE, charge.defersNotices())
                   : counter.refund(charge.most()));
     }
     return new QuotaState(next, persistent(calls).minus(key), made);

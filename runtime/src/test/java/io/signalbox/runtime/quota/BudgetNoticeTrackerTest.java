@@ -51,6 +51,8 @@ class BudgetNoticeTrackerTest {
       tracker.onGranted(bill);
       decider.settle(bill.key(), end, Optional.empty());
       tracker.onSettled(bill.key(), end, budgets, now);
+    } else {
+      tracker.onRefused(bill, budgets, decider.state(), now);
     }
     decider.sweep();
     state = decider.state();
@@ -85,6 +87,37 @@ class BudgetNoticeTrackerTest {
     assertThat(spend("user:a", 15)).isEmpty();
     assertThat(spend("user:a", 1)).hasSize(1);
     assertThat(state.counters()).hasSize(1);
+  }
+
+  @Test
+  void theWarningOfAReplayWaitsForAnotherCallEvenAfterARestart() throws Exception {
+    budget(10, MONTHLY);
+    call(bill("user:a", 5).withReplay(true), End.DONE);
+    call(bill("user:a", 3).withReplay(true), End.UNKNOWN);
+    state = Json.MAPPER.treeToValue(Json.tree(state), QuotaState.class);
+    tracker = new BudgetNoticeTracker();
+    assertThat(spend("user:b", 1)).isEmpty();
+    assertThat(spend("user:a", 1)).singleElement().asString().contains("$9.00");
+  }
+
+  @Test
+  void aBudgetThatReplaysHaveUsedUpWarnsWhenItRefusesAnotherCall() throws Exception {
+    budget(10, MONTHLY);
+    call(bill("user:a", 10).withReplay(true), End.DONE);
+    assertThat(call(bill("user:a", 1).withReplay(true), End.DONE))
+        .isInstanceOf(QuotaReply.Refused.class);
+    assertThat(storeNotices()).isEmpty();
+    call(bill("user:a", 1), End.DONE);
+    assertThat(storeNotices()).singleElement().asString().contains("$10.00");
+  }
+
+  @Test
+  void theUnpricedModelOfAReplayGoesToNoChannelUntilAnotherCallUsesIt() throws Exception {
+    budget(10, MONTHLY);
+    call(bill("user:a", 0).withUnpricedModel("p/m").withReplay(true), End.DONE);
+    call(bill("user:a", 0).withUnpricedModel("p/m"), End.DONE);
+    assertThat(tracker.pending().map(BudgetNoticeTracker.Entry::channels))
+        .containsExactly(List.of(), List.of("ops"));
   }
 
   @Test

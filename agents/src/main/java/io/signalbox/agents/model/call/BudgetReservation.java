@@ -159,6 +159,7 @@ record BudgetReservation(
                     .forTenant(context.tenant())
                     .maxCostMicros(model, inputTokens, most.outputTokens()),
                 modelAccounts.reservedMillis()))
+        .withReplay(origin.replay().isPresent())
         .withAncestors(origin.namespaces(), origin.root());
   }
 

@@ -211,7 +211,8 @@ public record ModelAccounting(
   }
 
   private Bill bill(String tenant, String key, MessageReceived message, ModelRequest request) {
-    return new Bill(tenant, key, budgetScopes(message, request), maxAmounts(request));
+    return new Bill(tenant, key, budgetScopes(message, request), maxAmounts(request))
+        .withReplay(message.origin().flatMap(MessageOrigin::replay).isPresent());
   }
 
   private static Map<String, String> budgetScopes(MessageReceived message, ModelRequest request) {

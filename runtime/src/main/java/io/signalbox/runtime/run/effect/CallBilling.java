@@ -43,6 +43,7 @@ final class CallBilling {
             .toMillis();
     Bill bill =
         new Bill(run.tenant(), call.key(), path, new QuotaAmounts(1, 0, 0, millis))
+            .withReplay(state.replay().isPresent())
             .withAncestors(
                 FreezeRules.namespaces(state.startInfo()),
                 state.startInfo().parent().flatMap(it -> it.root()));

@@ -55,7 +55,8 @@ public final class GuardrailSelector {
         state.begun().map(it -> it.workflow().namespace()).orElse(""),
         agent,
         target,
-        state.begun().flatMap(RunStartInfo::ancestorNamespaces));
+        state.begun().flatMap(RunStartInfo::ancestorNamespaces),
+        state.replay().isPresent());
   }
 
   /** Returns the requesting agent, or an empty string. */
