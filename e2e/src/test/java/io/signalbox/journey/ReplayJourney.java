@@ -116,7 +116,7 @@ class ReplayJourney {
     client
         .put(
             budget,
-            "{scope: 'model:*', limits: {calls: 100}, warn: {percent: 1, channels: [%s]}}"
+            "{scope: 'model:*', period: P1M, limits: {calls: 100}, warn: {percent: 1, channels: [%s]}}"
                 .formatted(old))
         .expect(201);
     try {
