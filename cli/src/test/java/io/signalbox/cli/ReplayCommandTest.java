@@ -77,6 +77,44 @@ class ReplayCommandTest {
   }
 
   @Test
+  void theCallsOfAnEndedReplayWithTheSameNameDoNotPassACommand() throws IOException {
+    try (CliHarness cli =
+        new CliHarness()
+            .at("/jobs/new", 200, "{\"status\": \"completed\", " + CONFIRMED.substring(1))
+            .at("/jobs/new/comparison", 200, SAME)) {
+      CliHarness.Result result = replay(cli, "--", "true");
+
+      assertThat(result.exit()).isEqualTo(1);
+      assertThat(result.err()).contains("has already ended");
+    }
+  }
+
+  @Test
+  void aFailedExportLeavesTheFolderAsItWas(@TempDir Path folder) throws IOException {
+    String page =
+        """
+        {"files": [{"path": "suite.json", "content": "new"}, {"path": "cases/a.json", "content": "new"},
+                   {"path": "%s", "content": "new"}]}
+        """;
+    Path manifest = Files.writeString(folder.resolve("suite.json"), "{\"name\": \"s\"}");
+    Files.createDirectories(folder.resolve("cases/b.json"));
+    Files.writeString(folder.resolve("cases/a0.json"), "old");
+    try (CliHarness cli =
+        new CliHarness()
+            .at("/v1/suites/s/export", 200, page.formatted("cases/b.json"))
+            .at("/v1/suites/t/export", 200, page.formatted("elsewhere"))) {
+      assertThat(cli.run("suites", "export", "s", folder.toString()).exit()).isEqualTo(1);
+      assertThat(cli.run("suites", "export", "t", folder.resolve("x/t").toString()).exit())
+          .isEqualTo(1);
+    }
+    assertThat(manifest).content().contains("name");
+    try (Stream<Path> files = Files.walk(folder)) {
+      assertThat(files.map(it -> folder.relativize(it).toString()))
+          .containsExactlyInAnyOrder("", "suite.json", "cases", "cases/a0.json", "cases/b.json");
+    }
+  }
+
+  @Test
   void aCommandThatMakesNoCallFails() throws IOException {
     try (CliHarness cli = gateway("{\"same\": true, \"steps\": []}")) {
       CliHarness.Result result = replay(cli, "--", "true");

@@ -31,6 +31,11 @@ class SuiteFilesJourney {
     JsonNode files = admin.post("/v1/suites/moved/export", "{}").expect(200).json().path("files");
     assertThat(files.toString()).doesNotContain(EMAIL, "horse battery").contains("@example.com");
     assertThat(admin.post("/v1/suites/moved/export", "{}").json().path("files")).isEqualTo(files);
+    JsonNode named =
+        admin.post("/v1/suites/moved/export", "replaceFields: [amount, typo]").expect(200).json();
+    assertThat(named.path("replaced").findValuesAsText("value")).contains(EMAIL, "40");
+    assertThat(named.toString()).contains("__secret.shop__").doesNotContain("horse battery");
+    assertThat(named.path("warnings").toString()).contains("typo").doesNotContain("amount");
     int sent = GATEWAY.outside().received("/").size();
 
     try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(EMPTY), "")) {

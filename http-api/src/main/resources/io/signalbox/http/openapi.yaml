@@ -1834,7 +1834,7 @@ paths:
     post:
       operationId: exportSuite
       summary: Export a suite as files
-      description: "Returns `suite.json` and one file `cases/NAME.json` for each case, with secrets and personal data replaced by pseudonyms. An unchanged suite gives the same files. A large suite has several pages."
+      description: "Returns `suite.json` and one file `cases/NAME.json` for each case, with secrets and personal data replaced by pseudonyms. An unchanged suite gives the same files. A large suite has several pages. Its first pages only search the cases and have no files, so follow `nextCursor` with the same request."
       tags: [suites]
       requestBody:
         content:
@@ -1845,6 +1845,7 @@ paths:
               properties:
                 keep: {type: array, description: "Detected values that stay, such as an address in the agent's own code. The gateway's secrets never stay.", items: {type: string}}
                 replace: {type: array, description: "Further texts to replace, such as names that the detectors miss.", items: {type: string}}
+                replaceFields: {type: array, description: "The names of further fields whose values are replaced wherever they occur, such as `customer_no`.", items: {type: string}}
                 cursor: {type: string}
       responses:
         "200":
@@ -1856,7 +1857,11 @@ paths:
                 required: [files, pseudonyms, warnings]
                 properties:
                   files: {type: array, items: {type: object, required: [path, content], properties: {path: {type: string}, content: {type: string}}}}
-                  pseudonyms: {type: object, description: The number of replaced values on this page by kind., additionalProperties: {type: integer}}
+                  pseudonyms: {type: object, description: "The number of distinct replaced values by kind, on the page that has `suite.json`.", additionalProperties: {type: integer}}
+                  replaced:
+                    type: array
+                    description: "The replaced values, on the page that has `suite.json`. It shows personal data, and at most the first characters of a secret."
+                    items: {type: object, required: [kind, value, pseudonym], properties: {kind: {type: string}, value: {type: string}, pseudonym: {type: string}}}
                   warnings: {type: array, items: {type: string}}
                   nextCursor: {type: string}
         default: {$ref: "#/components/responses/Problem"}

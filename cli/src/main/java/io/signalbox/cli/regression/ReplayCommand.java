@@ -1,5 +1,6 @@
 package io.signalbox.cli.regression;
 
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
     description = "Run an agent against a recorded job, and compare its effects.")
 public final class ReplayCommand extends ServerCommand {
   private static final int IDLE_MARGIN_SECONDS = 300;
+  private static final Set<String> ENDED = Set.of("completed", "faulted", "cancelled");
 
   @Parameters(index = "0", paramLabel = "JOB", description = "The recorded job.")
   private String recorded = "";
@@ -86,7 +88,7 @@ public final class ReplayCommand extends ServerCommand {
       try {
         exit = launcher.run(replay, new AgentStreams(agentOut::println, err::println, true));
       } finally {
-        client.delete(path);
+        RequestRetrier.send(() -> end(client, path));
       }
     }
     return report(RequestRetrier.send(() -> client.get(path + "/comparison")), opened, exit);
@@ -112,7 +114,18 @@ public final class ReplayCommand extends ServerCommand {
     long idle = options.timeout().toSeconds() + IDLE_MARGIN_SECONDS;
     JsonNode opened = RequestRetrier.send(() -> client.put(path + "?idle=" + idle, body));
     OpenedReplay.requireConfirmation(opened);
+    // The calls of the earlier run would be compared, so any command could pass.
+    if (ENDED.contains(opened.path("status").asText())) {
+      throw CliException.local(
+          "The replay " + name + " has already ended. The command was not started.",
+          "Choose another name with --name, or leave that option out.");
+    }
     return opened;
+  }
+
+  private static JsonNode end(GatewayClient client, String path) throws CliException {
+    client.delete(path);
+    return CliJson.object();
   }
 
   private void interrupt(AgentLauncher launcher, GatewayClient client, String path)

@@ -11,17 +11,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,7 +33,6 @@ final class SuiteFolder {
   private static final int MAX_NAME_PREFIX = 40;
 
   private final Path root;
-  private final Set<String> written = new HashSet<>();
 
   SuiteFolder(Path root) {
     this.root = root;
@@ -135,35 +130,47 @@ final class SuiteFolder {
     }
   }
 
-  /** Writes one file of an export in one step. The gateway cannot name a file elsewhere. */
-  void write(String file, String content) throws CliException {
-    if (!file.equals(MANIFEST) && !CASE_FILE.matcher(file).matches()) {
-      throw CliException.local(
-          "The export has the unexpected file \"" + file + "\".",
-          "Use a CLI of the same version as the gateway.");
-    }
-    try {
-      Files.createDirectories(root.resolve("cases"));
-      Path temporary = root.resolve("." + UUID.randomUUID() + ".tmp");
-      Files.write(temporary, content.getBytes(StandardCharsets.UTF_8));
-      Files.move(temporary, root.resolve(file), StandardCopyOption.ATOMIC_MOVE);
-      written.add(file);
+  /** Supplies the files of an export, page by page. */
+  @FunctionalInterface
+  interface ExportPages {
+    /** Returns the next list of files, or nothing after the last one. */
+    Optional<JsonNode> next() throws CliException;
+  }
+
+  /**
+   * Writes an export, and returns the files of the cases that it has removed, such as erased ones. A
+   * failure or an interrupt leaves the folder as it was.
+   */
+  List<String> replaceWith(ExportPages pages) throws CliException {
+    try (StagedExport export = new StagedExport(root);
+        InterruptHook _ = new InterruptHook(() -> discard(export))) {
+      for (Optional<JsonNode> page = pages.next(); page.isPresent(); page = pages.next()) {
+        for (JsonNode file : page.get()) {
+          export.write(requireOwnPath(file.path("path").asText()), file.path("content").asText());
+        }
+      }
+      return export.commit(caseFiles());
     } catch (IOException e) {
       throw failure("write to", e);
     }
   }
 
-  /** Removes the files of cases that were not written, such as erased ones, and returns them. */
-  List<String> removeOtherCases() throws CliException {
-    List<String> stale = caseFiles().stream().filter(it -> !written.contains(it)).toList();
+  private void discard(StagedExport export) throws CliException {
     try {
-      for (String file : stale) {
-        Files.delete(root.resolve(file));
-      }
-      return stale;
+      export.close();
     } catch (IOException e) {
-      throw failure("write to", e);
+      throw failure("clean up", e);
     }
+  }
+
+  /** The gateway cannot name a file elsewhere. */
+  private static String requireOwnPath(String file) throws CliException {
+    if (!file.equals(MANIFEST) && !CASE_FILE.matcher(file).matches()) {
+      throw CliException.local(
+          "The export has the unexpected file \"" + file + "\".",
+          "Use a CLI of the same version as the gateway.");
+    }
+    return file;
   }
 
   private List<String> files() throws CliException {

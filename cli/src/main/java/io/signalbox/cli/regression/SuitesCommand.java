@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
       SaveCasesCommand.class,
       SuitesCommand.ShowSuiteCommand.class,
       SuitesCommand.SetChecksCommand.class,
-      SuitesCommand.ExportSuiteCommand.class,
+      ExportSuiteCommand.class,
       SuitesCommand.ImportSuiteCommand.class,
       SuitesCommand.DeleteSuiteCommand.class,
       SuitesCommand.DeleteEvaluationCommand.class
@@ -141,59 +141,6 @@ public final class SuitesCommand extends ServerCommand {
         saved.path("checks").forEach(it -> out.println("Check: " + it));
         ComparisonPrinter.printWarnings(saved.path("warnings"));
       }
-      return 0;
-    }
-  }
-
-  @CommandLine.Command(name = "export", description = "Write a suite to a folder, with pseudonyms.")
-  static final class ExportSuiteCommand extends ServerCommand {
-    @Parameters(index = "0", paramLabel = "SUITE", description = "The suite.")
-    private String suite = "";
-
-    @Parameters(index = "1", paramLabel = "FOLDER", description = "The folder for the files.")
-    private Path target = Path.of("");
-
-    @Option(names = "--keep", paramLabel = "TEXT", description = "A detected value that stays.")
-    private List<String> keep = List.of();
-
-    @Option(names = "--replace", paramLabel = "TEXT", description = "A further text to replace.")
-    private List<String> replace = List.of();
-
-    @Override
-    protected int execute(GatewayClient client) throws CliException {
-      SuiteFolder folder = new SuiteFolder(target);
-      folder.requireExportable(suite);
-      ObjectNode request = CliJson.object();
-      keep.forEach(request.putArray("keep")::add);
-      replace.forEach(request.putArray("replace")::add);
-      List<String> written = new ArrayList<>();
-      Map<String, Integer> pseudonyms = new TreeMap<>();
-      Set<JsonNode> warnings = new LinkedHashSet<>();
-      do {
-        JsonNode page = client.query(path(suite) + "/export", request);
-        for (JsonNode file : page.path("files")) {
-          folder.write(file.path("path").asText(), file.path("content").asText());
-          written.add(file.path("path").asText());
-        }
-        page.path("pseudonyms")
-            .forEachEntry((kind, count) -> pseudonyms.merge(kind, count.asInt(), Integer::sum));
-        page.path("warnings").forEach(warnings::add);
-        request.put("cursor", page.path("nextCursor").textValue());
-      } while (request.hasNonNull("cursor"));
-      List<String> removed = folder.removeOtherCases();
-      if (isJsonOutput()) {
-        ObjectNode report = CliJson.object();
-        written.forEach(report.putArray("written")::add);
-        removed.forEach(report.putArray("removed")::add);
-        pseudonyms.forEach(report.putObject("pseudonyms")::put);
-        report.putArray("warnings").addAll(warnings);
-        printJson(report);
-        return 0;
-      }
-      out.println("Exported " + cases(written.size() - 1) + " to " + target + ".");
-      removed.forEach(it -> out.println("Removed " + it + "."));
-      pseudonyms.forEach((kind, count) -> out.println("Pseudonyms for " + kind + ": " + count));
-      ComparisonPrinter.printWarnings(warnings);
       return 0;
     }
   }

@@ -154,7 +154,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     return PLAIN_NAME.matcher(plain).matches() ? plain : source.kind() + "-" + digest(source);
   }
 
-  private static String digest(SuiteCase.Source source) {
+  static String digest(SuiteCase.Source source) {
     return JsonDigest.of(Json.tree(source)).substring(0, 10);
   }
 }

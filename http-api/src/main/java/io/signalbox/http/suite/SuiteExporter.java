@@ -1,9 +1,9 @@
 package io.signalbox.http.suite;
 
+import java.util.Comparator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
@@ -13,15 +13,10 @@ import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,10 +24,10 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Turns one page of a suite into pseudonymised files, and says what the user must check in them.
+ * Turns a suite into pages of pseudonymised files, and says what the user must check in them. It
+ * searches every case before it writes a file, so a value that one case reveals stays in no other.
  */
 record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Suite suite) {
   /** The detectors read a page of this length well within the time limit of a request. */
@@ -43,162 +38,161 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
 
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]++");
 
-  /** A case before and after its values were replaced. */
-  private record ExportedCase(String name, CaseContent original, Pseudonymizer.Result result) {}
+  /** The gateway names a case by a digest of its source if the source's name is no file name. */
+  private static final Pattern DIGEST_NAME = Pattern.compile(".*-[0-9a-f]{10}");
 
   /**
-   * Returns a page of the export. The first one has the manifest.
-   *
-   * @param after the name of the last case of the previous page, or an empty text
+   * Returns a page of the export. The pages that only search have no files, and the first one with
+   * files has the manifest and the list of replaced values.
    */
-  ObjectNode export(List<SuiteCase> all, String after, Function<SuiteCase, CaseContent> load) {
+  ObjectNode export(
+      List<SuiteCase> all, Optional<String> cursor, Function<SuiteCase, CaseContent> load) {
+    ExportProgress progress =
+        cursor
+            .map(it -> ExportProgress.fromCursor(it, suite, rules.key()))
+            .orElseGet(ExportProgress::start);
     ObjectNode page = Json.object();
-    ArrayNode files = page.putArray("files");
-    ObjectNode counts = page.putObject("pseudonyms");
-    ArrayNode warnings = page.putArray("warnings");
-    List<String> ready =
+    page.putArray("files");
+    page.putObject("pseudonyms");
+    page.putArray("replaced");
+    page.putArray("warnings");
+    if (cursor.isEmpty()) {
+      find(definition(), progress);
+    }
+    List<SuiteCase> ready =
         all.stream()
             .filter(it -> it.status() == SuiteCase.Status.READY)
-            .map(SuiteCase::name)
+            .sorted(Comparator.comparing(SuiteCase::name))
             .toList();
-
-    // The suite's checks apply to every case, so a value in them needs one pseudonym in all files.
-    Map<String, String> shared = new HashMap<>(apply(definition(), Set.of(), Map.of()).values());
-    List<ExportedCase> cases = new ArrayList<>();
     long length = 0;
-    for (SuiteCase saved : all) {
-      if (saved.status() == SuiteCase.Status.READY && saved.name().compareTo(after) > 0) {
-        if (length > PAGE_LENGTH) {
-          page.put("nextCursor", suite.revision() + "/" + cases.getLast().name());
-          break;
-        }
-        cases.add(pseudonymize(saved.name(), load.apply(saved), shared));
-        length += cases.getLast().result().document().toString().length();
+    for (SuiteCase saved : after(progress.scanned(), ready)) {
+      if (length > PAGE_LENGTH) {
+        return page.put("nextCursor", progress.toCursor(suite, rules.key()));
       }
-    }
-    Map<String, String> learned = findValuesInDefinition(cases, shared);
-    if (!learned.isEmpty()) {
-      shared.putAll(learned);
-      cases.replaceAll(it -> pseudonymize(it.name(), it.original(), shared));
+      length += scan(saved.name(), load.apply(saved), progress);
+      progress = progress.at(saved.name(), "");
     }
 
-    Map<String, String> names = new HashMap<>();
-    cases.forEach(
-        it ->
-            names.put(
-                it.name(), fileName(it.name(), after.isEmpty() ? it.result().values() : Map.of())));
-    if (after.isEmpty()) {
-      ready.forEach(it -> names.computeIfAbsent(it, _ -> fileName(it, Map.of())));
-      files
-          .addObject()
-          .put("path", SuiteFile.MANIFEST)
-          .put("content", manifest(names.values(), shared));
-      all.stream()
-          .filter(it -> it.status() != SuiteCase.Status.READY)
-          .forEach(
-              it ->
-                  warnings.add(
-                      "The case '%s' is %s, so it was left out."
-                          .formatted(it.name(), it.status().text())));
-    } else {
-      // The manifest went out with the first page, so it is too late to change it.
-      Stream.concat(
-              learned.isEmpty()
-                  ? Stream.empty()
-                  : Stream.of("A check or the description of the suite"),
-              cases.stream()
-                  .filter(
-                      it -> !fileName(it.name(), it.result().values()).equals(names.get(it.name())))
-                  .map(it -> "The name of the case '" + it.name() + "'"))
-          .forEach(
-              it ->
-                  warnings.add(
-                      it
-                          + " has a value that was replaced in a case. Name it in \"replace\" and export again."));
+    Pseudonymizer.Replacer replacer =
+        pseudonymizer.replacerOf(progress.values(), rules.keeping(progress.tools()));
+    if (progress.written().isEmpty()) {
+      addFile(page, SuiteFile.MANIFEST, manifest(ready, replacer));
+      addReview(page, all, progress, replacer);
     }
-    for (ExportedCase it : cases) {
-      String name = Objects.requireNonNull(names.get(it.name()));
-      files
-          .addObject()
-          .put("path", SuiteFile.casePath(name))
-          .put("content", write(it, name, warnings::add));
-      it.result()
-          .counts()
-          .forEach((kind, count) -> counts.put(kind, counts.path(kind).asInt() + count));
+    length = 0;
+    for (SuiteCase saved : after(progress.written(), ready)) {
+      if (length > PAGE_LENGTH) {
+        return page.put("nextCursor", progress.toCursor(suite, rules.key()));
+      }
+      String name = fileName(saved, replacer);
+      String text =
+          write(saved.name(), load.apply(saved), name, replacer, page.withArray("warnings")::add);
+      addFile(page, SuiteFile.casePath(name), text);
+      length += text.length();
+      progress = progress.at(progress.scanned(), saved.name());
     }
     return page;
+  }
+
+  private static List<SuiteCase> after(String name, List<SuiteCase> cases) {
+    return cases.stream().filter(it -> it.name().compareTo(name) > 0).toList();
+  }
+
+  private static void addFile(ObjectNode page, String path, String content) {
+    page.withArray("files").addObject().put("path", path).put("content", content);
+  }
+
+  /** Adds the values of a case to the progress, and returns the length of the case. */
+  private int scan(String name, CaseContent content, ExportProgress progress) {
+    Recording recording = content.parseRecording();
+    recording.tools().forEach(it -> progress.tools().add(it.name()));
+    recording.toolSteps().forEach(it -> progress.tools().add(it.tool()));
+    JsonNode document = Json.object().put("case", name).setAll(portable(content));
+    if (find(document, progress).hasBinaryData()) {
+      progress.encoded().add(name);
+    }
+    return document.toString().length();
+  }
+
+  private Pseudonymizer.Findings find(JsonNode document, ExportProgress progress) {
+    Pseudonymizer.Findings found = pseudonymizer.find(document, rules);
+    found.values().forEach(progress.values()::putIfAbsent);
+    progress.fields().addAll(found.fields());
+    return found;
+  }
+
+  private void addReview(
+      ObjectNode page,
+      List<SuiteCase> all,
+      ExportProgress progress,
+      Pseudonymizer.Replacer replacer) {
+    ObjectNode counts = page.withObjectProperty("pseudonyms");
+    for (Pseudonymizer.Replacement it : replacer.replacements()) {
+      page.withArray("replaced").add(Json.tree(it));
+      counts.put(it.kind(), counts.path(it.kind()).asInt() + 1);
+    }
+    ArrayNode warnings = page.withArray("warnings");
+    for (SuiteCase it : all) {
+      if (it.status() != SuiteCase.Status.READY) {
+        warnings.add(
+            "The case '%s' is %s, so it was left out.".formatted(it.name(), it.status().text()));
+      } else if (progress.encoded().contains(it.name())) {
+        warnings.add(
+            "The case '%s' has encoded data, such as an image or a document, in which nothing was replaced."
+                .formatted(it.name()));
+      }
+    }
+    rules.fields().stream()
+        .filter(it -> !progress.fields().contains(it))
+        .sorted()
+        .forEach(it -> warnings.add("No case has a value in the field '" + it + "'. Check its spelling."));
   }
 
   private JsonNode definition() {
     return Json.object().put("description", suite.description()).set("checks", suite.checks());
   }
 
-  /**
-   * Returns the values that the cases reveal as sensitive, and that the suite's definition has
-   * without a cue.
-   */
-  private Map<String, String> findValuesInDefinition(
-      List<ExportedCase> cases, Map<String, String> shared) {
-    String text = definition().toString().toLowerCase(Locale.ROOT);
-    Map<String, String> found = new HashMap<>();
-    for (ExportedCase it : cases) {
-      it.result()
-          .values()
-          .forEach(
-              (value, kind) -> {
-                if (!shared.containsKey(value) && text.contains(value.toLowerCase(Locale.ROOT))) {
-                  found.putIfAbsent(value, kind);
-                }
-              });
-    }
-    return found.isEmpty()
-            || apply(definition(), Set.of(), found)
-                .document()
-                .equals(apply(definition(), Set.of(), Map.of()).document())
-        ? Map.of()
-        : found;
-  }
-
-  private Pseudonymizer.Result apply(
-      JsonNode document, Set<String> keep, Map<String, String> known) {
-    Set<String> kept = new HashSet<>(rules.keep());
-    kept.addAll(keep);
-    return pseudonymizer.apply(
-        document,
-        new Pseudonymizer.Rules(rules.tenant(), rules.key(), kept, rules.replace(), known));
-  }
-
-  private String manifest(Collection<String> cases, Map<String, String> shared) {
+  private String manifest(List<SuiteCase> cases, Pseudonymizer.Replacer replacer) {
     ObjectNode fields = Json.object().put("name", suite.name());
-    fields.setAll((ObjectNode) apply(definition(), Set.of(), shared).document());
-    return SuiteFile.write(
-        SuiteFile.SUITE_FORMAT, fields.set("cases", Json.tree(cases.stream().sorted().toList())));
+    fields.setAll((ObjectNode) replacer.apply(definition()));
+    List<String> names = cases.stream().map(it -> fileName(it, replacer)).sorted().toList();
+    return SuiteFile.write(SuiteFile.SUITE_FORMAT, fields.set("cases", Json.tree(names)));
   }
 
-  /** A name that holds a sensitive value is replaced as a whole. */
-  private String fileName(String name, Map<String, String> known) {
-    JsonNode text = TextNode.valueOf(name);
-    return apply(text, Set.of(), known).document().equals(text)
-        ? name
-        : "case-" + HexFormat.of().formatHex(rules.key().hmac(name), 0, 6);
+  /**
+   * A name that holds a sensitive value is replaced as a whole. So is one with an unkeyed digest,
+   * with which a reader could confirm a guess of its source.
+   */
+  private String fileName(SuiteCase saved, Pseudonymizer.Replacer replacer) {
+    String name = saved.name();
+    boolean hasDigest =
+        saved.source().kind().equals(SuiteCase.Source.FILE)
+            ? DIGEST_NAME.matcher(name).matches()
+            : name.endsWith("-" + CaseSaver.digest(saved.source()));
+    // A case's name is in lower case, whatever the spelling of its source was.
+    JsonNode spellings = Json.tree(List.of(name, name.toUpperCase(Locale.ROOT), saved.source().id()));
+    return hasDigest || !replacer.apply(spellings).equals(spellings)
+        ? "case-" + HexFormat.of().formatHex(rules.key().hmac(name), 0, 6)
+        : name;
   }
 
-  private ExportedCase pseudonymize(String name, CaseContent content, Map<String, String> shared) {
-    Recording recording = content.parseRecording();
-    Set<String> tools = new HashSet<>();
-    recording.tools().forEach(it -> tools.add(it.name()));
-    recording.toolSteps().forEach(it -> tools.add(it.tool()));
+  /** The IDs of runs and threads mean nothing on another gateway. */
+  private static ObjectNode portable(CaseContent content) {
     ObjectNode document = content.toJson();
-    // The IDs of runs and threads mean nothing on another gateway.
     ((ObjectNode) document.at("/recording/source"))
         .put("id", "")
         .<ObjectNode>set("runs", Json.MAPPER.createArrayNode())
         .putArray("threads");
-    return new ExportedCase(name, content, apply(document, tools, shared));
+    return document;
   }
 
-  private static String write(ExportedCase exported, String fileName, Consumer<String> warnings) {
-    CaseContent content = CaseContent.fromJson(exported.result().document());
+  private static String write(
+      String name,
+      CaseContent original,
+      String fileName,
+      Pseudonymizer.Replacer replacer,
+      Consumer<String> warnings) {
+    CaseContent content = CaseContent.fromJson(replacer.apply(portable(original)));
     ((ObjectNode) content.recording().path("source")).put("id", fileName);
     Recording recording;
     try {
@@ -206,24 +200,19 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
     } catch (RefusalException e) {
       throw ProblemException.invalid(
           "The case '%s' would not replay with these replacements. %s"
-              .formatted(exported.name(), e.refusal().detail()));
+              .formatted(name, e.refusal().detail()));
     }
-    if (exported.result().hasBinaryData()) {
-      warnings.accept(
-          "The case '%s' has encoded data, such as an image or a document, in which nothing was replaced."
-              .formatted(exported.name()));
-    }
-    findUnknowable(exported.original().parseRecording(), recording, content.input())
+    findUnknowable(original.parseRecording(), recording, content.input())
         .ifPresent(
             tool ->
                 warnings.accept(
                     "In the case '%s', a call of %s has a pseudonym for a value that the agent got from no input, model or tool. If the agent's code contains that value, name it in \"keep\", or the call will differ."
-                        .formatted(exported.name(), tool)));
+                        .formatted(name, tool)));
     String text = SuiteFiles.writeCase(content);
     if (text.getBytes(StandardCharsets.UTF_8).length > IMPORTABLE_BYTES) {
       warnings.accept(
           "The file of the case '%s' is so large that importing it needs a higher signalbox.http.body-limit."
-              .formatted(exported.name()));
+              .formatted(name));
     }
     return text;
   }

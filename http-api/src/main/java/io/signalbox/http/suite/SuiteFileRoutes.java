@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.suite.Pseudonymizer;
@@ -16,7 +14,6 @@ import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,20 +42,14 @@ public record SuiteFileRoutes(
             ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
             texts(fields, "keep"),
             texts(fields, "replace"),
-            Map.of());
+            texts(fields, "replaceFields"));
     Optional<String> cursor = fields.text("cursor");
     fields.validate();
-    if (cursor.filter(it -> !it.startsWith(suite.revision() + "/")).isPresent()) {
-      throw ProblemException.conflict(
-              "The suite has changed since the first page. Export it again.")
-          .withCode(ErrorCode.INVALID_CURSOR);
-    }
     List<SuiteCase> all = access.allCases(call, suite);
     all.forEach(it -> SuiteAccess.requireReadable(call, it));
-    String after = cursor.map(it -> it.substring(suite.revision().length() + 1)).orElse("");
     ObjectNode page =
         new SuiteExporter(pseudonymizer, rules, suite)
-            .export(all, after, it -> access.load(call, it));
+            .export(all, cursor, it -> access.load(call, it));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(page)
         .withReplayBody(

@@ -1,5 +1,8 @@
 package io.signalbox.http.suite;
 
+import java.util.ArrayList;
+import io.signalbox.http.core.ProblemException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -25,20 +28,34 @@ import org.junit.jupiter.api.Test;
 
 class SuiteExporterTest {
   private static final String NAME = "lovelace";
+  private static final SuiteCase.Source SOURCE = new SuiteCase.Source("job", "Ada@shop.example");
 
   /** A stand-in that finds the name only after a salutation, as the detectors do. */
-  private static Pseudonymizer.Result replaceName(JsonNode document, Pseudonymizer.Rules rules) {
-    String text = document.toString();
-    Map<String, String> found = text.contains("Dear " + NAME) ? Map.of(NAME, "name") : Map.of();
-    boolean isKnown = !found.isEmpty() || rules.known().containsKey(NAME);
-    try {
-      return new Pseudonymizer.Result(
-          Json.MAPPER.readTree(isKnown ? text.replace(NAME, "qwerty") : text),
-          found,
-          Map.of(),
-          false);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
+  private static final class SalutationPseudonymizer implements Pseudonymizer {
+    @Override
+    public Findings find(JsonNode document, Rules rules) {
+      return new Findings(
+          document.toString().contains("Dear " + NAME) ? Map.of(NAME, "name") : Map.of(), Set.of(), false);
+    }
+
+    @Override
+    public Replacer replacerOf(Map<String, String> values, Rules rules) {
+      return new Replacer() {
+        @Override
+        public JsonNode apply(JsonNode document) {
+          try {
+            return Json.MAPPER.readTree(
+                document.toString().replace(NAME, values.containsKey(NAME) ? "qwerty" : NAME));
+          } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+          }
+        }
+
+        @Override
+        public List<Replacement> replacements() {
+          return List.of();
+        }
+      };
     }
   }
 
@@ -67,12 +84,12 @@ class SuiteExporterTest {
             5));
   }
 
-  private static JsonNode export(String expression, String after, Map<String, CaseContent> cases) {
+  private static JsonNode export(String expression, Optional<String> cursor, Map<String, CaseContent> cases) {
     JsonNode checks = Json.tree(List.of(Map.of("type", "expression", "expression", expression)));
     return new SuiteExporter(
-            SuiteExporterTest::replaceName,
+            new SalutationPseudonymizer(),
             new Pseudonymizer.Rules(
-                "t", ContentCipher.of(new byte[32]), Set.of(), Set.of(), Map.of()),
+                "t", ContentCipher.of(new byte[32]), Set.of(), Set.of(), Set.of()),
             new Suite("s", "", checks, cases.size(), 0, "r", List.of(), Instant.EPOCH))
         .export(
             cases.keySet().stream()
@@ -83,12 +100,12 @@ class SuiteExporterTest {
                             it,
                             it,
                             SuiteCase.Status.READY,
-                            new SuiteCase.Source("job", it),
+                            it.startsWith("job-") ? SOURCE : new SuiteCase.Source("job", it),
                             0,
                             1,
                             Instant.EPOCH))
                 .toList(),
-            after,
+            cursor,
             it -> Objects.requireNonNull(cases.get(it.name())));
   }
 
@@ -97,7 +114,7 @@ class SuiteExporterTest {
     JsonNode page =
         export(
             ". == \"lovelace\"",
-            "",
+            Optional.empty(),
             Map.of(
                 "for-lovelace",
                 content("Dear lovelace", "lovelace"),
@@ -119,20 +136,39 @@ class SuiteExporterTest {
   }
 
   @Test
-  void aLaterPageReportsTheValuesThatTheManifestStillHas() {
-    JsonNode page =
-        export(
-            ". == \"lovelace\"", "a", Map.of("for-lovelace", content("Dear lovelace", "lovelace")));
+  void aValueThatALaterPageRevealsStaysOnNoPageAndInNoCursor() {
+    String padding = " x".repeat(1_600_000);
+    Map<String, CaseContent> cases =
+        Map.of("a", content("lovelace" + padding, "hi"), "b", content("Dear lovelace", "hi"));
+    List<String> paths = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    int pages = 0;
+    do {
+      JsonNode page = export(". == \"lovelace\"", cursor, cases);
+      assertThat(page.toString().contains(NAME)).isFalse();
+      paths.addAll(page.findValuesAsText("path"));
+      cursor = Optional.ofNullable(page.path("nextCursor").textValue());
+      pages++;
+    } while (cursor.isPresent());
 
-    assertThat(page.path("warnings"))
-        .hasSize(2)
-        .allMatch(it -> it.asText().contains("\"replace\""));
+    assertThat(pages).isEqualTo(3);
+    assertThat(paths).containsExactly("suite.json", "cases/a.json", "cases/b.json");
+    assertThatThrownBy(() -> export("true", Optional.of("r/a"), cases))
+        .isInstanceOf(ProblemException.class);
+  }
+
+  @Test
+  void aFileNameHasNoDigestWithWhichItsSourceCanBeConfirmed() {
+    String digest = CaseSaver.digest(SOURCE);
+    JsonNode page = export("true", Optional.empty(), Map.of("job-" + digest, content("Hi", "Hi")));
+
+    assertThat(page.path("files").toString()).contains("cases/case-").doesNotContain(digest);
   }
 
   @Test
   void aPseudonymThatTheAgentCannotLearnIsReported() {
     JsonNode page =
-        export("true", "", Map.of("fixed", content("Greet the boss.", "Dear lovelace")));
+        export("true", Optional.empty(), Map.of("fixed", content("Greet the boss.", "Dear lovelace")));
 
     assertThat(page.path("warnings").toString()).contains("fixed", "mail", "keep");
   }

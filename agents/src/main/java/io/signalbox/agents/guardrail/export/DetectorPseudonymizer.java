@@ -6,21 +6,23 @@ import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.suite.Pseudonymizer;
-import java.util.HashMap;
 import java.util.Map;
 
 /** Masks the secrets that the gateway knows, and replaces what the guardrails' detectors find. */
 public record DetectorPseudonymizer(SecretStore secrets) implements Pseudonymizer {
   @Override
-  public Result apply(JsonNode document, Rules rules) {
+  public Findings find(JsonNode document, Rules rules) {
+    return DocumentPseudonyms.find(document, rules, masker(rules)::mask);
+  }
+
+  @Override
+  public Replacer replacerOf(Map<String, String> values, Rules rules) {
+    return new DocumentPseudonyms(values, rules, masker(rules)::mask);
+  }
+
+  private SecretMasker masker(Rules rules) {
     try {
-      JsonNode masked = SecretMasker.maskingOnly(secrets.forTenant(rules.tenant())).mask(document);
-      Result result = new DocumentPseudonyms(rules).apply(masked);
-      Map<String, Integer> counts = new HashMap<>(result.counts());
-      if (!masked.equals(document)) {
-        counts.merge("secret", 1, Integer::sum);
-      }
-      return new Result(result.document(), result.values(), counts, result.hasBinaryData());
+      return SecretMasker.maskingOnly(secrets.forTenant(rules.tenant()));
     } catch (CallException e) {
       throw RefusalException.busy(
           "Nothing was exported, because the secrets to remove cannot be read: " + e.getMessage());

@@ -1,5 +1,8 @@
 package io.signalbox.agents.guardrail.export;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Comparator;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,11 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Pseudonymises one document in two passes. The first finds values. The second replaces them
+ * Pseudonymises documents in two passes. The first finds values. The second replaces them
  * everywhere, also where no detector would have recognised them, so that the input, the requests,
  * the replies and the tool calls of a recording still agree.
  */
-final class DocumentPseudonyms {
+final class DocumentPseudonyms implements Pseudonymizer.Replacer {
   /** A replay needs these fields as they are, even if a password or a name happens to equal one. */
   private static final Set<String> KEYWORD_FIELDS =
       Set.of(
@@ -46,30 +49,79 @@ final class DocumentPseudonyms {
   private static final Pattern PLAIN_KEY = Pattern.compile("[a-z_]+");
   private static final Pattern SEPARATOR = Pattern.compile("[ ().+-]");
 
-  private final Pseudonymizer.Rules rules;
+  private static final Pattern SECRET_MARKER = Pattern.compile("__secret\\.[\\w.-]{1,200}?__");
+  private static final String STORED_SECRET = "stored-secret";
+
+  /** The review shows the first characters of a secret that has at least this many. */
+  private static final int LONG_SECRET_LENGTH = 16;
+
+  private final UnaryOperator<JsonNode> maskSecrets;
   private final PseudonymFormats formats;
   private final WordReplacer replacer = new WordReplacer();
+  private final List<Pseudonymizer.Replacement> replacements = new ArrayList<>();
 
-  DocumentPseudonyms(Pseudonymizer.Rules rules) {
-    this.rules = rules;
+  DocumentPseudonyms(
+      Map<String, String> values, Pseudonymizer.Rules rules, UnaryOperator<JsonNode> maskSecrets) {
+    this.maskSecrets = maskSecrets;
     this.formats = new PseudonymFormats(rules.key());
+    rules.keep().forEach(it -> replacer.add(it, it, false));
+    Map<String, String> found = new TreeMap<>(values);
+    found.keySet().removeAll(rules.keep());
+    found.forEach(this::add);
+    new TreeSet<>(rules.replace()).forEach(it -> add(it, "custom"));
   }
 
-  Pseudonymizer.Result apply(JsonNode document) {
+  static Pseudonymizer.Findings find(
+      JsonNode document, Pseudonymizer.Rules rules, UnaryOperator<JsonNode> maskSecrets) {
+    JsonNode joined = SplitTexts.join(document, _ -> true);
+    JsonNode masked = maskSecrets.apply(joined);
     SensitiveValueFinder finder = new SensitiveValueFinder(rules.keep());
-    finder.find(document, "", 0);
-    rules.keep().forEach(it -> replacer.add(it, it, false));
-    new TreeMap<>(rules.known()).forEach(this::add);
-    finder.values().forEach(this::add);
-    new TreeSet<>(rules.replace()).forEach(it -> add(it, "custom"));
-    Map<String, Integer> counts = new TreeMap<>();
-    finder.values().values().forEach(it -> counts.merge(it, 1, Integer::sum));
-    counts.remove(SensitiveValueFinder.FULL_NAME);
-    return new Pseudonymizer.Result(
-        replace(document, "", 0), finder.values(), counts, finder.hasBinaryData());
+    finder.find(masked, "", 0);
+    Map<String, String> values = new HashMap<>(finder.values());
+    NamedFieldFinder named = new NamedFieldFinder(rules.fields());
+    named.find(masked, "", 0);
+    named.values().forEach(it -> values.putIfAbsent(it, "custom"));
+    if (!masked.equals(joined)) {
+      SECRET_MARKER
+          .matcher(masked.toString())
+          .results()
+          .forEach(it -> values.put(it.group(), STORED_SECRET));
+    }
+    return new Pseudonymizer.Findings(values, named.fields(), finder.hasBinaryData());
+  }
+
+  @Override
+  public JsonNode apply(JsonNode document) {
+    JsonNode joined = SplitTexts.join(document, this::hasValue);
+    JsonNode replaced = replace(maskSecrets.apply(joined), "", 0);
+    SplitTexts.removeTokens(joined, replaced);
+    return replaced;
+  }
+
+  private boolean hasValue(String text) {
+    JsonNode node = TextNode.valueOf(text);
+    return !replace(maskSecrets.apply(node), "", 0).equals(node);
+  }
+
+  @Override
+  public List<Pseudonymizer.Replacement> replacements() {
+    return replacements.stream()
+        .distinct()
+        .sorted(Comparator.comparing(Pseudonymizer.Replacement::kind))
+        .toList();
+  }
+
+  private static String shown(String value, String kind) {
+    return kind.equals("secret")
+        ? value.substring(0, value.length() < LONG_SECRET_LENGTH ? 0 : 4) + "..."
+        : value;
   }
 
   private void add(String value, String kind) {
+    if (kind.equals(STORED_SECRET)) {
+      replacements.add(new Pseudonymizer.Replacement("secret", "...", value));
+      return;
+    }
     String pseudonym = formats.of(kind, value);
     if (kind.equals(SensitiveValueFinder.FULL_NAME)) {
       // In lower case a single word is often no name, but the whole name still is one.
@@ -81,6 +133,7 @@ final class DocumentPseudonyms {
       }
       return;
     }
+    replacements.add(new Pseudonymizer.Replacement(kind, shown(value, kind), pseudonym));
     addSpellings(value, pseudonym, !kind.equals("name") && !kind.equals("secret"));
     if (kind.equals("name") && value.length() > 2) {
       String capitalized =
@@ -127,16 +180,23 @@ final class DocumentPseudonyms {
           .createArrayNode()
           .addAll(node.valueStream().map(it -> replace(it, "", nesting)).toList());
     }
-    if (node.isIntegralNumber() && !COUNTER_FIELDS.contains(field)) {
+    if (node.isNumber() && !COUNTER_FIELDS.contains(field)) {
       String digits = replacer.replaceIn(node.asText());
       return digits.equals(node.asText())
           ? node
-          : digits.matches("-?\\d+") ? Json.tree(new BigInteger(digits)) : TextNode.valueOf(digits);
+          : toNumber(digits);
     }
     return !node.isTextual()
             || (KEYWORD_FIELDS.contains(field) && KEYWORD.matcher(node.textValue()).matches())
         ? node
         : TextNode.valueOf(replaceText(node.textValue(), nesting));
+  }
+
+  private static JsonNode toNumber(String text) {
+    if (text.matches("-?\\d+")) {
+      return Json.tree(new BigInteger(text));
+    }
+    return text.matches("-?\\d+\\.\\d+") ? Json.tree(Double.valueOf(text)) : TextNode.valueOf(text);
   }
 
   /**

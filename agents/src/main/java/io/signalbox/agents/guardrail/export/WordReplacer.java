@@ -1,25 +1,34 @@
 package io.signalbox.agents.guardrail.export;
 
+import java.nio.CharBuffer;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /** Replaces many values in one pass over a text. The longest value that starts at a place wins. */
 final class WordReplacer {
-  private final Node root = new Node();
+  /** A sorted map needs far less memory than a trie for the values of a whole suite. */
+  private final NavigableMap<CharSequence, Spellings> values = new TreeMap<>(CharSequence::compare);
 
-  /** The values that begin with the same characters, in lower case. */
-  private static final class Node {
-    final Map<Character, Node> next = new HashMap<>();
-    final Map<String, String> exact = new HashMap<>();
+  /** The values that are equal in lower case. */
+  private static final class Spellings {
+    final Map<String, String> exact = new HashMap<>(2);
     Optional<String> inAnyCase = Optional.empty();
   }
 
-  void add(String value, String replacement, boolean ignoresCase) {
-    Node node = root;
-    for (int i = 0; i < value.length(); i++) {
-      node = node.next.computeIfAbsent(Character.toLowerCase(value.charAt(i)), _ -> new Node());
+  /** Keeps the length, which {@link String#toLowerCase} does not. */
+  private static String lower(String text) {
+    char[] characters = text.toCharArray();
+    for (int i = 0; i < characters.length; i++) {
+      characters[i] = Character.toLowerCase(characters[i]);
     }
+    return new String(characters);
+  }
+
+  void add(String value, String replacement, boolean ignoresCase) {
+    Spellings node = values.computeIfAbsent(lower(value), _ -> new Spellings());
     node.exact.putIfAbsent(value, replacement);
     if (ignoresCase && node.inAnyCase.isEmpty()) {
       node.inAnyCase = Optional.of(replacement);
@@ -29,21 +38,29 @@ final class WordReplacer {
   /** Replaces the values that are not part of a longer word or number. */
   String replaceIn(String text) {
     StringBuilder out = new StringBuilder();
+    String lower = lower(text);
     int copied = 0;
     int start = 0;
     while (start < text.length()) {
       int end = start;
       String replacement = "";
-      Node node = isBoundary(text, start) || followsEscape(text, start) ? root : null;
-      for (int i = start; node != null && i < text.length(); i++) {
-        node = node.next.get(Character.toLowerCase(text.charAt(i)));
-        if (node != null && !node.exact.isEmpty() && isBoundary(text, i + 1)) {
-          String found =
-              node.exact.getOrDefault(text.substring(start, i + 1), node.inAnyCase.orElse(""));
-          if (!found.isEmpty()) {
-            replacement = found;
-            end = i + 1;
+      int limit = isBoundary(text, start) || followsEscape(text, start) ? text.length() : start;
+      while (limit > start && end == start) {
+        CharSequence rest = CharBuffer.wrap(lower, start, limit);
+        Map.Entry<CharSequence, Spellings> nearest = values.floorEntry(rest);
+        if (nearest == null) {
+          break;
+        }
+        // No value that begins here is longer than what the nearest one has in common with the text.
+        limit = start + commonLength(nearest.getKey(), rest);
+        if (limit - start == nearest.getKey().length()) {
+          Spellings found = nearest.getValue();
+          replacement =
+              found.exact.getOrDefault(text.substring(start, limit), found.inAnyCase.orElse(""));
+          if (!replacement.isEmpty() && isBoundary(text, limit)) {
+            end = limit;
           }
+          limit--;
         }
       }
       if (end > start) {
@@ -53,6 +70,15 @@ final class WordReplacer {
       start = Math.max(end, start + 1);
     }
     return copied == 0 ? text : out.append(text, copied, text.length()).toString();
+  }
+
+  private static int commonLength(CharSequence one, CharSequence other) {
+    int length = 0;
+    while (length < Math.min(one.length(), other.length())
+        && one.charAt(length) == other.charAt(length)) {
+      length++;
+    }
+    return length;
   }
 
   private static boolean isBoundary(String text, int at) {

@@ -10,7 +10,6 @@ import io.signalbox.protocol.suite.Pseudonymizer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,10 +19,62 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DocumentPseudonymsTest {
   private static JsonNode apply(String json, Set<String> keep, Set<String> replace)
       throws IOException {
+    JsonNode document = Json.MAPPER.readTree(json);
+    return replacer(document, keep, replace, Set.of()).apply(document);
+  }
+
+  private static DocumentPseudonyms replacer(
+      JsonNode document, Set<String> keep, Set<String> replace, Set<String> fields) {
+    var rules = new Pseudonymizer.Rules("t", ContentCipher.of(new byte[32]), keep, replace, fields);
     return new DocumentPseudonyms(
-            new Pseudonymizer.Rules("t", ContentCipher.of(new byte[32]), keep, replace, Map.of()))
-        .apply(Json.MAPPER.readTree(json))
-        .document();
+        DocumentPseudonyms.find(document, rules, it -> it).values(), rules, it -> it);
+  }
+
+  private static JsonNode json(String text) throws IOException {
+    return Json.MAPPER.readTree(text.replace('\'', '"'));
+  }
+
+  @Test
+  void theValuesOfNamedFieldsAreReplacedEverywhereAndListed() throws IOException {
+    JsonNode document =
+        json(
+            """
+            {'customerNo': 'K-4471', 'home': {'city': 'Leeds'}, 'salary': 5200.5, 'password': 'sunshine',
+             'text': 'K-4471 of Leeds has Row(customer_no=90817)',
+             'properties': {'home': {'type': 'object', 'description': 'The home'}}}""");
+    DocumentPseudonyms replacer =
+        replacer(document, Set.of(), Set.of(), Set.of("customer_no", "home", "salary"));
+    JsonNode result = replacer.apply(document);
+
+    assertThat(result.toString()).doesNotContain("4471", "Leeds", "5200", "90817").contains("The home");
+    assertThat(result.path("salary").isNumber()).isTrue();
+    assertThat(replacer.replacements())
+        .contains(new Pseudonymizer.Replacement("custom", "Leeds", result.at("/home/city").asText()))
+        .contains(new Pseudonymizer.Replacement("secret", "...", result.path("password").asText()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'role': 'model', 'parts': [{'text': 'Mail love'}, {'text': 'lace@shop.example'}]}",
+        "[{'role': 'model', 'parts': [{'text': 'Mail love'}]}, {'role': 'model', 'parts': [{'text': 'lace@shop.example'}]}]",
+        "{'role': 'assistant', 'content': [{'text': 'Dear Love'}, {'text': 'lace, welcome.'}]}",
+        "{'message': {'content': 'Dear Lovelace'}, 'logprobs': {'content': [{'token': ' Love'}, {'token': 'lace'}]}}",
+        "{'text': 'Dear Lovelace', 'logprobs': [{'token': ' Love', 'bytes': [76, 111]}]}",
+        "{'content': {'parts': [{'text': 'Dear Lovelace'}]}, 'logprobsResult': {'chosenCandidates': [{'token': 'lace'}]}}",
+        "{'text': 'Dear Lovelace', 'token_ids': [76, 111]}",
+        "{'prompt_token_ids': [76, 111]}"
+      })
+  void noPieceOrTokenOfAValueStays(String reply) throws IOException {
+    assertThat(apply(json(reply)).toString()).doesNotContain("ove", "lace", "76,");
+  }
+
+  @Test
+  void thePiecesAndTokensOfOtherTextsStay() throws IOException {
+    JsonNode reply =
+        json("{'role': 'assistant', 'content': [{'text': 'Y', 'logprobs': [{'token': 'Y'}]}, {'text': 'es'}]}");
+    assertThat(apply(Json.object().put("text", "Dear Lovelace").set("reply", reply)).path("reply"))
+        .isEqualTo(reply);
   }
 
   @Test
