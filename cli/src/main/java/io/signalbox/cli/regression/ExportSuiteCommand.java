@@ -37,10 +37,15 @@ final class ExportSuiteCommand extends ServerCommand {
   @Option(names = "--replace", paramLabel = "TEXT", description = "A further text to replace.")
   private List<String> replace = List.of();
 
-  @Option(names = "--replace-field", paramLabel = "NAME", description = "A further field whose values are replaced.")
+  @Option(
+      names = "--replace-field",
+      paramLabel = "NAME",
+      description = "A further field whose values are replaced.")
   private List<String> fields = List.of();
 
-  @Option(names = "--show-replaced", description = "List the replaced values. The list shows personal data.")
+  @Option(
+      names = "--show-replaced",
+      description = "List the replaced values. The list shows personal data.")
   private boolean showsReplaced;
 
   private final List<String> written = new ArrayList<>();
@@ -87,7 +92,8 @@ final class ExportSuiteCommand extends ServerCommand {
     return 0;
   }
 
-  private Optional<JsonNode> nextPage(GatewayClient client, ObjectNode request) throws CliException {
+  private Optional<JsonNode> nextPage(GatewayClient client, ObjectNode request)
+      throws CliException {
     if (request.path("cursor").isNull()) {
       return Optional.empty();
     }

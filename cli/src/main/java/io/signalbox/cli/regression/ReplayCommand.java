@@ -1,6 +1,5 @@
 package io.signalbox.cli.regression;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
@@ -16,6 +15,7 @@ import io.signalbox.cli.regression.AgentLauncher.AgentStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;

@@ -15,9 +15,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Collects the files of an export in a hidden folder, and then moves all of them into place or none.
- * The target is not swapped as a whole, because it may hold other files. Thread-safe, so that an
- * interrupt waits for a commit.
+ * Collects the files of an export in a hidden folder, and then moves all of them into place or
+ * none. The target is not swapped as a whole, because it may hold other files. Thread-safe, so that
+ * an interrupt waits for a commit.
  */
 final class StagedExport implements AutoCloseable {
   private final Path root;
@@ -32,7 +32,9 @@ final class StagedExport implements AutoCloseable {
   StagedExport(Path root) {
     this.root = root.toAbsolutePath();
     this.stage = this.root.resolve(".export-" + UUID.randomUUID());
-    for (Path it = this.root.resolve("cases"); it != null && !Files.exists(it); it = it.getParent()) {
+    for (Path it = this.root.resolve("cases");
+        it != null && !Files.exists(it);
+        it = it.getParent()) {
       createdFolders.add(it);
     }
   }

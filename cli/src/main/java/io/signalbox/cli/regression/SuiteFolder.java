@@ -138,8 +138,8 @@ final class SuiteFolder {
   }
 
   /**
-   * Writes an export, and returns the files of the cases that it has removed, such as erased ones. A
-   * failure or an interrupt leaves the folder as it was.
+   * Writes an export, and returns the files of the cases that it has removed, such as erased ones.
+   * A failure or an interrupt leaves the folder as it was.
    */
   List<String> replaceWith(ExportPages pages) throws CliException {
     try (StagedExport export = new StagedExport(root);

@@ -57,14 +57,17 @@ record ExportProgress(
 
   static ExportProgress fromCursor(String cursor, Suite suite, ContentCipher key) {
     if (!cursor.startsWith(suite.revision() + "/")) {
-      throw ProblemException.conflict("The suite has changed since the first page. Export it again.")
+      throw ProblemException.conflict(
+              "The suite has changed since the first page. Export it again.")
           .withCode(ErrorCode.INVALID_CURSOR);
     }
     try {
-      byte[] encrypted = Base64.getUrlDecoder().decode(cursor.substring(suite.revision().length() + 1));
+      byte[] encrypted =
+          Base64.getUrlDecoder().decode(cursor.substring(suite.revision().length() + 1));
       return Json.MAPPER.readValue(key.decrypt(encrypted), ExportProgress.class);
     } catch (IllegalArgumentException | IOException _) {
-      throw ProblemException.conflict("The cursor is not one of this export. Export the suite again.")
+      throw ProblemException.conflict(
+              "The cursor is not one of this export. Export the suite again.")
           .withCode(ErrorCode.INVALID_CURSOR);
     }
   }

@@ -1,6 +1,5 @@
 package io.signalbox.http.suite;
 
-import java.util.Comparator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +12,7 @@ import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -145,7 +145,9 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
     rules.fields().stream()
         .filter(it -> !progress.fields().contains(it))
         .sorted()
-        .forEach(it -> warnings.add("No case has a value in the field '" + it + "'. Check its spelling."));
+        .forEach(
+            it ->
+                warnings.add("No case has a value in the field '" + it + "'. Check its spelling."));
   }
 
   private JsonNode definition() {
@@ -170,7 +172,8 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
             ? DIGEST_NAME.matcher(name).matches()
             : name.endsWith("-" + CaseSaver.digest(saved.source()));
     // A case's name is in lower case, whatever the spelling of its source was.
-    JsonNode spellings = Json.tree(List.of(name, name.toUpperCase(Locale.ROOT), saved.source().id()));
+    JsonNode spellings =
+        Json.tree(List.of(name, name.toUpperCase(Locale.ROOT), saved.source().id()));
     return hasDigest || !replacer.apply(spellings).equals(spellings)
         ? "case-" + HexFormat.of().formatHex(rules.key().hmac(name), 0, 6)
         : name;

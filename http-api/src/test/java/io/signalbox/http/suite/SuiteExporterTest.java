@@ -1,12 +1,11 @@
 package io.signalbox.http.suite;
 
-import java.util.ArrayList;
-import io.signalbox.http.core.ProblemException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.recording.RecordedStep;
@@ -18,6 +17,7 @@ import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +35,9 @@ class SuiteExporterTest {
     @Override
     public Findings find(JsonNode document, Rules rules) {
       return new Findings(
-          document.toString().contains("Dear " + NAME) ? Map.of(NAME, "name") : Map.of(), Set.of(), false);
+          document.toString().contains("Dear " + NAME) ? Map.of(NAME, "name") : Map.of(),
+          Set.of(),
+          false);
     }
 
     @Override
@@ -84,7 +86,8 @@ class SuiteExporterTest {
             5));
   }
 
-  private static JsonNode export(String expression, Optional<String> cursor, Map<String, CaseContent> cases) {
+  private static JsonNode export(
+      String expression, Optional<String> cursor, Map<String, CaseContent> cases) {
     JsonNode checks = Json.tree(List.of(Map.of("type", "expression", "expression", expression)));
     return new SuiteExporter(
             new SalutationPseudonymizer(),
@@ -168,7 +171,8 @@ class SuiteExporterTest {
   @Test
   void aPseudonymThatTheAgentCannotLearnIsReported() {
     JsonNode page =
-        export("true", Optional.empty(), Map.of("fixed", content("Greet the boss.", "Dear lovelace")));
+        export(
+            "true", Optional.empty(), Map.of("fixed", content("Greet the boss.", "Dear lovelace")));
 
     assertThat(page.path("warnings").toString()).contains("fixed", "mail", "keep");
   }

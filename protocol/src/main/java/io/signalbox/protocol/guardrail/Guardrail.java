@@ -1,7 +1,7 @@
 package io.signalbox.protocol.guardrail;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -75,7 +75,10 @@ public record Guardrail(
    * @param replay whether the run is part of a replay
    */
   public record Location(
-      String namespace, String agent, String target, Optional<List<String>> ancestors,
+      String namespace,
+      String agent,
+      String target,
+      Optional<List<String>> ancestors,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay) {
     @JsonCreator
     public Location {
@@ -88,7 +91,8 @@ public record Guardrail(
     }
 
     /** Creates a location outside a replay. */
-    public Location(String namespace, String agent, String target, Optional<List<String>> ancestors) {
+    public Location(
+        String namespace, String agent, String target, Optional<List<String>> ancestors) {
       this(namespace, agent, target, ancestors, false);
     }
 

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.quota;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.Sent;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,8 @@
 package io.signalbox.protocol.recording;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Suppliers;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import java.util.ArrayList;
@@ -15,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares tool calls with what one recording knows about its tools and its values. The answers of
@@ -50,7 +50,8 @@ final class CallComparator {
             () ->
                 recorded
                     .toolSteps()
-                    .flatMap(call -> sentencesIn(call.arguments()).map(it -> List.of(call.tool(), it)))
+                    .flatMap(
+                        call -> sentencesIn(call.arguments()).map(it -> List.of(call.tool(), it)))
                     .collect(Collectors.toSet()));
   }
 

@@ -45,7 +45,8 @@ final class TextQuantities {
   static boolean differ(TextFacts one, TextFacts other) {
     Map<String, Set<String>> others = unitsByNumber(other);
     return unitsByNumber(one).entrySet().stream()
-        .anyMatch(it -> TextFacts.differ(it.getValue(), others.getOrDefault(it.getKey(), Set.of())));
+        .anyMatch(
+            it -> TextFacts.differ(it.getValue(), others.getOrDefault(it.getKey(), Set.of())));
   }
 
   private static Map<String, Set<String>> unitsByNumber(TextFacts text) {
@@ -79,7 +80,9 @@ final class TextQuantities {
   private static Optional<String> unit(TextFacts text, int index) {
     String word = text.words().get(index);
     return Optional.ofNullable(UNITS.getOrDefault(word, UNITS.get(TextFacts.singular(word))))
-        .or(() -> Optional.of(word).filter(it -> isCode(text, it) || TextFacts.isCurrencySymbol(it)));
+        .or(
+            () ->
+                Optional.of(word).filter(it -> isCode(text, it) || TextFacts.isCurrencySymbol(it)));
   }
 
   /** Some codes are also English words, as ALL and TRY are. */

@@ -1,9 +1,9 @@
 package io.signalbox.protocol.suite;
 
-import java.util.List;
-import com.google.common.collect.Sets;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.encryption.ContentCipher;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 

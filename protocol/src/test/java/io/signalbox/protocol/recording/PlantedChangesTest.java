@@ -101,10 +101,15 @@ class PlantedChangesTest {
   }
 
   private static Recording mails(int count, int surcharge) {
-    String form = "{'to': 'c%d', 'body': 'We have refunded %d dollars for your return.'}";
     return job(
         IntStream.range(0, count)
-            .mapToObj(i -> call("mail", form.formatted(i, i + surcharge), "{}"))
+            .mapToObj(
+                i ->
+                    call(
+                        "mail",
+                        "{'to': 'c%d', 'body': 'We have refunded %d dollars for your return.'}"
+                            .formatted(i, i + surcharge),
+                        "{}"))
             .toArray(RecordedStep[]::new));
   }
 
@@ -113,7 +118,8 @@ class PlantedChangesTest {
   @Timeout(120)
   void theLargestJobIsComparedEvenIfEveryCallHasChanged() {
     int count = Recording.MAX_STEPS;
-    assertThat(RecordingComparator.compare(mails(count, 0), mails(count, count)).effects().changed())
+    assertThat(
+            RecordingComparator.compare(mails(count, 0), mails(count, count)).effects().changed())
         .hasSize(count)
         .allMatch(it -> it.changes().size() == 1);
   }

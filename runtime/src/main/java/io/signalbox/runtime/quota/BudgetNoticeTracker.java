@@ -22,15 +22,16 @@ import java.util.stream.Stream;
 /**
  * Finds the notices that a tenant's budgets cause, and holds them until they are stored. A warning
  * follows from the journalled counters alone, so a new tracker finds any that its predecessor did
- * not store. A replay's usage is reported at the next call outside a replay. Only the quota entity may call it.
+ * not store. A replay's usage is reported at the next call outside a replay. Only the quota entity
+ * may call it.
  */
 final class BudgetNoticeTracker {
   /** The most notices to hold, and the most stored ones to remember. */
   private static final int MAX_NOTICES = 10_000;
 
   /**
-   * Ends the period in the key of a replay's unpriced model. That notice is listed and not sent, and
-   * leaves the usual key to the first call outside a replay.
+   * Ends the period in the key of a replay's unpriced model. That notice is listed and not sent,
+   * and leaves the usual key to the first call outside a replay.
    */
   static final String SILENT = " in a replay";
 
@@ -85,7 +86,9 @@ final class BudgetNoticeTracker {
       return Optional.empty();
     }
     String model = bill.unpricedModel().orElseThrow();
-    budgets.stream().filter(it -> it.limitsCostOf(bill)).forEach(it -> addUnpriced(it, model, bill.defersNotices(), now));
+    budgets.stream()
+        .filter(it -> it.limitsCostOf(bill))
+        .forEach(it -> addUnpriced(it, model, bill.defersNotices(), now));
     return Optional.of(model);
   }
 
@@ -201,7 +204,11 @@ final class BudgetNoticeTracker {
             key,
             new BudgetNotice(
                 budget.name(), key.kind(), value, model, budget.periodStart(now), message),
-            budget.warn().filter(_ -> !key.period().endsWith(SILENT)).map(Budget.Warning::channels).orElse(List.of()),
+            budget
+                .warn()
+                .filter(_ -> !key.period().endsWith(SILENT))
+                .map(Budget.Warning::channels)
+                .orElse(List.of()),
             budget.periodEnd(now)));
   }
 

@@ -24,7 +24,12 @@ public record QuotaCounter(
     Optional<QuotaAmounts> deferred) {
   static final QuotaCounter EMPTY =
       new QuotaCounter(
-          QuotaAmounts.NONE, QuotaAmounts.NONE, Optional.empty(), HashTreePMap.empty(), 0, Optional.empty());
+          QuotaAmounts.NONE,
+          QuotaAmounts.NONE,
+          Optional.empty(),
+          HashTreePMap.empty(),
+          0,
+          Optional.empty());
 
   public QuotaCounter {
     places = persistent(places);
@@ -42,7 +47,8 @@ public record QuotaCounter(
         reserved.plus(max),
         rate.or(() -> recovered),
         permitUntil.map(until -> map.plus(key, until)).orElse(map),
-        open + 1, deferred);
+        open + 1,
+        deferred);
   }
 
   /** Ends a reservation and adds {@code consumed} to the usage. */

@@ -114,7 +114,9 @@ final class QuotaDecider {
       record(refund);
     }
     if (!counters.isEmpty()) {
-      record(new QuotaEvent.Reserved(bill.key(), bill.most(), counters, rates, permits, until, bill.defersNotices()));
+      record(
+          new QuotaEvent.Reserved(
+              bill.key(), bill.most(), counters, rates, permits, until, bill.defersNotices()));
     }
     return new QuotaReply.Granted(bill.key());
   }

@@ -45,8 +45,12 @@ public record QuotaState(
   }
 
   /** One call that was granted. */
-  record Charge(QuotaAmounts most, List<String> counters, Stage stage, Instant at,
- @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean defersNotices) {
+  record Charge(
+      QuotaAmounts most,
+      List<String> counters,
+      Stage stage,
+      Instant at,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean defersNotices) {
     Charge {
       counters = List.copyOf(counters);
     }
@@ -92,7 +96,9 @@ public record QuotaState(
     return new QuotaState(
         next,
         persistent(calls)
-            .plus(event.key(), new Charge(event.most(), event.counters(), Stage.OPEN, at, event.defersNotices())),
+            .plus(
+                event.key(),
+                new Charge(event.most(), event.counters(), Stage.OPEN, at, event.defersNotices())),
         made);
   }
 
@@ -108,7 +114,14 @@ public record QuotaState(
         // The counter may have been dropped in the meantime.
         if (counters.containsKey(id)) {
           next =
-              next.plus(id, counter(id).settle(key, charge.most(), consumed.orElse(charge.most()), charge.defersNotices()));
+              next.plus(
+                  id,
+                  counter(id)
+                      .settle(
+                          key,
+                          charge.most(),
+                          consumed.orElse(charge.most()),
+                          charge.defersNotices()));
         }
       }
     }
@@ -120,7 +133,11 @@ public record QuotaState(
             Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)))
         : new QuotaState(
             next,
-            persistent(calls).plus(key, new Charge(charge.most(), charge.counters(), stage, at, charge.defersNotices())),
+            persistent(calls)
+                .plus(
+                    key,
+                    new Charge(
+                        charge.most(), charge.counters(), stage, at, charge.defersNotices())),
             made);
   }
 

@@ -1,8 +1,5 @@
 package io.signalbox.agents.guardrail.export;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Comparator;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +10,9 @@ import io.signalbox.protocol.suite.Pseudonymizer;
 import java.math.BigInteger;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -182,9 +182,7 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
     }
     if (node.isNumber() && !COUNTER_FIELDS.contains(field)) {
       String digits = replacer.replaceIn(node.asText());
-      return digits.equals(node.asText())
-          ? node
-          : toNumber(digits);
+      return digits.equals(node.asText()) ? node : toNumber(digits);
     }
     return !node.isTextual()
             || (KEYWORD_FIELDS.contains(field) && KEYWORD.matcher(node.textValue()).matches())

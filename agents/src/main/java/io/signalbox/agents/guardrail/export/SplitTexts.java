@@ -1,7 +1,7 @@
 package io.signalbox.agents.guardrail.export;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,7 +22,9 @@ final class SplitTexts {
 
   private SplitTexts() {}
 
-  /** Returns a copy in which the first of adjacent pieces has their whole text, if that qualifies. */
+  /**
+   * Returns a copy in which the first of adjacent pieces has their whole text, if that qualifies.
+   */
   static JsonNode join(JsonNode document, Predicate<String> qualifies) {
     JsonNode copy = document.deepCopy();
     joinBelow(copy, qualifies);

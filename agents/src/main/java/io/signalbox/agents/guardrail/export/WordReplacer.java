@@ -1,11 +1,11 @@
 package io.signalbox.agents.guardrail.export;
 
 import java.nio.CharBuffer;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Replaces many values in one pass over a text. The longest value that starts at a place wins. */
 final class WordReplacer {
@@ -51,7 +51,8 @@ final class WordReplacer {
         if (nearest == null) {
           break;
         }
-        // No value that begins here is longer than what the nearest one has in common with the text.
+        // No value that begins here is longer than what the nearest one has in common with the
+        // text.
         limit = start + commonLength(nearest.getKey(), rest);
         if (limit - start == nearest.getKey().length()) {
           Spellings found = nearest.getValue();

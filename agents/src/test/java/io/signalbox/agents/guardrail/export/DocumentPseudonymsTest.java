@@ -46,10 +46,13 @@ class DocumentPseudonymsTest {
         replacer(document, Set.of(), Set.of(), Set.of("customer_no", "home", "salary"));
     JsonNode result = replacer.apply(document);
 
-    assertThat(result.toString()).doesNotContain("4471", "Leeds", "5200", "90817").contains("The home");
+    assertThat(result.toString())
+        .doesNotContain("4471", "Leeds", "5200", "90817")
+        .contains("The home");
     assertThat(result.path("salary").isNumber()).isTrue();
     assertThat(replacer.replacements())
-        .contains(new Pseudonymizer.Replacement("custom", "Leeds", result.at("/home/city").asText()))
+        .contains(
+            new Pseudonymizer.Replacement("custom", "Leeds", result.at("/home/city").asText()))
         .contains(new Pseudonymizer.Replacement("secret", "...", result.path("password").asText()));
   }
 
@@ -72,7 +75,8 @@ class DocumentPseudonymsTest {
   @Test
   void thePiecesAndTokensOfOtherTextsStay() throws IOException {
     JsonNode reply =
-        json("{'role': 'assistant', 'content': [{'text': 'Y', 'logprobs': [{'token': 'Y'}]}, {'text': 'es'}]}");
+        json(
+            "{'role': 'assistant', 'content': [{'text': 'Y', 'logprobs': [{'token': 'Y'}]}, {'text': 'es'}]}");
     assertThat(apply(Json.object().put("text", "Dear Lovelace").set("reply", reply)).path("reply"))
         .isEqualTo(reply);
   }
