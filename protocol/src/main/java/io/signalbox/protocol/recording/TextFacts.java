@@ -263,7 +263,12 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
   }
 
   private static boolean hasStem(String word, List<String> stems) {
-    return stems.stream().anyMatch(it -> word.startsWith(it) && word.length() <= it.length() + 3);
+    for (String stem : stems) {
+      if (word.startsWith(stem) && word.length() <= stem.length() + 3) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A text that leaves something out does not contradict one that names it. */

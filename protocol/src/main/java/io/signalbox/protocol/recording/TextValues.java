@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * Reads the numbers, dates, addresses and identifiers among the words of a text, each in one
@@ -78,11 +77,12 @@ final class TextValues {
   }
 
   static int month(String word) {
-    return IntStream.range(0, MONTHS.size())
-            .filter(i -> word.length() >= 3 && MONTHS.get(i).startsWith(word))
-            .findFirst()
-            .orElse(-1)
-        + 1;
+    for (int i = 0; word.length() >= 3 && i < MONTHS.size(); i++) {
+      if (MONTHS.get(i).startsWith(word)) {
+        return i + 1;
+      }
+    }
+    return 0;
   }
 
   private static Optional<String> day(String word) {
@@ -90,10 +90,13 @@ final class TextValues {
   }
 
   static Optional<String> number(String word) {
-    Matcher digits = NUMBER.matcher(word);
-    if (digits.matches()) {
-      return Optional.of(
-          new BigDecimal(digits.group(1).replace(",", "")).stripTrailingZeros().toPlainString());
+    // Most words begin with a letter, and every word of a text is read several times.
+    if (!word.isEmpty() && !Character.isLetter(word.charAt(0))) {
+      Matcher digits = NUMBER.matcher(word);
+      return digits.matches()
+          ? Optional.of(
+              new BigDecimal(digits.group(1).replace(",", "")).stripTrailingZeros().toPlainString())
+          : Optional.empty();
     }
     int dash = word.indexOf('-');
     int tens = TENS.indexOf(dash < 0 ? word : word.substring(0, dash));
