@@ -236,12 +236,15 @@ class RequiredSuitesJourney {
         () -> admin.get("/v1/runs?hidden=true&limit=200").expect(200).json(),
         it -> it.findValuesAsText("id").contains(run));
     CliSession cli = CliSession.of(admin, folder);
+    Path files = folder.resolve("files");
+    cli.run("suites", "export", "kept", files).expect(0);
 
     for (String scope : List.of(", run: " + run, ", namespace: " + namespace, "")) {
       assertThat(admin.put("/v1/audit/holds/kept", "{reason: Asked." + scope + "}").status())
           .isLessThan(300);
       try {
         assertThat(cli.run("suites", "delete-evaluation", id).expect(1)).contains("legal hold");
+        assertThat(cli.run("suites", "import", files, "--force").expect(1)).contains("legal hold");
         for (String path : List.of("/v1/suites/kept", "/v1/suites/kept/cases/kept-1")) {
           assertThat(admin.send("DELETE", path, "").problem(409).path("code").asText())
               .isEqualTo("legal_hold");

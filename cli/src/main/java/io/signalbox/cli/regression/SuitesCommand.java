@@ -159,7 +159,8 @@ public final class SuitesCommand extends ServerCommand {
       try {
         imported = folder.importAs(client, suite, force);
       } catch (CliException failure) {
-        throw failure.status() == 409 && !force
+        boolean isHeld = failure.problem().path("code").asText().equals("legal_hold");
+        throw failure.status() == 409 && !force && !isHeld
             ? failure.withHint("Choose another name with --name, or replace it with --force.")
             : failure;
       }
