@@ -22,15 +22,11 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -167,7 +163,7 @@ public record ReplayService(JobService jobs) {
             id.id(),
             options.model(),
             options.liveReads(),
-            tools(recording, options),
+            ReplayToolDefinitions.of(recording, options),
             drafts.stream().map(Json::tree).toList(),
             Optional.of(histories),
             Optional.empty());
@@ -200,32 +196,6 @@ public record ReplayService(JobService jobs) {
     Recording.Source source = replay.recording().source();
     return List.of(
         replay.owner(), source.kind(), source.id(), JsonDigest.of(Json.tree(replay.options())));
-  }
-
-  /** A job lists its tools from the stored recording, so its run needs only their risks. */
-  private static List<ToolDefinition> tools(Recording recording, ReplayOptions options) {
-    boolean isForAgents = !Set.of("job", "thread").contains(recording.source().kind());
-    Map<String, Recording.Tool> tools = new TreeMap<>();
-    for (Recording.Tool it : recording.tools()) {
-      tools.put(it.name(), isForAgents ? it : bare(it.name(), it.risk()));
-    }
-    recording
-        .toolSteps()
-        .filter(
-            it ->
-                !it.local()
-                    && !it.tool().contains(":")
-                    && !it.refusedBy().equals(Optional.of("tool-known")))
-        .forEach(
-            it ->
-                tools.putIfAbsent(
-                    it.tool(), bare(it.tool(), it.effect() ? ToolRisk.WRITE : ToolRisk.READ)));
-    options.standIns().forEach(it -> tools.putIfAbsent(it.tool(), bare(it.tool(), ToolRisk.WRITE)));
-    return tools.values().stream().map(ReplayService::define).toList();
-  }
-
-  private static Recording.Tool bare(String name, ToolRisk risk) {
-    return new Recording.Tool(name, "", Json.object().put("type", "object"), risk, false);
   }
 
   private RunView start(ApiCall call, String id, RunStarter.StartRequest request, ReplayMode mode) {
@@ -342,20 +312,5 @@ public record ReplayService(JobService jobs) {
           Json.tree(ReplayWarning.ofLocalTools(replay.recording().localTools()).stream().toList()));
     }
     return view;
-  }
-
-  /** Returns the definition under which a recorded tool is called where it is not registered. */
-  private static ToolDefinition define(Recording.Tool tool) {
-    return new ToolDefinition(
-        tool.name(),
-        ReplayMode.TOOL_KIND,
-        tool.description(),
-        tool.parameters(),
-        Optional.empty(),
-        tool.risk(),
-        OnUnknownOutcome.IDEMPOTENT,
-        Duration.ofSeconds(30),
-        List.of(),
-        Json.object());
   }
 }
