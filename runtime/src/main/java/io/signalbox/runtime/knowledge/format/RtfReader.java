@@ -297,7 +297,7 @@ final class RtfReader {
       group.line.append(" ");
       return;
     }
-    String text = group.line.take().strip().replaceFirst("^[·•\\p{Co}]\\s+", "- ");
+    String text = group.line.take().strip().replaceFirst("^[·∙•\\p{Co}]\\s+", "- ");
     if (!group.inTable && row.isEmpty()) {
       blocks.addAll(table.build());
       blocks.addAll(cell);

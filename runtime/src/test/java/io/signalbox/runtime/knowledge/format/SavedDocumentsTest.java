@@ -73,18 +73,18 @@ class SavedDocumentsTest {
     var word =
         readWord(
             """
-            <p><r><t>5 </t></r><r><rPr><rFonts ascii='Symbol'/></rPr><t>m</t></r><r><t>g </t>
+            <p><r><t>- 5 </t></r><r><rPr><rFonts ascii='Symbol'/></rPr><t>m</t></r><r><t>g </t>
             <sym font='Wingdings' char='F0FE'/><sym font='Symbol' char='F0B3'/></r></p>""");
     var rtf =
         read(
             """
             {\\rtf1\\deff0{\\fonttbl{\\f0 Arial;}{\\f1\\fcharset2{\\*\\panose 05}Symbol;}{\\f2 Wingdings;}}
-            5 \\f1 m\\plain g {\\f2 \\'fe}{\\f1 \\'b3}}""");
+            {\\f1 \\'b7\\tab}5 \\f1 m\\plain g {\\f2 \\'fe}{\\f1 \\'b3}}""");
 
     String slide =
         "<txBody><p><r><rPr><sym typeface='Symbol'/></rPr><t>5 &#xF06D;g</t></r></p></txBody>";
 
-    assertThat(List.of(text(word), text(rtf))).containsOnly(": 5 μg ☑≥");
+    assertThat(List.of(text(word), text(rtf))).containsOnly(": - 5 μg ☑≥");
     assertThat(
             DrawingReader.paragraphs(
                 XmlNode.parse(new ByteArrayInputStream(slide.getBytes(StandardCharsets.UTF_8)))))
