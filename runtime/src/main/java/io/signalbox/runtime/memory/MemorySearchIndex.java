@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Ranks all memories of one scope by embedding similarity (cosine), by {@link KeywordScores}, by
@@ -71,10 +70,7 @@ final class MemorySearchIndex {
    */
   record Hit(List<Long> ids, int count, long previous, long next, float score, int newTerms) {}
 
-  /**
-   * {@code document} is the hash code of a passage's document. The terms are in the text's order.
-   */
-  private record Slot(long id, int document, List<PostingList> terms) {}
+  private record Slot(long id, List<PostingList> terms) {}
 
   /** Returns whether so many memories were removed that the index should be rebuilt. */
   boolean needsRebuild() {
@@ -110,7 +106,7 @@ final class MemorySearchIndex {
         own.add(term);
       }
     }
-    slots.add(new Slot(id, note.source().path("document").hashCode(), List.copyOf(own)));
+    slots.add(new Slot(id, List.copyOf(own)));
     layout.add(note.episode(), stems.size());
     if (slot == scales.length) {
       grow(slot * 3 / 2 + 1);
@@ -164,7 +160,7 @@ final class MemorySearchIndex {
     withoutVector.clear(slot);
     vectors.set(slot, new byte[0]);
     layout.remove(slot);
-    for (PostingList term : slots.set(slot, new Slot(id, 0, List.of())).terms) {
+    for (PostingList term : slots.set(slot, new Slot(id, List.of())).terms) {
       term.remove(slot);
       if (term.memories() == 0) {
         terms.remove(term.term);
@@ -179,22 +175,22 @@ final class MemorySearchIndex {
 
   /** Returns a rescorer that weighs the query's terms by their rarity in this index. */
   PassageRescorer rescorer(String query) {
-    ToDoubleFunction<String> rarity =
-        stem -> {
-          PostingList term = terms.get(stem);
-          return Bm25.inverseDocumentFrequency(
-              term == null ? 1 : term.memories(), layout.liveCount());
-        };
-    return PassageRescorer.of(query, rarity, variants, this::openingTerms);
-  }
-
-  /** Returns the terms of the first passage of a passage's document, beginning with its name. */
-  private List<String> openingTerms(long id) {
-    int first = findSlot(id);
-    while (first > 0 && slots.get(first - 1).document == slots.get(first).document) {
-      first--;
+    Map<String, Float> shares = new HashMap<>();
+    Map<String, String> inflections = new HashMap<>();
+    TextLanguage language = TextLanguage.of(query);
+    for (String stem : MemoryTextAnalyzer.queryStems(query, language)) {
+      if (language.kind() != TextLanguage.Kind.ENGLISH) {
+        variants.find(stem).forEach(it -> inflections.putIfAbsent(it, stem));
+      }
+      inflections.put(stem, stem);
+      PostingList term = terms.get(stem);
+      shares.put(
+          stem,
+          Bm25.inverseDocumentFrequency(term == null ? 1 : term.memories(), layout.liveCount()));
     }
-    return first < 0 ? List.of() : Lists.transform(slots.get(first).terms, it -> it.term);
+    float sum = shares.values().stream().reduce(0f, Float::sum);
+    shares.replaceAll((_, it) -> it / sum);
+    return new PassageRescorer(MemoryTextAnalyzer.stems(query), shares, inflections);
   }
 
   /** Returns the best hits in descending order of score. */
