@@ -1,7 +1,6 @@
 package io.signalbox.runtime.knowledge.format;
 
 import com.google.common.base.Strings;
-import io.signalbox.runtime.knowledge.text.BoldHeadings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.PageStart;
@@ -220,12 +219,7 @@ final class PdfReader {
     blocks.add(
         heading
             ? new Heading((int) depth - 4 * Math.round(first.size()), text)
-            : BoldHeadings.paragraph(
-                text,
-                !running.contains(first)
-                    && first.angle() == 0
-                    && lines.size() <= 2
-                    && lines.stream().allMatch(PdfFragment::bold)));
+            : new Paragraph(text));
     lines.clear();
   }
 }
