@@ -79,38 +79,6 @@ final class RtfReader {
   private int defaultFont;
   private int toSkip;
 
-  /** The state that braces save and restore. */
-  private static final class RtfGroup {
-    InlineMarkup line = new InlineMarkup();
-    String destination = "";
-    boolean ignored;
-    boolean optional;
-    boolean struck;
-    boolean hidden;
-    boolean deleted;
-    boolean inTable;
-    int offset;
-    int font;
-    int outline = -1;
-    int fallbackLength = 1;
-
-    RtfGroup copy() {
-      RtfGroup copy = new RtfGroup();
-      copy.line = line;
-      copy.destination = destination;
-      copy.ignored = ignored;
-      copy.struck = struck;
-      copy.hidden = hidden;
-      copy.deleted = deleted;
-      copy.inTable = inTable;
-      copy.offset = offset;
-      copy.font = font;
-      copy.outline = outline;
-      copy.fallbackLength = fallbackLength;
-      return copy;
-    }
-  }
-
   private RtfReader(SkippedParts skipped) {
     this.skipped = skipped;
   }
