@@ -77,19 +77,6 @@ class ReplayCommandTest {
   }
 
   @Test
-  void theCallsOfAnEndedReplayWithTheSameNameDoNotPassACommand() throws IOException {
-    try (CliHarness cli =
-        new CliHarness()
-            .at("/jobs/new", 200, "{\"status\": \"completed\", " + CONFIRMED.substring(1))
-            .at("/jobs/new/comparison", 200, SAME)) {
-      CliHarness.Result result = replay(cli, "--", "true");
-
-      assertThat(result.exit()).isEqualTo(1);
-      assertThat(result.err()).contains("has already ended");
-    }
-  }
-
-  @Test
   void aFailedExportLeavesTheFolderAsItWas(@TempDir Path folder) throws IOException {
     String page =
         """

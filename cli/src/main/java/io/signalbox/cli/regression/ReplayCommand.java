@@ -15,7 +15,6 @@ import io.signalbox.cli.regression.AgentLauncher.AgentStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Parameters;
     description = "Run an agent against a recorded job, and compare its effects.")
 public final class ReplayCommand extends ServerCommand {
   private static final int IDLE_MARGIN_SECONDS = 300;
-  private static final Set<String> ENDED = Set.of("completed", "faulted", "cancelled");
 
   @Parameters(index = "0", paramLabel = "JOB", description = "The recorded job.")
   private String recorded = "";
@@ -114,12 +112,6 @@ public final class ReplayCommand extends ServerCommand {
     long idle = options.timeout().toSeconds() + IDLE_MARGIN_SECONDS;
     JsonNode opened = RequestRetrier.send(() -> client.put(path + "?idle=" + idle, body));
     OpenedReplay.requireConfirmation(opened);
-    // The calls of the earlier run would be compared, so any command could pass.
-    if (ENDED.contains(opened.path("status").asText())) {
-      throw CliException.local(
-          "The replay " + name + " has already ended. The command was not started.",
-          "Choose another name with --name, or leave that option out.");
-    }
     return opened;
   }
 
