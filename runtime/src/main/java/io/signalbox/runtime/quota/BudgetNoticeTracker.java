@@ -6,6 +6,7 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.quota.QuotaReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -60,14 +61,17 @@ final class BudgetNoticeTracker {
 
   private List<Budget> checkedBudgets = List.of();
 
-  void onGranted(Bill bill) {
-    if (bill.unpricedModel().isPresent()) {
+  /** Takes note of the reply to a reservation. */
+  void onDecided(Bill bill, QuotaReply reply, List<Budget> budgets, QuotaState state, Instant now) {
+    if (!(reply instanceof QuotaReply.Granted)) {
+      onRefused(bill, budgets, state, now);
+    } else if (bill.unpricedModel().isPresent()) {
       unpricedCalls.put(bill.key(), bill);
     }
   }
 
   /** Replays may have used a budget up, so that no further call is ever settled under it. */
-  void onRefused(Bill bill, List<Budget> budgets, QuotaState state, Instant now) {
+  private void onRefused(Bill bill, List<Budget> budgets, QuotaState state, Instant now) {
     for (Budget budget : budgets) {
       if (budget.warn().isPresent() && !bill.defersNotices()) {
         QuotaDecider.countersFor(budget, bill, now)

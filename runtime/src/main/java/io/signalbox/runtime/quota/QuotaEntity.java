@@ -293,11 +293,7 @@ public final class QuotaEntity
     return switch (command) {
       case QuotaCommand.Reserve it -> {
         QuotaReply reply = decider.reserve(it.bill(), it.until());
-        if (reply instanceof QuotaReply.Granted) {
-          notices.onGranted(it.bill());
-        } else {
-          notices.onRefused(it.bill(), budgets, decider.state(), now);
-        }
+        notices.onDecided(it.bill(), reply, budgets, decider.state(), now);
         yield PendingReply.of(it.replyTo(), reply);
       }
       case QuotaCommand.Settle it -> {

@@ -47,12 +47,10 @@ class BudgetNoticeTrackerTest {
     var decider =
         new QuotaDecider(budgets, new QuotaDecider.Bounds(10, Duration.ofMinutes(1)), state, now);
     QuotaReply reply = decider.reserve(bill, now);
+    tracker.onDecided(bill, reply, budgets, decider.state(), now);
     if (reply instanceof QuotaReply.Granted) {
-      tracker.onGranted(bill);
       decider.settle(bill.key(), end, Optional.empty());
       tracker.onSettled(bill.key(), end, budgets, now);
-    } else {
-      tracker.onRefused(bill, budgets, decider.state(), now);
     }
     decider.sweep();
     state = decider.state();
