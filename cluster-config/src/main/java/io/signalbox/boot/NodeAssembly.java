@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.agents.session.PortableCheckpoints;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
@@ -148,7 +149,8 @@ final class NodeAssembly implements AutoCloseable {
             new StoredProviderPrices(agentSettings.models(), stored).pricing(),
             (tenant, url) -> Blocking.await(memoryCalls).fetch(tenant, () -> fetcher.apply(url)),
             AgentsModule.pushNotifier(settings.agents()),
-            tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant));
+            tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant),
+            PortableCheckpoints::readBefore);
     AgentsModule.Services agents =
         AgentsModule.start(
             system,

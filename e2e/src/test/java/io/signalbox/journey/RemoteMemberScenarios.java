@@ -29,7 +29,7 @@ interface RemoteMemberScenarios {
   }
 
   /** Asks for a currency, and repeats the text of the message that continues its task. */
-  private static String convert(String request) {
+  static String convert(String request) {
     JsonNode message = ChatFormat.arguments(TextNode.valueOf(request)).at("/params/message");
     return message.has("taskId")
         ? task("COMPLETED", Json.tree("13 " + A2a.text(message.path("parts"))).toString())

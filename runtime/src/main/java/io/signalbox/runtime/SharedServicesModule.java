@@ -1,5 +1,6 @@
 package io.signalbox.runtime;
 
+import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
@@ -69,7 +70,8 @@ public final class SharedServicesModule {
       CallLog.Pricing pricing,
       BiFunction<String, URI, KnowledgeService.DocumentContent> fetcher,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
-      Predicate<String> isFrozen) {
+      Predicate<String> isFrozen,
+      SessionCheckpointReader checkpoints) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(
@@ -113,7 +115,7 @@ public final class SharedServicesModule {
         new StoredContentSearch(stores),
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
-        new JournalRecordingReader(stores, journals));
+        new JournalRecordingReader(stores, journals, checkpoints));
   }
 
   /** Creates the stores of suites, evaluations and drafts. */

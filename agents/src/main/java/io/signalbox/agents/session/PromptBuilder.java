@@ -120,6 +120,10 @@ record PromptBuilder(
     return prompt.messages();
   }
 
+  private boolean isSummary(int call) {
+    return exchange.purpose(call).equals(Optional.of(SessionStepPlanner.SUMMARY));
+  }
+
   private JsonNode scriptInputs() {
     ObjectNode inputs =
         Json.object()
@@ -127,6 +131,13 @@ record PromptBuilder(
             .put(ModelRequest.SESSION, state.id().text())
             .put("turn", state.history().turns() + 1);
     inputs.set("data", exchange.received().data());
+    inputs.put(ModelRequest.SUMMARISES, isSummary(exchange.asked()));
+    inputs.put(
+        ModelRequest.REPLIES,
+        exchange
+            .modelReplies()
+            .filter(it -> !(it.answer() instanceof ModelAnswer.Failed) && !isSummary(it.call()))
+            .count());
     context.messages().forEach(it -> inputs.put("heard", it.text()));
     exchange
         .settled()

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.StreamedOutput;
@@ -45,9 +46,22 @@ final class PromptLoader {
                         .load(exchange, ContextWindow.contextTokens(state, exchange)));
     SessionHistory history = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
     Optional<JsonNode> remoteReply =
-        exchange.isRemote() ? dependencies.remoteReplies().find(state, exchange) : Optional.empty();
+        exchange.isRemote() ? findRemoteReply() : Optional.empty();
     return new PromptBuilder(state.withHistory(history), loaded, context, remoteReply)
         .request(live);
+  }
+
+  /** A trial's first message follows the reply that the recorded session had got before it. */
+  private Optional<JsonNode> findRemoteReply() {
+    var received = exchange.received();
+    return dependencies
+        .remoteReplies()
+        .find(state, exchange)
+        .or(
+            () ->
+                PortableCheckpoints.findReplay(state.id(), received.brief(), received.origin())
+                    .flatMap(it -> PortableCheckpoints.findHistory(dependencies, it))
+                    .flatMap(RecordedHistory::remoteReply));
   }
 
   /**

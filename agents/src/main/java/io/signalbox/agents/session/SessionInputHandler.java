@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.RefusalException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.protocol.Json;
@@ -73,9 +74,7 @@ final class SessionInputHandler {
               && !state.erased()
               && ReplaySessionGuard.findRefusal(state, it).isEmpty()
               && it.brief().flatMap(MessageContext::seed).isPresent() ->
-          loadCheckpoint(
-              it.brief().flatMap(MessageContext::seed).orElseThrow(),
-              checkpoint -> new SeedLoaded(it, checkpoint));
+          loadSeed(state, it);
       case SeedLoaded it -> onSeedLoaded(state, it, now);
       case SessionCommand.Continue it ->
           loadCheckpoint(it.from(), checkpoint -> new CheckpointLoaded(it, checkpoint));
@@ -205,6 +204,35 @@ final class SessionInputHandler {
             () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
         (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
     return writer.effects().noReply();
+  }
+
+  /** A trial's session begins with the history in its recording, and any other with a session's. */
+  private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> loadSeed(
+      SessionState state, SessionCommand.Converse message) {
+    Optional<RunId> replay =
+        PortableCheckpoints.findReplay(state.id(), message.brief(), message.origin());
+    if (replay.isEmpty()) {
+      return loadCheckpoint(
+          message.brief().flatMap(MessageContext::seed).orElseThrow(),
+          checkpoint -> new SeedLoaded(message, checkpoint));
+    }
+    context.pipeToSelf(
+        Blocking.runOnVirtualThread(() -> loadRecordedSeed(message, replay.get())),
+        (command, failure) -> failure == null ? command : WAKE);
+    return writer.effects().noReply();
+  }
+
+  /** Unlike the other methods, this one runs on a virtual thread. */
+  private SessionCommand loadRecordedSeed(SessionCommand.Converse message, RunId replay) {
+    try {
+      return new SeedLoaded(message, Optional.of(PortableCheckpoints.load(dependencies, replay)));
+    } catch (RefusalException e) {
+      if (e.refusal() instanceof Refusal.Invalid invalid) {
+        Outcome failure = SessionStepPlanner.failed("validation", 422, invalid.detail());
+        runs.tell(message.run(), new RunCommand.Performed(message.key(), message.attempt(), failure));
+      }
+      return WAKE;
+    }
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onSeedLoaded(

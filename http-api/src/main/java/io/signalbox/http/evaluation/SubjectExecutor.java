@@ -1,5 +1,8 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.http.jobs.ReplayService;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -100,16 +103,10 @@ record SubjectExecutor(
             .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
       }
     }
-    Recording recorded = started.recording();
-    Recording recording =
-        new Recording(
-            recorded.version(),
-            recorded.source(),
-            Json.object().put("agent", agent.name()).set("messages", messages),
-            recorded.tools(),
-            recorded.steps(),
-            recorded.result(),
-            recorded.durationMs());
+    ObjectNode input = Json.object().put("agent", agent.name()).set("messages", messages);
+    Optional.ofNullable(started.recording().input().get(RecordedHistory.FIELD))
+        .ifPresent(it -> input.set(RecordedHistory.FIELD, it));
+    Recording recording = started.recording().withInput(input);
     Instant deadline = clock.instant().plus(timeout);
     jobs.replays()
         .runAgent(
@@ -123,7 +120,8 @@ record SubjectExecutor(
             timeout);
     List<RunView> turns = new TrialRuns(jobs.modules().runs()).find(call, name);
     RunView last = turns.getLast();
-    if (last.status() == RunStatus.COMPLETED && turns.size() == messages.size()) {
+    if (turns.size() == messages.size()
+        && ReplayService.endedAsRecorded(messages.get(turns.size() - 1), last.status())) {
       return new Ending(Optional.empty(), Optional.empty());
     }
     return new Ending(

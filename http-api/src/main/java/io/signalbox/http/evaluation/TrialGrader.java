@@ -1,5 +1,6 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -50,6 +51,13 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
         && HostedRecordings.hasHostedCalls(work.recorded())) {
       content.withArray("warnings").add(HostedRecordings.WARNING);
     }
+    RecordedHistory.in(work.recorded().input())
+        .flatMap(RecordedHistory::withheld)
+        .ifPresent(
+            it ->
+                content
+                    .withArray("warnings")
+                    .add("The case lacks the earlier history of its session. " + it));
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =

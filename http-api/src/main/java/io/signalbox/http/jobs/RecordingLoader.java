@@ -1,5 +1,7 @@
 package io.signalbox.http.jobs;
 
+import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.SessionRecording;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -115,18 +117,37 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
   }
 
   /** Reads a session. Its tool calls are in its runs, so the caller must be able to read those. */
-  public Recording ofSession(ApiCall call, String agent, String session) {
+  public SessionRecording ofSession(ApiCall call, String agent, String session) {
     if (!call.caller().rights().allowsInAnyNamespace("agent:read")) {
       throw ProblemException.notPermitted("agent:read");
     }
-    Recording recording =
+    SessionRecording recorded =
         services
             .recordings()
             .readSession(
                 new SessionId(
                     call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session)));
+    Recording recording = recorded.recording();
     recording.source().runs().forEach(it -> requireReadable(call, new RunId(call.tenant(), it)));
-    return withListedTools(call, recording);
+    return recorded.with(withListedTools(call, recording));
+  }
+
+  /** Reads a run for a case. A message to an agent is read as a part of its session. */
+  public SessionRecording ofRunWithHistory(ApiCall call, String id) {
+    RunId run = new RunId(call.tenant(), id);
+    var _ = requireReadable(call, run);
+    Optional<SessionId> session = services.recordings().findSession(run);
+    Optional<SessionRecording> found =
+        session.flatMap(it -> services.recordings().readMessages(run, it));
+    if (found.isEmpty()) {
+      return SessionRecording.of(ofRun(call, id));
+    }
+    requireSourcesReadable(call, found.get().recording());
+    SessionRecording recorded = found.get().with(withListedTools(call, found.get().recording()));
+    return RecordedHistory.hasContent(recorded.recording().input())
+            && !mayRead(call, session.orElseThrow())
+        ? recorded.withholdHistory("The caller that saved the case could not read the session.")
+        : recorded;
   }
 
   /**

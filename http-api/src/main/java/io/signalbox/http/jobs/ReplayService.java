@@ -1,5 +1,8 @@
 package io.signalbox.http.jobs;
 
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -34,6 +37,9 @@ import java.util.stream.IntStream;
  * stored before its run starts. Methods block.
  */
 public record ReplayService(JobService jobs) {
+  /** A run adds the replay's id to this name of an agent's session. */
+  private static final String SESSION = "replay";
+
   private ReplayStore store() {
     return jobs.services().replays();
   }
@@ -87,8 +93,9 @@ public record ReplayService(JobService jobs) {
   }
 
   /**
-   * Sends each recorded message to a new session of an agent, and waits for the replies. It stops
-   * at the first message that fails, or cancels it when the time is up. Returns the replay's id.
+   * Sends each recorded message to a new session of an agent, and waits for the replies. The session
+   * begins with the recorded history. It stops at the first message that fails and had not failed
+   * in the recording, or cancels it when the time is up. Returns the replay's id.
    */
   public String runAgent(
       ApiCall call,
@@ -107,31 +114,43 @@ public record ReplayService(JobService jobs) {
         IntStream.range(0, messages.size())
             .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
             .toList();
-    ReplayMode mode = prepare(call, runs, recording, options, drafts).withCrews(crewDrafts);
+    SessionId session = new SessionId(call.tenant(), agent, SESSION + "." + id);
+    List<ReplayMode.History> histories =
+        RecordedHistory.hasContent(recording.input())
+            ? List.of(new ReplayMode.History(session, ""))
+            : List.of();
+    ReplayMode mode = prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
     long deadline = System.nanoTime() + timeout.toNanos();
     for (int i = 0; i < runs.size(); i++) {
       ObjectNode input = Json.object().set("data", Json.object());
       input.setAll((ObjectNode) messages.get(i));
-      input.put("agent", agent).put("session", "replay");
+      input.put("agent", agent).put("session", SESSION).remove(RecordedFailure.FIELD);
       var _ = start(call, runs.get(i), RunStarter.StartRequest.builtin("ask-agent", input), mode);
-      if (!awaitCompletion(call, new RunId(call.tenant(), runs.get(i)), deadline)) {
+      RunStatus status = awaitEnd(call, new RunId(call.tenant(), runs.get(i)), deadline);
+      if (!endedAsRecorded(messages.get(i), status)) {
         break;
       }
     }
     return id;
   }
 
-  private boolean awaitCompletion(ApiCall call, RunId run, long deadline) {
+  /** Returns whether the run of a message has completed, or has failed as the recorded one did. */
+  public static boolean endedAsRecorded(JsonNode message, RunStatus status) {
+    return status == RunStatus.COMPLETED
+        || (status == RunStatus.FAULTED && RecordedFailure.in(message).isPresent());
+  }
+
+  private RunStatus awaitEnd(ApiCall call, RunId run, long deadline) {
     RunEntityClient runs = jobs.modules().runs();
     while (System.nanoTime() < deadline) {
       RunStatus status = Blocking.await(runs.awaitSettled(run, Duration.ofSeconds(2))).status();
       if (status.ended()) {
-        return status == RunStatus.COMPLETED;
+        return status;
       }
       Blocking.pause(Duration.ofMillis(50));
     }
     var _ = runs.cancel(run, call.caller().id(), "The replay took too long.");
-    return false;
+    return RunStatus.CANCELLED;
   }
 
   /**

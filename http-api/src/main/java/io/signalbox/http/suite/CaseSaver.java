@@ -1,5 +1,6 @@
 package io.signalbox.http.suite;
 
+import io.signalbox.protocol.recording.SessionRecording;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -92,7 +93,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
 
   private SuiteCase save(ApiCall call, String suite, SuiteCase.Source asked) {
     long start = System.nanoTime();
-    Recording recording = read(call, asked);
+    SessionRecording recorded = read(call, asked);
+    Recording recording = recorded.recording();
     if (recording.steps().isEmpty()) {
       throw ProblemException.conflict(
               "The %s '%s' has made no call, so it would test nothing."
@@ -118,8 +120,10 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
             .map(
                 it -> new CaseContent(fresh.input(), it.checks(), it.standIns(), fresh.recording()))
             .orElse(fresh);
+    Set<String> runs = new LinkedHashSet<>(recording.source().runs());
+    runs.addAll(recorded.earlierRuns());
     SuiteStore.NewCase saved =
-        content.toCase(name, source, recording, Set.copyOf(recording.source().runs()));
+        content.toCase(name, source, recording, runs).withSessions(recorded.earlierSessions());
     access
         .store()
         .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
@@ -129,12 +133,12 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
             call.tenant(), Optional.of(suite), saved, Duration.ofNanos(System.nanoTime() - start));
   }
 
-  private Recording read(ApiCall call, SuiteCase.Source source) {
+  private SessionRecording read(ApiCall call, SuiteCase.Source source) {
     String id = source.id();
     return switch (source.kind()) {
-      case SuiteCase.Source.JOB -> recordings.ofJob(call, id);
-      case SuiteCase.Source.THREAD -> recordings.ofThread(call, id);
-      case SuiteCase.Source.RUN -> recordings.ofRun(call, ResourceNames.validOrNotFound("run", id));
+      case SuiteCase.Source.JOB -> SessionRecording.of(recordings.ofJob(call, id));
+      case SuiteCase.Source.THREAD -> SessionRecording.of(recordings.ofThread(call, id));
+      case SuiteCase.Source.RUN -> recordings.ofRunWithHistory(call, ResourceNames.validOrNotFound("run", id));
       default -> {
         int slash = id.indexOf('/');
         if (slash < 0) {

@@ -1,5 +1,6 @@
 package io.signalbox.http.suite;
 
+import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -69,8 +70,22 @@ public record SuiteAccess(SuiteStore store) {
     requireReadable(call, saved);
     return store
         .loadContent(call.tenant(), saved.id())
-        .map(CaseContent::fromJson)
+        .map(it -> requireHistoryReadable(call, saved, CaseContent.fromJson(it)))
         .orElseThrow(() -> unusable(saved));
+  }
+
+  /** Returns the content, unless it has a session's history that the caller may not read. */
+  public static CaseContent requireHistoryReadable(
+      ApiCall call, SuiteCase saved, CaseContent content) {
+    if (RecordedHistory.hasContent(content.recording().path("input"))
+        && !saved.source().kind().equals(SuiteCase.Source.FILE)
+        && !call.caller().rights().allowsInAllNamespaces("agent:read")) {
+      throw ProblemException.notPermitted(
+          "agent:read",
+          "The case '%s' holds the history of a session, so it needs the permission agent:read in every namespace."
+              .formatted(saved.name()));
+    }
+    return content;
   }
 
   /**

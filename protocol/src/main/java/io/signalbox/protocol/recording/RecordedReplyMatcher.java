@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * framework version changes nothing. Thread-safe and pure.
  */
 public final class RecordedReplyMatcher {
+  /** The {@code metadata.purpose} of the request for a summary of an agent's session. */
+  public static final String SUMMARY = "summary";
+
   private static final double MIN_SIMILARITY = 0.6;
 
   /** A request's words are compared with those of at most this many steps. */
@@ -32,7 +35,7 @@ public final class RecordedReplyMatcher {
   private final Recording recording;
   private final Supplier<List<Candidate>> candidates = Suppliers.memoize(this::index);
 
-  private record Candidate(int index, RecordedStep.ModelStep step, RequestFeatures features) {}
+  private record Candidate(int index, RecordedStep.ModelStep step, RequestFeatures features, boolean isSummary) {}
 
   public RecordedReplyMatcher(Recording recording) {
     this.recording = recording;
@@ -45,7 +48,7 @@ public final class RecordedReplyMatcher {
       if (recording.steps().get(i) instanceof RecordedStep.ModelStep it
           && it.outcome().isPresent()) {
         ObjectNode request = withHistory(recording.request(i), responses);
-        all.add(new Candidate(i, it, RequestFeatures.of(it.api(), request)));
+        all.add(new Candidate(i, it, RequestFeatures.of(it.api(), request), request.at("/metadata/purpose").asText().equals(SUMMARY)));
         if (it.api() == ModelApi.RESPONSES && it.response().isPresent()) {
           int index = i;
           ResponsesHistory.clientIds(it.response().get()).forEach(id -> responses.put(id, index));
@@ -121,22 +124,49 @@ public final class RecordedReplyMatcher {
    * Finds the next reply of one of the gateway's agents, preferring one to the same message. The
    * replies of sessions that ran at once are interleaved, so the place in the turn counts too.
    *
-   * @param call the number of this model call in its turn, from 1
+   * @param call the number of this model call in its turn, from 1, without summaries and failures
    */
   public Optional<RecordedReply> findForAgent(
       String agent, String message, int call, Set<Integer> used) {
-    List<Candidate> unused =
-        candidates.get().stream()
-            .filter(it -> it.step.agent().equals(Optional.of(agent)))
-            .filter(it -> it.step.response().isPresent() && !used.contains(it.index))
-            .toList();
-    Predicate<Candidate> hasSameMessage =
-        it -> recording.request(it.index).at("/messages/0/content").asText().equals(message);
+    List<Candidate> unused = unusedOf(agent, used).filter(it -> !it.isSummary).toList();
+    Predicate<Candidate> hasSameMessage = it -> isAbout(it, message);
     Predicate<Candidate> hasSamePlace = it -> it.features.depth() == call - 1;
     return Stream.of(hasSamePlace.and(hasSameMessage), hasSameMessage, hasSamePlace, _ -> true)
         .flatMap(preference -> unused.stream().filter(preference).limit(1))
         .findFirst()
         .map(it -> reply(it, hasSameMessage.test(it) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
+  }
+
+  /** Finds the next summary of an agent's session, preferring one that preceded the same message. */
+  public Optional<RecordedReply> findSummary(String agent, String message, Set<Integer> used) {
+    List<Candidate> summaries = unusedOf(agent, used).filter(it -> it.isSummary).toList();
+    return summaries.stream()
+        .filter(it -> isAbout(it, message))
+        .findFirst()
+        .or(() -> summaries.stream().findFirst())
+        .or(() -> findUnmarkedSummary(agent, message, used))
+        .map(it -> reply(it, isAbout(it, message) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
+  }
+
+  /** In an earlier version's recording, a summary is a turn's first reply, and not its last. */
+  private Optional<Candidate> findUnmarkedSummary(String agent, String message, Set<Integer> used) {
+    List<Candidate> turn =
+        unusedOf(agent, used).filter(it -> isAbout(it, message)).limit(2).toList();
+    return turn.size() == 2
+            && turn.getLast().features.depth() == 1
+            && turn.getFirst().step.reply().filter(it -> it.toolCalls().isEmpty()).isPresent()
+        ? Optional.of(turn.getFirst())
+        : Optional.empty();
+  }
+
+  private Stream<Candidate> unusedOf(String agent, Set<Integer> used) {
+    return candidates.get().stream()
+        .filter(it -> it.step.agent().equals(Optional.of(agent)))
+        .filter(it -> it.step.response().isPresent() && !used.contains(it.index));
+  }
+
+  private boolean isAbout(Candidate step, String message) {
+    return recording.request(step.index).at("/messages/0/content").asText().equals(message);
   }
 
   private RecordedReply reply(Candidate found, ReplayMatch match) {

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.recording;
 
+import java.util.Optional;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.ReplayMode;
@@ -24,6 +25,15 @@ public interface RecordingReader {
   /** Reads the model calls of the thread with this id. All of its tool calls count as local. */
   Recording readThread(String tenant, String thread);
 
-  /** Reads the messages of a session with all the work that they caused. */
-  Recording readSession(SessionId session);
+  /**
+   * Reads the messages of a session with all the work that they caused, and the history that came
+   * before them. Messages that a rewind has discarded are left out.
+   */
+  SessionRecording readSession(SessionId session);
+
+  /** Finds the session that a run uses, if the run is a direct message to an agent. */
+  Optional<SessionId> findSession(RunId run);
+
+  /** Reads the messages that a run sent to a session as {@link #readSession} does, if it sent any. */
+  Optional<SessionRecording> readMessages(RunId run, SessionId session);
 }

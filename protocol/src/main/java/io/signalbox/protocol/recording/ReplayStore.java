@@ -49,4 +49,7 @@ public interface ReplayStore {
   /** Finds the reply to an agent's model call with this number among those about the message. */
   Optional<RecordedReply> findAgentReply(
       RunId replay, String key, String agent, String message, int call);
+
+  /** Finds a summary that an agent's model wrote of its session, preferably for this message. */
+  Optional<RecordedReply> findAgentSummary(RunId replay, String key, String agent, String message);
 }

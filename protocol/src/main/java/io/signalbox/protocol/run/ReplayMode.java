@@ -68,7 +68,10 @@ public record ReplayMode(
     return new ReplayMode(id, model, liveReads, tools, agents, histories, Optional.of(digests));
   }
 
-  /** The replay's copy of this session begins as the session was before the given message. */
+  /**
+   * The replay's copy of this session begins as the session was before the given message. If the
+   * session is the replay's own, it begins with the history in the recording.
+   */
   public record History(SessionId session, String beforeKey) {}
 
   /** What the executor of a model call needs to know about the replay. */

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.suite;
 
+import io.signalbox.protocol.SessionId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import java.time.Duration;
@@ -20,6 +21,7 @@ public interface SuiteStore {
    * A case to store.
    *
    * @param runs the runs whose content it holds
+   * @param sessions the sessions whose earlier history it holds
    */
   record NewCase(
       String name,
@@ -27,9 +29,22 @@ public interface SuiteStore {
       int modelCalls,
       int toolCalls,
       JsonNode content,
-      Set<String> runs) {
+      Set<String> runs,
+      Set<SessionId> sessions) {
     public NewCase {
       runs = Set.copyOf(runs);
+      sessions = Set.copyOf(sessions);
+    }
+
+    /** Creates a case that holds no earlier history of a session. */
+    public NewCase(
+        String name, SuiteCase.Source source, int modelCalls, int toolCalls, JsonNode content, Set<String> runs) {
+      this(name, source, modelCalls, toolCalls, content, runs, Set.of());
+    }
+
+    /** Returns a copy that also holds the history of these sessions. */
+    public NewCase withSessions(Set<SessionId> others) {
+      return new NewCase(name, source, modelCalls, toolCalls, content, runs, others);
     }
   }
 

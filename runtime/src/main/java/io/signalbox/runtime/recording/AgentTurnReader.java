@@ -1,5 +1,6 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.recording.RecordedReplyMatcher;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -118,6 +119,7 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
     private final List<JsonNode> messages = new ArrayList<>();
     private final String delivered;
     private Instant askedAt;
+    private boolean isSummarising;
 
     Turn(SessionEvent.MessageReceived received, Instant at, String delivered) {
       this.delivered = delivered;
@@ -127,8 +129,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
     }
 
     Optional<AgentReply> read(SessionEvent event, Instant at) {
-      if (event instanceof SessionEvent.ModelAsked) {
+      if (event instanceof SessionEvent.ModelAsked it) {
         askedAt = at;
+        isSummarising = it.purpose().equals(Optional.of(RecordedReplyMatcher.SUMMARY));
       } else if (event instanceof SessionEvent.ToolSettled it) {
         JsonNode result =
             it.outcome() instanceof Outcome.Succeeded ok
@@ -141,7 +144,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
                 : Json.object().put("role", "tool").put("tool_call_id", it.callId());
         messages.add(message.put("content", result.toString()));
       }
+      // A cancelled call has no step, whether it was cancelled for real or by a trial.
       return event instanceof SessionEvent.ModelReplied it
+          && !(it.answer() instanceof ModelAnswer.Failed failed && failed.errorCode() == ErrorCode.RUN_CANCELLED)
           ? Optional.of(reply(it.answer(), at))
           : Optional.empty();
     }
@@ -149,6 +154,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
     private AgentReply reply(ModelAnswer answer, Instant at) {
       ObjectNode request = Json.object().put("model", received.agent().model());
       request.putArray("messages").addAll(messages);
+      if (isSummarising) {
+        request.putObject("metadata").put("purpose", RecordedReplyMatcher.SUMMARY);
+      }
       JsonNode metadata = Json.tree(answer).path("metadata");
       List<ModelAnswer.Call> calls =
           answer instanceof ModelAnswer.ToolCalls it ? it.calls() : List.of();
@@ -198,7 +206,9 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
                   blocks,
                   new ModelReply.Finish(reason, ""),
                   TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
-      messages.add(body.at(ChatFormat.MESSAGE_POINTER));
+      if (!isSummarising) {
+        messages.add(body.at(ChatFormat.MESSAGE_POINTER));
+      }
       return new Outcome.Succeeded(body, Usage.NONE);
     }
   }

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.recording.SessionRecording;
+import io.signalbox.protocol.agent.SessionCheckpointReader;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -31,10 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads recordings from the journal and the threads, never from views that may lag behind. */
-public record JournalRecordingReader(ActivityStores stores, SessionJournalReader journals)
+public record JournalRecordingReader(ActivityStores stores, SessionJournalReader journals, SessionCheckpointReader checkpoints)
     implements RecordingReader {
-  private static final List<String> MESSAGE_FIELDS = List.of("message", "data", "attachments");
-
   private AgentTurnReader turns() {
     return new AgentTurnReader(journals, stores.blobs());
   }
@@ -66,7 +67,7 @@ public record JournalRecordingReader(ActivityStores stores, SessionJournalReader
       ArrayNode messages =
           input.put("agent", start.input().path("agent").asText()).putArray("messages");
       runs.forEach(
-          it -> recorder.read(it).start().ifPresent(each -> messages.add(message(each.input()))));
+          it -> recorder.read(it).start().ifPresent(each -> messages.add(SessionRecorder.message(each.input()))));
     } else {
       input
           .put("namespace", start.workflow().namespace())
@@ -85,52 +86,32 @@ public record JournalRecordingReader(ActivityStores stores, SessionJournalReader
         .toList();
   }
 
-  private static ObjectNode message(JsonNode arguments) {
-    ObjectNode message = Json.object();
-    MESSAGE_FIELDS.stream()
-        .filter(arguments::hasNonNull)
-        .forEach(it -> message.set(it, arguments.get(it)));
-    return message;
+  @Override
+  public SessionRecording readSession(SessionId session) {
+    return new SessionRecorder(stores, turns(), checkpoints).readSession(session);
   }
 
   @Override
-  public Recording readSession(SessionId session) {
-    Map<String, RunId> received = new LinkedHashMap<>();
-    turns()
-        .forEachEvent(
-            session,
-            (event, _) -> {
-              if (event instanceof SessionEvent.MessageReceived it) {
-                received.put(it.key(), it.run());
-              }
-            });
-    if (received.isEmpty()) {
-      throw RefusalException.notFound("There is no session " + session.session() + ".")
-          .withCode(ErrorCode.SESSION_NOT_FOUND);
-    }
-    RunRecorder recorder = new RunRecorder(stores, turns(), Set.of());
-    ObjectNode input = Json.object().put("agent", session.agent());
-    ArrayNode messages = input.putArray("messages");
-    Optional<JsonNode> output = Optional.empty();
-    for (Map.Entry<String, RunId> it : received.entrySet()) {
-      long id = Long.parseLong(it.getKey().substring(it.getKey().lastIndexOf('-') + 1));
-      JournalledCall call =
-          recorder
-              .read(it.getValue())
-              .find(id)
-              .orElseThrow(
-                  () ->
-                      RecordingBuilder.unavailable(
-                          "Run %s, which sent a message to this session, was deleted."
-                              .formatted(it.getValue().id())));
-      recorder.include(it.getValue(), id);
-      messages.add(message(call.arguments));
-      output =
-          call.outcome.orElse(null) instanceof Outcome.Succeeded ok
-              ? Optional.of(ok.result())
-              : Optional.empty();
-    }
-    return recorder.build("session", session.agent() + "/" + session.session(), input, output);
+  public Optional<SessionId> findSession(RunId run) {
+    JournalledCallCollector journal = new RunRecorder(stores, turns(), Set.of()).read(run);
+    return journal
+        .start()
+        .map(RunEvent.RunStarted::workflow)
+        .filter(
+            it ->
+                it.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+                    && it.name().equals("ask-agent"))
+        .flatMap(
+            _ ->
+                journal.callsBelow(RunState.ROOT).stream()
+                    .filter(it -> it.kind == CallKind.AGENT)
+                    .findFirst())
+        .map(JournalledCall::session);
+  }
+
+  @Override
+  public Optional<SessionRecording> readMessages(RunId run, SessionId session) {
+    return new SessionRecorder(stores, turns(), checkpoints).readMessages(run, session);
   }
 
   @Override

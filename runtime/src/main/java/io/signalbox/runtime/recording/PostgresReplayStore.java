@@ -163,6 +163,12 @@ public final class PostgresReplayStore implements ReplayStore {
     return claimReply(replay, key, (it, used) -> it.findForAgent(agent, message, call, used));
   }
 
+  @Override
+  public Optional<RecordedReply> findAgentSummary(
+      RunId replay, String key, String agent, String message) {
+    return claimReply(replay, key, (it, used) -> it.findSummary(agent, message, used));
+  }
+
   private Optional<RecordedReply> claimReply(
       RunId replay,
       String key,

@@ -42,7 +42,8 @@ record SuiteCaseTable(Connection connection, ContentKeyStore keys, String tenant
             left join run_view v on v.tenant = ? and v.id = r.id
           union all select 'thread:' || replace(cast(id as text), '-', ''), null from threads
           union all select 'thread-name:' || name, null from threads where name is not null
-          union all select ?, null)
+          union all select ?, null
+          union all select 'session:' || unnest(cast(? as text[])), null)
       insert into suite_case_source select ?, ?, source, labels from sources on conflict do nothing
       """;
 
@@ -118,6 +119,8 @@ record SuiteCaseTable(Connection connection, ContentKeyStore keys, String tenant
         tenant,
         tenant,
         saved.source().kind() + ":" + saved.source().id(),
+        connection.createArrayOf(
+            "text", saved.sessions().stream().map(it -> it.agent() + "/" + it.session()).toArray()),
         id,
         tenant);
     if (!Sql.query(

@@ -68,9 +68,13 @@ public record ModelAccounting(
   /** Returns the model's answer, or a failure that states why the model was not called. */
   public ModelAnswer callWithinBudget(
       String key, MessageReceived message, ModelRequest request, ModelClient client) {
-    Optional<ReplayMode.ModelTarget> replay = message.origin().flatMap(MessageOrigin::replay);
-    if (replay.filter(ReplayMode.ModelTarget::usesRecording).isPresent()) {
-      return new ReplayedModelCalls(replays).answer(replay.get(), message, request.call());
+    Optional<ModelAnswer> recorded =
+        message
+            .origin()
+            .flatMap(MessageOrigin::replay)
+            .flatMap(it -> new ReplayedModelCalls(replays).answer(it, message, request));
+    if (recorded.isPresent()) {
+      return recorded.get();
     }
     ModelClient model = callLogger.logging(message, client);
     String tenant = message.run().tenant();

@@ -1,5 +1,8 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.agents.model.provider.ModelRequest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
@@ -33,17 +36,48 @@ record ReplayedModelCalls(ReplayStore replays) {
   private static final String MISSING =
       "The recording has no reply to this model request. Replay it with a live model.";
 
-  /** Returns the recorded reply to a message of one of the gateway's agents. */
-  ModelAnswer answer(ReplayMode.ModelTarget replay, MessageReceived message, int call) {
-    return replays
-        .findAgentReply(
-            new RunId(message.run().tenant(), replay.replay()),
-            message.key() + "/" + call,
-            message.agent().name(),
-            message.withResolvedMessage().message(),
-            call)
+  /** Returns the answer to one of the gateway's agents, or nothing if its model is to be asked. */
+  Optional<ModelAnswer> answer(
+      ReplayMode.ModelTarget replay, MessageReceived message, ModelRequest request) {
+    RunId id = new RunId(message.run().tenant(), replay.replay());
+    boolean summarises = request.scriptInputs().path(ModelRequest.SUMMARISES).asBoolean();
+    int replies = request.scriptInputs().path(ModelRequest.REPLIES).asInt();
+    Optional<ModelAnswer> failure =
+        findFailure(id, message)
+            .filter(it -> !summarises && replies >= it.afterReplies())
+            .filter(it -> it.cameFromOutside() || replay.usesRecording())
+            .map(ReplayedModelCalls::toAnswer);
+    // A proxy only turns messages into calls of its remote agent, which the recording answers.
+    if (failure.isPresent() || !replay.usesRecording() || request.agent().model().startsWith("a2a/")) {
+      return failure;
+    }
+    String key = message.key() + "/" + request.call();
+    String agent = message.agent().name();
+    String text = message.withResolvedMessage().message();
+    return (summarises
+            ? replays.findAgentSummary(id, key, agent, text)
+            : replays.findAgentReply(id, key, agent, text, replies + 1))
         .map(ReplayedModelCalls::toAnswer)
-        .orElseGet(() -> new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED));
+        .or(() -> Optional.of(new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED)));
+  }
+
+  /** Each run of a trial sends the recorded message with the same index. */
+  private Optional<RecordedFailure> findFailure(RunId replay, MessageReceived message) {
+    return message.brief().flatMap(MessageContext::hop).isPresent()
+        ? Optional.empty()
+        : replays
+            .find(replay)
+            .map(it -> it.recording().input().path("messages").path(it.runs().indexOf(message.run().id())))
+            .flatMap(RecordedFailure::in);
+  }
+
+  /** The status is one that no session retries. */
+  private static ModelAnswer toAnswer(RecordedFailure failure) {
+    return failure.cause().equals(RecordedFailure.INTERRUPTION)
+        ? new ModelAnswer.Failed(409, "The recorded message was interrupted at this point.")
+            .withCode(ErrorCode.RUN_CANCELLED)
+        : new ModelAnswer.Failed(422, "The recorded message failed at this point.")
+            .withCode(ErrorCode.MODEL_FAILED);
   }
 
   /**

@@ -34,6 +34,12 @@ public record ModelRequest(
   /** The key of the script inputs that identifies the session. */
   public static final String SESSION = "sessionId";
 
+  /** The key of the script inputs that says whether the request asks for a session's summary. */
+  public static final String SUMMARISES = "summarises";
+
+  /** The key of the script inputs that counts the turn's replies, without summaries and failures. */
+  public static final String REPLIES = "earlierReplies";
+
   /** Whether the model may call the request's tools. */
   public enum ToolUse {
     ALLOWED,

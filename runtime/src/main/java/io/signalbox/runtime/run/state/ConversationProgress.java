@@ -100,7 +100,7 @@ public record ConversationProgress(String key, String name, long position) {
         .filter(it -> it.session().agent().equals(copy.agent()))
         .filter(
             it ->
-                Stream.of(replay.id(), run.id())
+                it.session().equals(copy) || Stream.of(replay.id(), run.id())
                     .anyMatch(id -> copy.session().equals(it.session().session() + "." + id)))
         .findFirst()
         .map(

@@ -1,0 +1,160 @@
+package io.signalbox.runtime.recording;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.MessageContext.MessageRef;
+import io.signalbox.protocol.agent.SessionCheckpointReader;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.SessionRecording;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.activity.ActivityStores;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Records messages of a session so that they can be sent again: those that reached the model, how
+ * they ended, and what the session remembered before the first. Methods block.
+ */
+record SessionRecorder(
+    ActivityStores stores, AgentTurnReader turns, SessionCheckpointReader checkpoints) {
+  private static final List<String> MESSAGE_FIELDS = List.of("message", "data", "attachments");
+  private static final int MAX_FORKS = 100;
+
+  /** Returns the message in the arguments of a call to an agent. */
+  static ObjectNode message(JsonNode arguments) {
+    ObjectNode message = Json.object();
+    MESSAGE_FIELDS.stream()
+        .filter(arguments::hasNonNull)
+        .forEach(it -> message.set(it, arguments.get(it)));
+    return message;
+  }
+
+  SessionRecording readSession(SessionId session) {
+    JournalledMessageCollector journal = collect(session);
+    if (journal.all().findAny().isEmpty() && journal.forkPoint().isEmpty()) {
+      throw RefusalException.notFound("There is no session " + session.session() + ".")
+          .withCode(ErrorCode.SESSION_NOT_FOUND);
+    }
+    List<JournalledMessage> messages = journal.current().filter(it -> it.hasReachedModel).toList();
+    return record("session", session.agent() + "/" + session.session(), session, journal, messages);
+  }
+
+  /** The answers to a remote agent's questions are the run's later messages. */
+  Optional<SessionRecording> readMessages(RunId run, SessionId session) {
+    JournalledMessageCollector journal = collect(session);
+    return Optional.of(
+            journal
+                .all()
+                .filter(it -> it.run.equals(run) && it.hasReachedModel && !it.isFromAgent)
+                .toList())
+        .filter(it -> !it.isEmpty())
+        .map(it -> record("run", run.id(), session, journal, it));
+  }
+
+  private JournalledMessageCollector collect(SessionId session) {
+    JournalledMessageCollector journal = new JournalledMessageCollector(session);
+    turns.forEachEvent(session, (event, _) -> journal.add(event));
+    return journal;
+  }
+
+  private SessionRecording record(
+      String kind,
+      String id,
+      SessionId session,
+      JournalledMessageCollector journal,
+      List<JournalledMessage> messages) {
+    RunRecorder recorder = new RunRecorder(stores, turns, Set.of());
+    ObjectNode input = Json.object().put("agent", session.agent());
+    ArrayNode sent = input.putArray("messages");
+    Optional<JsonNode> output = Optional.empty();
+    for (JournalledMessage it : messages) {
+      JournalledCall call =
+          recorder
+              .read(it.run)
+              .find(it.callId())
+              .orElseThrow(
+                  () ->
+                      RecordingBuilder.unavailable(
+                          "Run %s, which sent a message to this session, was deleted."
+                              .formatted(it.run.id())));
+      recorder.include(it.run, call.id);
+      ObjectNode message = message(call.arguments);
+      it.edited.ifPresent(text -> message.put("message", text));
+      output =
+          call.outcome.orElse(null) instanceof Outcome.Succeeded ok
+              ? Optional.of(ok.result())
+              : Optional.empty();
+      if (output.isEmpty()) {
+        message.set(RecordedFailure.FIELD, Json.tree(it.describeFailure()));
+      }
+      sent.add(message);
+    }
+    Recording recording = recorder.build(kind, id, input, output);
+    return messages.isEmpty()
+        ? SessionRecording.of(recording)
+        : withHistory(recording, session, journal, messages.getFirst());
+  }
+
+  private SessionRecording withHistory(
+      Recording recording,
+      SessionId session,
+      JournalledMessageCollector journal,
+      JournalledMessage first) {
+    Optional<JsonNode> conversation = checkpoints.readBefore(turns.journals(), session, first.key);
+    if (conversation.isEmpty()) {
+      return SessionRecording.of(recording);
+    }
+    List<JournalledMessage> earlier =
+        new ArrayList<>(journal.through(MessageRef.BEFORE + first.key));
+    Set<SessionId> sessions = new HashSet<>(Set.of(session));
+    for (var point = journal.forkPoint(); point.isPresent() && sessions.add(point.get().session()); ) {
+      if (sessions.size() > MAX_FORKS) {
+        throw RecordingBuilder.unavailable(
+            "The session's history has passed through %d or more forks.".formatted(MAX_FORKS));
+      }
+      JournalledMessageCollector source = collectUnlessErased(point.get().session());
+      earlier.addAll(source.through(point.get().key()));
+      point = source.forkPoint();
+    }
+    // A history repeats replies in its turns and its summary, where they cannot be told apart.
+    if (journal.inheritsHeldReply() || earlier.stream().anyMatch(it -> it.hasHeldReply)) {
+      return SessionRecording.of(recording)
+          .withholdHistory("A guardrail has held one of its replies.");
+    }
+    RecordedHistory history =
+        new RecordedHistory(conversation, first.remoteReply, Optional.empty());
+    ObjectNode input = Json.object().setAll((ObjectNode) recording.input());
+    input.set(
+        RecordedHistory.FIELD,
+        Json.tree(Blocking.await(stores.blobs().resolve(session.tenant(), history))));
+    return new SessionRecording(
+        recording.withInput(input),
+        earlier.stream().map(it -> it.run.id()).collect(Collectors.toSet()),
+        sessions);
+  }
+
+  /** A fork has its own copy of the history, and so outlives its source. */
+  private JournalledMessageCollector collectUnlessErased(SessionId session) {
+    try {
+      return collect(session);
+    } catch (RefusalException e) {
+      if (!e.refusal().code().equals(ErrorCode.CONTENT_ERASED.asField())) {
+        throw e;
+      }
+      return new JournalledMessageCollector(session);
+    }
+  }
+}
