@@ -1,12 +1,12 @@
 package io.signalbox.boot;
 
-import io.signalbox.agents.session.PortableCheckpoints;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.provider.StoredProviderPrices;
+import io.signalbox.agents.session.PortableCheckpoints;
 import io.signalbox.agents.tool.ToolSourceAssembly;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;

@@ -50,9 +50,11 @@ interface HostedCaseScenarios {
   default void filesAndStructuredOutputAreReplayed() throws Exception {
     String schema = ", outputSchema: {type: object, required: [done]}";
     agent("files", schema);
-    send("files", "a",
-            "{content: Refund it. Reply in JSON., data: {order: ORD-1}, attachments: [{mediaType: image/png, data: %s}, {mediaType: text/plain, data: T1JELTI=}]}"
-                .formatted(IMAGE));
+    send(
+        "files",
+        "a",
+        "{content: Refund it. Reply in JSON., data: {order: ORD-1}, attachments: [{mediaType: image/png, data: %s}, {mediaType: text/plain, data: T1JELTI=}]}"
+            .formatted(IMAGE));
     say("files", "a", "Refund it again.");
     cases().save("files", "sessions: [files/a]");
 
@@ -82,7 +84,7 @@ interface HostedCaseScenarios {
     crews()
         .agent(
             "triage",
-            "handoffs: [expert]\nscript: {turns: [[{reply: Noted}], [{tool: handoff, arguments: {to: expert, message: Refund it}}]]}");
+            "handoffs: [expert]\nscript: {turns: [[{reply: Noted}], [{tool: message.handoff, arguments: {to: expert, message: Refund it}}]]}");
     say("triage", "a", "It is about ORD-1.");
     String run = say("triage", "a", "Go on.");
     cases().save("triage", "{sessions: [triage/a], runs: [%s]}".formatted(run));
@@ -95,13 +97,21 @@ interface HostedCaseScenarios {
   @Test
   default void editedRejectedAndCancelledApprovalsEndAsRecorded() throws Exception {
     Client client = crews().client();
-    crews().put("tools/payout", "{kind: http, description: Pays., risk: write, approvers: ['role:admin'], config: {method: POST, url: '%s/refund'}}".formatted(outside().url()));
+    crews()
+        .put(
+            "tools/payout",
+            "{kind: http, description: Pays., risk: write, approvers: ['role:admin'], config: {method: POST, url: '%s/refund'}}"
+                .formatted(outside().url()));
     String agent = "{model: openai/m, tools: [payout], instructions: 'Ask first. %s'}";
     crews().put("agents/asks", agent.formatted(""));
     Client officer = client.keyFor("user:olga", "admin");
     int number = 0;
     for (String decision :
-        List.of("{decision: approve, arguments: {amount: 5, order: ORD-77}}", "", "{decision: reject, reason: See ORD-78}", "decision: approve")) {
+        List.of(
+            "{decision: approve, arguments: {amount: 5, order: ORD-77}}",
+            "",
+            "{decision: reject, reason: See ORD-78}",
+            "decision: approve")) {
       String run = "asks-" + ++number;
       crews().send(run, "asks", "a", "Refund ORD-" + number);
       String approval = client.waiting(run, "approval").at("/waitingFor/0/id").asText();
@@ -142,7 +152,11 @@ interface HostedCaseScenarios {
         .put(
             "crews/" + process,
             "{process: %s, members: [%s, %s], %s}"
-                .formatted(process, payer, other, fields.replace("PAYER", payer).replace("HELPER", helper)));
+                .formatted(
+                    process,
+                    payer,
+                    other,
+                    fields.replace("PAYER", payer).replace("HELPER", helper)));
     String run = crews().start(process, "Refund ORD-1");
     cases().complete(run);
     cases().save(process, "runs: [" + run + "]");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 record HostedCases(Client client) {
   static final List<String> MODELS = List.of("live", "recorded");
 
-  private static final Pattern ORDER = Pattern.compile("ORD-\\d+|[\\w.-]+@[\\w.]+\\w");
+  private static final Pattern ORDER = Pattern.compile("ORD-\\d+|(?<![\\w.-])[\\w.-]++@[\\w.]+\\w");
 
   /**
    * Answers a request for a refund with a call that lists the orders, addresses and images of the
@@ -30,8 +30,7 @@ record HostedCases(Client client) {
     JsonNode last = messages.get(messages.size() - 1);
     String text = ChatFormat.text(last.path("content"));
     String all = messages.toString();
-    List<String> orders =
-        ORDER.matcher(all).results().map(MatchResult::group).distinct().toList();
+    List<String> orders = ORDER.matcher(all).results().map(MatchResult::group).distinct().toList();
     if (text.contains("Sum up this session")) {
       return StubOpenAiModel.says("The orders were " + orders);
     }
@@ -87,7 +86,8 @@ record HostedCases(Client client) {
       assertThat(evaluate(suite, subject, model))
           .as("%s with the model %s", suite, model)
           .isNotEmpty()
-          .allSatisfy(it -> assertThat(it.path("status").asText()).as("%s", it).isEqualTo("passed"));
+          .allSatisfy(
+              it -> assertThat(it.path("status").asText()).as("%s", it).isEqualTo("passed"));
     }
   }
 

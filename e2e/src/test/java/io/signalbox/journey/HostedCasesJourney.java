@@ -53,9 +53,10 @@ class HostedCasesJourney implements HostedCaseScenarios {
   void aForkAndALaterMessageBeginWithTheirHistory() throws Exception {
     agent("later", "");
     say("later", "a", "It is about ORD-1." + " Really.".repeat(9_000));
-    send("later", "a",
-            "{content: See ORD-2, attachments: [{mediaType: image/png, data: %s}]}"
-                .formatted(IMAGE));
+    send(
+        "later",
+        "a",
+        "{content: See ORD-2, attachments: [{mediaType: image/png, data: %s}]}".formatted(IMAGE));
     fork("later", "a", "b");
     say("later", "b", "Refund these.");
     String run = say("later", "a", "Refund ORD-3 too.");
@@ -80,12 +81,17 @@ class HostedCasesJourney implements HostedCaseScenarios {
       say("erasing", name + "3", "Refund it.");
       cases.save(name, "sessions: [erasing/%s3]".formatted(name));
       String trial =
-          cases.evaluate(name, "kind: agent, name: erasing, version: live", "live").at("/0/run").asText();
+          cases
+              .evaluate(name, "kind: agent, name: erasing, version: live", "live")
+              .at("/0/run")
+              .asText();
       String copy = "/v1/agents/erasing/sessions/replay." + trial + "/export";
       assertThat(admin.get(copy).json().toString()).contains("It is about ORD-7.");
 
       String source =
-          name.equals("run") ? "runs: [" + first + "]" : "session: {agent: erasing, name: session2}";
+          name.equals("run")
+              ? "runs: [" + first + "]"
+              : "session: {agent: erasing, name: session2}";
       admin.post("/v1/audit/erasures", "{%s, reason: asked}".formatted(source)).expect(200);
       assertThat(admin.get("/v1/suites/" + name).json().path("unusableCases").asInt()).isOne();
       Eventually.get(
@@ -100,18 +106,21 @@ class HostedCasesJourney implements HostedCaseScenarios {
     agent("secret", "");
     say("secret", "a", "It is about ORD-8.");
     String run = say("secret", "a", "Refund it.");
-    crews.put("roles/tester", "permissions: ['suite:*', 'run:read', 'thread:read']");
+    crews.put(
+        "roles/tester", "permissions: ['suite:*', 'run:read', 'thread:read', 'tool:refund:call']");
     Client tester = admin.keyFor("user:tess", "tester");
 
     cases.save("secret", "runs: [" + run + "]");
-    String path = "/v1/suites/secret/cases/" + crews.items("suites/secret/cases").at("/0/name").asText();
+    String path =
+        "/v1/suites/secret/cases/" + crews.items("suites/secret/cases").at("/0/name").asText();
     assertThat(admin.get(path).json().toString()).contains("It is about ORD-8.");
     tester.get(path).problem(403);
     tester.post("/v1/suites/secret/export", "{}").problem(403);
 
     new HostedCases(tester).save("secret", "runs: [" + run + "]");
     assertThat(tester.get(path).expect(200).json().toString()).doesNotContain("It is about");
-    assertThat(cases.evaluate("secret", "kind: agent, name: secret, version: live", "live").toString())
+    assertThat(
+            cases.evaluate("secret", "kind: agent, name: secret, version: live", "live").toString())
         .contains("lacks the earlier history");
   }
 
@@ -144,7 +153,11 @@ class HostedCasesJourney implements HostedCaseScenarios {
     assertOnlyTheUnchangedAgentPasses("failed", "");
 
     isDown.set(true);
-    assertThat(cases.evaluate("failed", "kind: agent, name: failed, version: live", "live").at("/0/status").asText())
+    assertThat(
+            cases
+                .evaluate("failed", "kind: agent, name: failed, version: live", "live")
+                .at("/0/status")
+                .asText())
         .isEqualTo("error");
   }
 
@@ -162,23 +175,35 @@ class HostedCasesJourney implements HostedCaseScenarios {
     // Recorded replies must find their turns although the summaries now come at other times.
     for (String other : List.of("", ", window: {exchanges: 1, summarise: true}")) {
       agent("summary", other);
-      cases.assertPasses("summary", "kind: agent, name: summary, version: live", List.of("recorded"));
+      cases.assertPasses(
+          "summary", "kind: agent, name: summary, version: live", List.of("recorded"));
     }
   }
 
   @Test
   void aRemoteAgentsQuestionIsAnsweredAgainWithoutContactingIt() throws Exception {
     try (RecordingService peer = RecordingService.open()) {
-      String card = "supportedInterfaces: [{url: /rpc, protocolBinding: JSONRPC, protocolVersion: '1.0'}]";
+      String card =
+          "supportedInterfaces: [{url: /rpc, protocolBinding: JSONRPC, protocolVersion: '1.0'}]";
       peer.on("/.well-known", _ -> RecordingService.Said.json(200, Client.yaml(card).toString()))
-          .on("/rpc", it -> RecordingService.Said.json(200, Client.yaml(RemoteMemberScenarios.convert(it.body())).toString()));
-      crews.put("tools/fx", "{kind: a2a, description: Remote, risk: write, config: {url: '%s'}}".formatted(peer.url()));
+          .on(
+              "/rpc",
+              it ->
+                  RecordingService.Said.json(
+                      200, Client.yaml(RemoteMemberScenarios.convert(it.body())).toString()));
+      crews.put(
+          "tools/fx",
+          "{kind: a2a, description: Remote, risk: write, config: {url: '%s'}}"
+              .formatted(peer.url()));
       crews.put("agents/fx", "{model: a2a/fx, tools: [fx]}");
-      String task = rpc(admin, "fx", "SendMessage", message("Convert", "")).at("/result/task/id").asText();
+      String task =
+          rpc(admin, "fx", "SendMessage", message("Convert", "")).at("/result/task/id").asText();
       cases.complete(task);
       say("fx", "a", "Convert");
       String answer = say("fx", "a", "CHF");
-      crews.put("crews/quote", "{members: [fx], tasks: [{name: rate, member: fx, description: Convert}]}");
+      crews.put(
+          "crews/quote",
+          "{members: [fx], tasks: [{name: rate, member: fx, description: Convert}]}");
       String crew = crews.start("quote", "go");
       cases.complete(crew);
       cases.save("fx", "{runs: [%s, %s], sessions: [fx/a]}".formatted(task, answer));
@@ -199,7 +224,8 @@ class HostedCasesJourney implements HostedCaseScenarios {
     JsonNode files = admin.post("/v1/suites/moved/export", "{}").expect(200).json().path("files");
     assertThat(files.toString()).contains("I am ").doesNotContain(SuiteGateway.EMAIL);
 
-    try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(EMPTY), GATEWAY.settings())) {
+    try (GatewayNode node =
+        LiveGateway.start(data, LiveGateway.address(EMPTY), GATEWAY.settings())) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client other = new Client(node.address(), LiveGateway.key(data));
       other.post("/v1/suites/moved/import", "files: " + files).expect(200);
@@ -208,9 +234,16 @@ class HostedCasesJourney implements HostedCaseScenarios {
       imported.assertAgentPasses("moved");
 
       String damaged =
-          files.toString().replace("recordingDigest", "removed").replace("\\\"reply\\\"", "\\\"other\\\"");
+          files
+              .toString()
+              .replaceAll("\\\\\"recordingDigest[^,]*,", "")
+              .replace("\\\"reply\\\"", "\\\"other\\\"");
       other.post("/v1/suites/damaged/import", "files: " + damaged).expect(200);
-      assertThat(imported.evaluate("damaged", "kind: agent, name: moved, version: live", "live").at("/0/detail").asText())
+      assertThat(
+              imported
+                  .evaluate("damaged", "kind: agent, name: moved, version: live", "live")
+                  .at("/0/detail")
+                  .asText())
           .contains("history is not valid");
     }
   }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime;
 
-import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;

@@ -36,7 +36,8 @@ public final class PortableCheckpoints {
   public static Optional<JsonNode> readBefore(
       SessionJournalReader journals, SessionId session, String key) {
     return SessionCheckpoint.at(
-            journals, new MessageContext.MessageRef(session, MessageContext.MessageRef.BEFORE + key))
+            journals,
+            new MessageContext.MessageRef(session, MessageContext.MessageRef.BEFORE + key))
         .map(it -> ((ObjectNode) it).retain(FIELDS));
   }
 
@@ -80,9 +81,9 @@ public final class PortableCheckpoints {
       SessionCheckpoint checkpoint = STRICT.readValue(stored);
       // The actor measures and shortens turns, so any turn on which that fails must fail here.
       for (RememberedTurn turn : checkpoint.memory()) {
- var _ = turn.tokens();
- var _ = turn.excerpt(true);
- }
+        var _ = turn.tokens();
+        var _ = turn.excerpt(true);
+      }
       return checkpoint;
     } catch (IOException | RuntimeException _) {
       throw RefusalException.invalid(

@@ -1,11 +1,11 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.Optional;
 
@@ -45,8 +45,7 @@ final class PromptLoader {
                         .contextLoader()
                         .load(exchange, ContextWindow.contextTokens(state, exchange)));
     SessionHistory history = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
-    Optional<JsonNode> remoteReply =
-        exchange.isRemote() ? findRemoteReply() : Optional.empty();
+    Optional<JsonNode> remoteReply = exchange.isRemote() ? findRemoteReply() : Optional.empty();
     return new PromptBuilder(state.withHistory(history), loaded, context, remoteReply)
         .request(live);
   }

@@ -1,10 +1,10 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.RefusalException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -229,7 +229,8 @@ final class SessionInputHandler {
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.Invalid invalid) {
         Outcome failure = SessionStepPlanner.failed("validation", 422, invalid.detail());
-        runs.tell(message.run(), new RunCommand.Performed(message.key(), message.attempt(), failure));
+        runs.tell(
+            message.run(), new RunCommand.Performed(message.key(), message.attempt(), failure));
       }
       return WAKE;
     }

@@ -1,12 +1,11 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.http.jobs.ReplayService;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.jobs.ReplayService;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.ErrorCode;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.run.ReplayMode;

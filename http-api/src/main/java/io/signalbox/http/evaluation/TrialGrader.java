@@ -1,6 +1,5 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -12,6 +11,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.ReplayWarning;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.suite.Evaluation;

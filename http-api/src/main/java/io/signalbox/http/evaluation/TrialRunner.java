@@ -129,7 +129,8 @@ record TrialRunner(
                     new RunId(call.tenant(), TrialRuns.runId(evaluation, trial)), trial.caseId())
             ? access.store().loadContent(call.tenant(), trial.caseId()).map(CaseContent::fromJson)
             : Optional.empty();
-    saved.ifPresent(it -> content.ifPresent(each -> SuiteAccess.requireHistoryReadable(call, it, each)));
+    saved.ifPresent(
+        it -> content.ifPresent(each -> SuiteAccess.requireHistoryReadable(call, it, each)));
     if (content.isEmpty()) {
       store.finishTrial(
           evaluation.id(),

@@ -1,7 +1,5 @@
 package io.signalbox.http.jobs;
 
-import io.signalbox.protocol.recording.RecordedHistory;
-import io.signalbox.protocol.recording.SessionRecording;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -15,8 +13,10 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.RecordedToolNames;
 import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;

@@ -1,8 +1,5 @@
 package io.signalbox.http.jobs;
 
-import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.recording.RecordedFailure;
-import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -13,8 +10,11 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingComparator;
 import io.signalbox.protocol.recording.ReplayComparison;
@@ -93,9 +93,9 @@ public record ReplayService(JobService jobs) {
   }
 
   /**
-   * Sends each recorded message to a new session of an agent, and waits for the replies. The session
-   * begins with the recorded history. It stops at the first message that fails and had not failed
-   * in the recording, or cancels it when the time is up. Returns the replay's id.
+   * Sends each recorded message to a new session of an agent, and waits for the replies. The
+   * session begins with the recorded history. It stops at the first message that fails and had not
+   * failed in the recording, or cancels it when the time is up. Returns the replay's id.
    */
   public String runAgent(
       ApiCall call,
@@ -119,7 +119,8 @@ public record ReplayService(JobService jobs) {
         RecordedHistory.hasContent(recording.input())
             ? List.of(new ReplayMode.History(session, ""))
             : List.of();
-    ReplayMode mode = prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
+    ReplayMode mode =
+        prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
     long deadline = System.nanoTime() + timeout.toNanos();
     for (int i = 0; i < runs.size(); i++) {
       ObjectNode input = Json.object().set("data", Json.object());

@@ -1,6 +1,5 @@
 package io.signalbox.http.suite;
 
-import io.signalbox.protocol.recording.SessionRecording;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -138,7 +138,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     return switch (source.kind()) {
       case SuiteCase.Source.JOB -> SessionRecording.of(recordings.ofJob(call, id));
       case SuiteCase.Source.THREAD -> SessionRecording.of(recordings.ofThread(call, id));
-      case SuiteCase.Source.RUN -> recordings.ofRunWithHistory(call, ResourceNames.validOrNotFound("run", id));
+      case SuiteCase.Source.RUN ->
+          recordings.ofRunWithHistory(call, ResourceNames.validOrNotFound("run", id));
       default -> {
         int slash = id.indexOf('/');
         if (slash < 0) {

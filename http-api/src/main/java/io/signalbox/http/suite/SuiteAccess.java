@@ -1,12 +1,12 @@
 package io.signalbox.http.suite;
 
-import io.signalbox.protocol.recording.RecordedHistory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;

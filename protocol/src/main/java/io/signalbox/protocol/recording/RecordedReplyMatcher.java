@@ -35,7 +35,8 @@ public final class RecordedReplyMatcher {
   private final Recording recording;
   private final Supplier<List<Candidate>> candidates = Suppliers.memoize(this::index);
 
-  private record Candidate(int index, RecordedStep.ModelStep step, RequestFeatures features, boolean isSummary) {}
+  private record Candidate(
+      int index, RecordedStep.ModelStep step, RequestFeatures features, boolean isSummary) {}
 
   public RecordedReplyMatcher(Recording recording) {
     this.recording = recording;
@@ -48,7 +49,12 @@ public final class RecordedReplyMatcher {
       if (recording.steps().get(i) instanceof RecordedStep.ModelStep it
           && it.outcome().isPresent()) {
         ObjectNode request = withHistory(recording.request(i), responses);
-        all.add(new Candidate(i, it, RequestFeatures.of(it.api(), request), request.at("/metadata/purpose").asText().equals(SUMMARY)));
+        all.add(
+            new Candidate(
+                i,
+                it,
+                RequestFeatures.of(it.api(), request),
+                request.at("/metadata/purpose").asText().equals(SUMMARY)));
         if (it.api() == ModelApi.RESPONSES && it.response().isPresent()) {
           int index = i;
           ResponsesHistory.clientIds(it.response().get()).forEach(id -> responses.put(id, index));
@@ -137,7 +143,9 @@ public final class RecordedReplyMatcher {
         .map(it -> reply(it, hasSameMessage.test(it) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
   }
 
-  /** Finds the next summary of an agent's session, preferring one that preceded the same message. */
+  /**
+   * Finds the next summary of an agent's session, preferring one that preceded the same message.
+   */
   public Optional<RecordedReply> findSummary(String agent, String message, Set<Integer> used) {
     List<Candidate> summaries = unusedOf(agent, used).filter(it -> it.isSummary).toList();
     return summaries.stream()

@@ -1,10 +1,10 @@
 package io.signalbox.protocol.recording;
 
-import java.util.Optional;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.ReplayMode;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,6 +34,8 @@ public interface RecordingReader {
   /** Finds the session that a run uses, if the run is a direct message to an agent. */
   Optional<SessionId> findSession(RunId run);
 
-  /** Reads the messages that a run sent to a session as {@link #readSession} does, if it sent any. */
+  /**
+   * Reads the messages that a run sent to a session as {@link #readSession} does, if it sent any.
+   */
   Optional<SessionRecording> readMessages(RunId run, SessionId session);
 }

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.suite;
 
-import io.signalbox.protocol.SessionId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,12 @@ public interface SuiteStore {
 
     /** Creates a case that holds no earlier history of a session. */
     public NewCase(
-        String name, SuiteCase.Source source, int modelCalls, int toolCalls, JsonNode content, Set<String> runs) {
+        String name,
+        SuiteCase.Source source,
+        int modelCalls,
+        int toolCalls,
+        JsonNode content,
+        Set<String> runs) {
       this(name, source, modelCalls, toolCalls, content, runs, Set.of());
     }
 

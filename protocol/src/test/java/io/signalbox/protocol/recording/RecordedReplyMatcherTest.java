@@ -12,11 +12,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordedReplyMatcherTest {
   private static RecordedStep reply(int call) {
+    return reply(call, Json.object());
+  }
+
+  private static RecordedStep reply(int call, JsonNode fields) {
     List<JsonNode> messages = new ArrayList<>();
     messages.add(Json.object().put("role", "user").put("content", "Go"));
     for (int i = 1; i < call; i++) {
@@ -26,11 +31,22 @@ class RecordedReplyMatcherTest {
         ModelApi.CHAT,
         "m",
         Optional.of("clerk"),
-        new RecordedStep.Request(Optional.empty(), 0, messages, Optional.of(Json.object())),
+        new RecordedStep.Request(Optional.empty(), 0, messages, Optional.of(fields)),
         Optional.of(new Outcome.Succeeded(Json.object(), Usage.NONE)),
         Usage.NONE,
         0,
         Optional.empty());
+  }
+
+  @Test
+  void aSummaryAnswersOnlyARequestForASummary() {
+    JsonNode fields = Json.object().set("metadata", Json.object().put("purpose", "summary"));
+    RecordedReplyMatcher matcher =
+        new RecordedReplyMatcher(RecordingComparatorTest.job(reply(1, fields), reply(1)));
+
+    assertThat(matcher.findForAgent("clerk", "Go", 1, Set.of()).orElseThrow().index()).isOne();
+    assertThat(matcher.findSummary("clerk", "Go", Set.of()).orElseThrow().index()).isZero();
+    assertThat(matcher.findSummary("clerk", "Go", Set.of(0))).isEmpty();
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.recording.RecordedReplyMatcher;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -20,6 +19,7 @@ import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.chat.ChatCompletions;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.recording.RecordedReplyMatcher;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
@@ -146,7 +146,8 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
       }
       // A cancelled call has no step, whether it was cancelled for real or by a trial.
       return event instanceof SessionEvent.ModelReplied it
-          && !(it.answer() instanceof ModelAnswer.Failed failed && failed.errorCode() == ErrorCode.RUN_CANCELLED)
+              && !(it.answer() instanceof ModelAnswer.Failed failed
+                  && failed.errorCode() == ErrorCode.RUN_CANCELLED)
           ? Optional.of(reply(it.answer(), at))
           : Optional.empty();
     }

@@ -1,9 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.recording.SessionRecording;
-import io.signalbox.protocol.agent.SessionCheckpointReader;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -12,11 +8,13 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingReader;
+import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
@@ -26,7 +24,6 @@ import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.thread.ThreadCallReader;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads recordings from the journal and the threads, never from views that may lag behind. */
-public record JournalRecordingReader(ActivityStores stores, SessionJournalReader journals, SessionCheckpointReader checkpoints)
+public record JournalRecordingReader(
+    ActivityStores stores, SessionJournalReader journals, SessionCheckpointReader checkpoints)
     implements RecordingReader {
   private AgentTurnReader turns() {
     return new AgentTurnReader(journals, stores.blobs());
@@ -67,7 +65,11 @@ public record JournalRecordingReader(ActivityStores stores, SessionJournalReader
       ArrayNode messages =
           input.put("agent", start.input().path("agent").asText()).putArray("messages");
       runs.forEach(
-          it -> recorder.read(it).start().ifPresent(each -> messages.add(SessionRecorder.message(each.input()))));
+          it ->
+              recorder
+                  .read(it)
+                  .start()
+                  .ifPresent(each -> messages.add(SessionRecorder.message(each.input()))));
     } else {
       input
           .put("namespace", start.workflow().namespace())

@@ -57,7 +57,8 @@ final class JournalledMessage {
         lastAnswer = Optional.of(it.answer());
         replies += it.answer() instanceof ModelAnswer.Failed ? 0 : 1;
         hasHeldReply |=
-            it.answer() instanceof ModelAnswer.Text text && HeldResults.isHeldReply(text.metadata());
+            it.answer() instanceof ModelAnswer.Text text
+                && HeldResults.isHeldReply(text.metadata());
       }
       case SessionEvent.ToolSettled _ -> lastAnswer = Optional.empty();
       case SessionEvent.Steered it when it.act() == Mailbox.Act.EDIT -> edited = it.message();
@@ -92,6 +93,6 @@ final class JournalledMessage {
       return new RecordedFailure(RecordedFailure.INTERRUPTION, replies - unused);
     }
     return new RecordedFailure(
-            outcome.isEmpty() ? RecordedFailure.INTERRUPTION : RecordedFailure.AGENT, replies);
+        outcome.isEmpty() ? RecordedFailure.INTERRUPTION : RecordedFailure.AGENT, replies);
   }
 }

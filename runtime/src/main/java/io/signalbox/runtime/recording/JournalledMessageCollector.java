@@ -55,7 +55,10 @@ final class JournalledMessageCollector {
     } else {
       forkPoint = Optional.of(new MessageRef(event.from(), event.through()));
       inheritsHeldReply |=
-          event.past().path("transcript").valueStream()
+          event
+              .past()
+              .path("transcript")
+              .valueStream()
               .anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
     }
   }

@@ -120,7 +120,8 @@ record SessionRecorder(
     List<JournalledMessage> earlier =
         new ArrayList<>(journal.through(MessageRef.BEFORE + first.key));
     Set<SessionId> sessions = new HashSet<>(Set.of(session));
-    for (var point = journal.forkPoint(); point.isPresent() && sessions.add(point.get().session()); ) {
+    for (var point = journal.forkPoint();
+        point.isPresent() && sessions.add(point.get().session()); ) {
       if (sessions.size() > MAX_FORKS) {
         throw RecordingBuilder.unavailable(
             "The session's history has passed through %d or more forks.".formatted(MAX_FORKS));

@@ -24,7 +24,6 @@ import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.ReplayMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

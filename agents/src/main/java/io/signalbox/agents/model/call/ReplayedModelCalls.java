@@ -1,13 +1,12 @@
 package io.signalbox.agents.model.call;
 
-import io.signalbox.protocol.recording.RecordedFailure;
-import io.signalbox.protocol.agent.MessageContext;
-import io.signalbox.agents.model.provider.ModelRequest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.llm.ModelReply;
@@ -15,6 +14,7 @@ import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedReply;
 import io.signalbox.protocol.recording.RecordedToolMatcher;
 import io.signalbox.protocol.recording.ReplayStore;
@@ -48,7 +48,9 @@ record ReplayedModelCalls(ReplayStore replays) {
             .filter(it -> it.cameFromOutside() || replay.usesRecording())
             .map(ReplayedModelCalls::toAnswer);
     // A proxy only turns messages into calls of its remote agent, which the recording answers.
-    if (failure.isPresent() || !replay.usesRecording() || request.agent().model().startsWith("a2a/")) {
+    if (failure.isPresent()
+        || !replay.usesRecording()
+        || request.agent().model().startsWith("a2a/")) {
       return failure;
     }
     String key = message.key() + "/" + request.call();
@@ -58,7 +60,9 @@ record ReplayedModelCalls(ReplayStore replays) {
             ? replays.findAgentSummary(id, key, agent, text)
             : replays.findAgentReply(id, key, agent, text, replies + 1))
         .map(ReplayedModelCalls::toAnswer)
-        .or(() -> Optional.of(new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED)));
+        .or(
+            () ->
+                Optional.of(new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED)));
   }
 
   /** Each run of a trial sends the recorded message with the same index. */
@@ -67,7 +71,12 @@ record ReplayedModelCalls(ReplayStore replays) {
         ? Optional.empty()
         : replays
             .find(replay)
-            .map(it -> it.recording().input().path("messages").path(it.runs().indexOf(message.run().id())))
+            .map(
+                it ->
+                    it.recording()
+                        .input()
+                        .path("messages")
+                        .path(it.runs().indexOf(message.run().id())))
             .flatMap(RecordedFailure::in);
   }
 

@@ -37,7 +37,9 @@ public record ModelRequest(
   /** The key of the script inputs that says whether the request asks for a session's summary. */
   public static final String SUMMARISES = "summarises";
 
-  /** The key of the script inputs that counts the turn's replies, without summaries and failures. */
+  /**
+   * The key of the script inputs that counts the turn's replies, without summaries and failures.
+   */
   public static final String REPLIES = "earlierReplies";
 
   /** Whether the model may call the request's tools. */

@@ -100,8 +100,9 @@ public record ConversationProgress(String key, String name, long position) {
         .filter(it -> it.session().agent().equals(copy.agent()))
         .filter(
             it ->
-                it.session().equals(copy) || Stream.of(replay.id(), run.id())
-                    .anyMatch(id -> copy.session().equals(it.session().session() + "." + id)))
+                it.session().equals(copy)
+                    || Stream.of(replay.id(), run.id())
+                        .anyMatch(id -> copy.session().equals(it.session().session() + "." + id)))
         .findFirst()
         .map(
             it ->
