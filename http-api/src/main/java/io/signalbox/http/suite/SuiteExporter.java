@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.suite.Pseudonymizer;
@@ -224,6 +225,7 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
   private static Optional<String> findUnknowable(
       Recording original, Recording replaced, JsonNode input) {
     Set<String> told = wordsOf(input);
+    told.addAll(wordsOf(replaced.input().path(RecordedHistory.FIELD)));
     for (int i = 0; i < replaced.steps().size(); i++) {
       RecordedStep step = replaced.steps().get(i);
       if (step instanceof RecordedStep.ToolStep call
