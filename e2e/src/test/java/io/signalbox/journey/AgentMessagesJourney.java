@@ -14,11 +14,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests requests, notifications and handoffs between agents, and an operator's interventions. */
-class AgentMessagesJourney {
+class AgentMessagesJourney implements HandoffScenarios {
   private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(MODEL.settings());
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
+
+  @Override
+  public Crews crews() {
+    return crews;
+  }
+
+  @Override
+  public StubOpenAiModel model() {
+    return MODEL;
+  }
 
   @AfterAll
   static void close() {

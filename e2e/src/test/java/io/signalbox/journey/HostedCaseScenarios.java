@@ -95,6 +95,20 @@ interface HostedCaseScenarios {
   }
 
   @Test
+  default void aHandoffBackIsReplayed() throws Exception {
+    String handoff = "[{tool: message.handoff, arguments: {to: %s, message: Refund ORD-1}}]";
+    crews().agent("bounces", "handoffs: [first]\nscript: " + handoff.formatted("first"));
+    crews()
+        .agent(
+            "first",
+            "handoffs: [bounces]\nlimits: {hops: 2}\nscript: "
+                + handoff.formatted("bounces").replace("]", ", {reply: Mine}]"));
+    say("first", "a", "It is about ORD-1.");
+    cases().save("first", "sessions: [first/a]");
+    cases().assertAgentPasses("first");
+  }
+
+  @Test
   default void editedRejectedAndCancelledApprovalsEndAsRecorded() throws Exception {
     Client client = crews().client();
     crews()

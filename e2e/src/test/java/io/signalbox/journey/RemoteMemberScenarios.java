@@ -60,6 +60,50 @@ interface RemoteMemberScenarios {
   }
 
   @Test
+  default void anAnswerThatAnotherAgentPassesOnHasNoMarkup() throws Exception {
+    try (RecordingService peer = RecordingService.open()) {
+      proxy("rates", "read", peer, RemoteMemberScenarios::convert);
+      String script =
+          "handoffs: [rates]\nmessages: [rates]\nscript: [{tool: message.%s, arguments: {to: rates, message: '%s'}}, {reply: '{{result}}'}]";
+      crews().agent("relay", script.formatted("handoff", "{{message}}"));
+      crews().reply("relay", "s", "Convert");
+      assertThat(crews().reply("relay", "s", "CAD")).isEqualTo("13 CAD");
+
+      crews().agent("relay", script.formatted("handoff", "Yours"));
+      crews().reply("relay", "s", "Convert");
+      assertThat(crews().reply("relay", "s", "CHF")).isEqualTo("13 CHF\n\nFrom relay: Yours");
+
+      crews().agent("relay", script.formatted("ask", "{{message}}"));
+      crews().reply("relay", "s", "Convert");
+      assertThat(crews().reply("relay", "s", "NOK")).contains("13 NOK");
+    }
+  }
+
+  @Test
+  default void aRemoteAgentsFilesAndFailuresAreDescribedInPlainWords() throws Exception {
+    String file = "result: {message: {parts: [{raw: YSxi, filename: a.csv, mediaType: text/csv}]}}";
+    try (RecordingService peer = RecordingService.open()) {
+      proxy(
+          "seats",
+          "read",
+          peer,
+          it ->
+              it.contains("List")
+                  ? file
+                  : it.contains("Book")
+                      ? task("FAILED", "No seats left")
+                      : "error: {code: -32602, message: Unreadable}");
+
+      assertThat(crews().reply("seats", "s", "List")).isEqualTo("a.csv (text/csv, 3 bytes)");
+      assertThat(crews().say("seats", "s", "Book").problem(422).path("detail").asText())
+          .endsWith("Task 't' of the remote agent seats has the state failed: No seats left");
+      assertThat(crews().say("seats", "s", "Other").problem(422).path("detail").asText())
+          .contains("The call to the remote agent seats has no result.", "Unreadable")
+          .doesNotContain("not carried out");
+    }
+  }
+
+  @Test
   default void aCrewAsksAPersonARemoteAgentsQuestionOrReportsIt() throws Exception {
     try (RecordingService peer = RecordingService.open()) {
       proxy("fx", "read", peer, RemoteMemberScenarios::convert);

@@ -1624,7 +1624,7 @@ paths:
                   reply:
                     type: object
                     description: The reply's `message`, its `data` if the agent has an output schema, and `metadata` with the provider and model.
-                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}}
+                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}, answeredBy: {type: string, description: The agent that wrote the reply after a handoff.}}
                   session: {type: string}
                   run: {type: string}
         "202": {$ref: "#/components/responses/Pending"}

@@ -309,10 +309,12 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /**
    * Returns the pending calls that may start now. Messages that may reach the same agent are sent
-   * one at a time.
+   * one at a time. A handoff starts last, so that its receiver sees the results of the others.
    */
   List<ModelAnswer.Call> readyCalls() {
-    List<ModelAnswer.Call> all = pending();
+    List<ModelAnswer.Call> others =
+        pending().stream().filter(it -> !it.tool().equals(InternalTools.HANDOFF)).toList();
+    List<ModelAnswer.Call> all = others.isEmpty() ? pending() : others;
     return all.stream()
         .filter(
             call ->

@@ -50,6 +50,11 @@ record ContextInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceiv
                     .toList(),
                 false)
             .iterator();
+    boolean isRemote =
+        Stream.concat(
+                Stream.of(message.agent().model()),
+                message.agent().abilities().fallbacks().stream())
+            .anyMatch(it -> it.startsWith("a2a/"));
     String notes = earlier.next();
     List<PlainTurn> turns = new ArrayList<>();
     for (PlainTurn turn : handed.turns()) {
@@ -77,6 +82,8 @@ record ContextInspector(GuardrailEnforcer guardrails, SessionEvent.MessageReceiv
             handed.origin(),
             notes,
             turns,
+            // Only a remote agent is shown the request apart from the work, which begins with it.
+            isRemote ? texts(List.of(handed.request()), true).getFirst() : "",
             texts(List.of(handed.work()), true).getFirst(),
             files(handed.files(), true),
             handed.shown()),

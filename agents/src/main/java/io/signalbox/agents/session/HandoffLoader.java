@@ -47,7 +47,16 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
    */
   HandedConversation load(
       AgentExchange receiver, List<MessageContext.MessageRef> inConversation, int maxTokens) {
-    List<Link> direct = source(receiver).map(this::chain).orElse(List.of());
+    String agent = receiver.received().agent().name();
+    // A filter keeps an agent's work from others. When it is handed back, it must not repeat it.
+    List<Link> direct =
+        source(receiver).map(this::chain).orElse(List.of()).stream()
+            .map(
+                it ->
+                    it.session().agent().equals(agent)
+                        ? new Link(it.session(), it.exchange(), HandoffFilter.NONE)
+                        : it)
+            .toList();
     List<Link> links =
         Stream.concat(direct.stream(), inConversation.stream().flatMap(it -> chain(it).stream()))
             .toList();
@@ -66,7 +75,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
             .limit(Attachment.MAX_COUNT)
             .toList();
     if (direct.isEmpty()) {
-      return new HandedConversation(Optional.empty(), "", List.of(), work, files, List.of());
+      return new HandedConversation(Optional.empty(), "", List.of(), "", work, files, List.of());
     }
     Link first = direct.getFirst();
     SessionHistory history = sessions.load(journals, first.session()).shownHistory();
@@ -94,10 +103,12 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
       RememberedTurn loaded = Blocking.await(blobs.resolve(first.session().tenant(), turn));
       PlainTurn plain =
           PlainTurn.of(first.filter().tools() ? loaded : MemoryRecall.removeFrom(loaded));
-      String own = age < MAX_OWN_TURNS ? ownCalls(receiver, loaded, shown) : "";
+      boolean isOwnTurn = first.session().agent().equals(agent);
+      String own = age < MAX_OWN_TURNS && !isOwnTurn ? ownCalls(receiver, loaded, shown) : "";
+      String ownTitle = own.isBlank() ? "" : "\nThe tool calls of the agent " + agent + ":\n";
       plain =
           plain
-              .withCalls(((first.filter().tools() ? plain.calls() : "") + "\n" + own).strip())
+              .withCalls(((first.filter().tools() ? plain.calls() : "") + ownTitle + own).strip())
               .limitedTo(
                   Math.max(
                       RememberedTurn.OVERSIZED_EXCERPT_TOKENS,
@@ -113,6 +124,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
             ? notes
             : notes + "\n(" + omitted + " exchanges after the first are left out.)",
         turns,
+        PromptTokens.shorten(request(first), maxTokens / 2),
         work,
         files,
         shown);
@@ -125,8 +137,14 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
   /** An earlier handoff to the same agent ran in a session that has the name of its run. */
   private String ownCalls(AgentExchange receiver, RememberedTurn turn, List<ShownContent> shown) {
     String agent = receiver.received().agent().name();
+    boolean answered =
+        turn.handoffResult()
+            .filter(it -> it.path(HandoffResults.ANSWERED_BY).asText().equals(agent))
+            .isPresent();
     Optional<String> key =
-        turn.work().filter(it -> it.handedTo().equals(Optional.of(agent))).map(TurnRecord::key);
+        turn.work()
+            .filter(it -> answered || it.handedTo().equals(Optional.of(agent)))
+            .map(TurnRecord::key);
     if (key.isEmpty()) {
       return "";
     }
@@ -162,18 +180,36 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
     return links;
   }
 
+  private static String request(Link link) {
+    var received = link.exchange().received();
+    return (received.message() + (received.data().isEmpty() ? "" : "\n\n" + received.data()))
+        .strip();
+  }
+
+  /** The text of a handoff within a conversation is left out, because it is a remark there. */
+  private static String commentary(Link link, List<ModelRound> rounds) {
+    return rounds.stream()
+        .filter(it -> link.filter().tools() || it.handsOff())
+        .filter(it -> it.calls().stream().noneMatch(c -> c.isHandoffWith(HandoffResults.HANDED_TO)))
+        .map(ModelRound::commentary)
+        .filter(it -> !it.isEmpty())
+        .map(it -> link.session().agent() + " wrote: " + it + "\n")
+        .collect(Collectors.joining());
+  }
+
   private static String describe(Link link) {
     var received = link.exchange().received();
+    List<ModelRound> rounds = TurnRecord.of(link.exchange()).rounds();
     List<EarlierCall> retried = link.exchange().earlierCalls();
     String calls =
-        (retried.isEmpty() ? "" : EarlierCallsText.of(retried) + "\n")
-            + PlainTurn.describe(TurnRecord.of(link.exchange()).rounds());
-    return "%s was asked: %s %s\n%s\n"
+        (retried.isEmpty() ? "" : EarlierCallsText.of(retried) + "\n") + PlainTurn.describe(rounds);
+    return "%s was asked: %s %s\n%s\n%s"
         .formatted(
             link.session().agent(),
             received.message(),
             received.data().isEmpty() ? "" : received.data(),
-            link.filter().tools() ? calls : "");
+            link.filter().tools() ? calls : "",
+            commentary(link, rounds));
   }
 
   private static Stream<Attachment> files(Link link) {

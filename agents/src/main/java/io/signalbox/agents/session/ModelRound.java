@@ -41,6 +41,15 @@ record ModelRound(
         + calls.stream().mapToInt(it -> it.tokens(maxTokens)).sum();
   }
 
+  /** Returns the text that the model wrote together with its calls, without its reasoning. */
+  String commentary() {
+    return kind == Kind.CALLS ? JsonReplyParser.withoutReasoning(text).strip() : "";
+  }
+
+  boolean handsOff() {
+    return calls.stream().anyMatch(RecordedCall::isHandoff);
+  }
+
   ModelRound mapCalls(UnaryOperator<RecordedCall> change) {
     return new ModelRound(
         call, kind, model, text, attached, calls.stream().map(change).toList(), maxTokens);

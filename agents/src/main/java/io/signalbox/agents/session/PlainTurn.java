@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,8 +23,13 @@ record PlainTurn(String message, String input, String calls, String reply, List<
         input.map(it -> inputText(it) + files.orElseThrow().fileText()).orElse("").strip(),
         turn.rounds().isEmpty()
             ? turn.calls().map(RememberedTurn.CallsText::text).orElse("")
-            : describe(turn.rounds()) + omissionNote(resultMedia(turn.rounds())),
-        turn.reply(),
+            : (describe(turn.rounds())
+                    + omissionNote(resultMedia(turn.rounds()))
+                    + turn.handoffResult()
+                        .map(it -> "\n" + InternalTools.HANDOFF + ": " + it)
+                        .orElse(""))
+                .strip(),
+        turn.replyWithHandoffText(),
         files.map(ShownValue::media).orElse(List.of()));
   }
 

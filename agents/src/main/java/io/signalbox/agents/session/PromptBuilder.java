@@ -75,20 +75,22 @@ record PromptBuilder(
 
   private List<PromptMessage> messages(boolean hasTools, boolean plans, boolean isLast) {
     TurnRenderer prompt = new TurnRenderer(scope(), exchange);
-    context.handed().turns().forEach(prompt::add);
+    context.handed().turns().forEach(it -> prompt.addHanded(it, originAgent()));
     state.memory().stream()
         .filter(it -> !isEarlierAttempt(it))
         .forEach(it -> prompt.add(it, hasTools));
     // A remote task that waits for an answer already has the earlier remarks and the crew's files.
-    boolean answers =
-        exchange.inConversation()
-            && exchange.isRemote()
-            && remoteReply.filter(ModelAnswer::isRemoteQuestion).isPresent();
+    boolean waits =
+        exchange.isRemote() && remoteReply.filter(ModelAnswer::isRemoteQuestion).isPresent();
+    boolean answers = waits && exchange.inConversation();
     String message = exchange.received().message();
     ConversationContext shown = answers ? context.after(state.id().agent(), message) : context;
     TurnRecord turn = TurnRecord.of(exchange);
     prompt.addWork(
-        conversationText(shown) + message + earlierAttemptsText(),
+        (waits && exchange.messageContext().conversationAccess().isEmpty()
+                ? answerText(message)
+                : conversationText(shown) + message)
+            + earlierAttemptsText(),
         turn.withFiles(answers ? List.of() : turn.input().files(), shown.files()),
         true);
     if (plans) {
@@ -97,6 +99,21 @@ record PromptBuilder(
       prompt.addLastCallNotice();
     }
     return prompt.messages();
+  }
+
+  /**
+   * Returns the answer to a remote agent's question without markup. After a handoff, the answer is
+   * the message that the sender got, and the sender's note may add to it.
+   */
+  private String answerText(String message) {
+    String request = context.handed().request();
+    return request.isEmpty() || request.equals(message.strip())
+        ? message
+        : request + "\n\nFrom " + exchange.sender().orElseThrow() + ": " + message;
+  }
+
+  private String originAgent() {
+    return context.handed().origin().orElse(state.id()).agent();
   }
 
   private List<PromptMessage> summaryMessages() {
@@ -148,6 +165,11 @@ record PromptBuilder(
                     it.outcome() instanceof Outcome.Succeeded ok
                         ? ok.result()
                         : Json.tree(SessionText.describe(it.outcome()))));
+    if (exchange.isRemote()
+        && !exchange.settled().isEmpty()
+        && exchange.settled().getLast().outcome() instanceof Outcome.Failed failed) {
+      inputs.put("failure", failed.detail());
+    }
     // The proxy for a remote agent continues the remote conversation with these.
     remoteReply.ifPresent(it -> inputs.set("previous", it));
     exchange
@@ -185,7 +207,10 @@ record PromptBuilder(
     }
     // A remote agent gets only this message.
     if (!shown.handed().turns().isEmpty() && !exchange.isRemote()) {
-      text.append("Another agent has handed you the conversation above.\n");
+      text.append(
+              "Another agent has handed you the conversation above, which began with the agent ")
+          .append(originAgent())
+          .append(".\n");
     }
     if (!shown.handed().work().isEmpty()) {
       text.append("The work so far:\n")
@@ -209,16 +234,17 @@ record PromptBuilder(
 
         How this works
         - %s
-        - Tools are called only when the one you work for allows it. A call may be refused; then go \
-        on without it and do not ask for the same again.
-        - Say nothing that neither the message nor a tool result supports.
+        - Each tool call needs permission and may be refused. If a call is refused, continue \
+        without it and do not request it again.
+        - State only facts that the message or a tool result supports.
         """
             .formatted(UntrustedText.RULE));
     agent
         .outputSchema()
         .ifPresent(
             schema ->
-                text.append("- Your final reply is one JSON value and nothing around it, valid by ")
+                text.append(
+                        "- Your final reply is one JSON value and nothing else. It must satisfy ")
                     .append("this JSON Schema: ")
                     .append(schema)
                     .append('\n'));

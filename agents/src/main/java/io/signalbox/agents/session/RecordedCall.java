@@ -54,7 +54,7 @@ record RecordedCall(
     Outcome excerpt =
         outcome instanceof Outcome.Succeeded it
             ? new Outcome.Succeeded(
-                PromptTokens.of(it.result()) <= TRIMMED_TOKENS
+                PromptTokens.of(it.result()) <= TRIMMED_TOKENS || isAttribution(it.result())
                     ? it.result()
                     : TextNode.valueOf(
                         "Trimmed to save space: " + excerpt(it.result(), TRIMMED_TOKENS)),
@@ -62,6 +62,11 @@ record RecordedCall(
             : outcome.mapMessages(it -> PromptTokens.shorten(it, TRIMMED_TOKENS));
     return new RecordedCall(
         id, tool, trimArguments(arguments), edited.map(RecordedCall::trimArguments), excerpt, true);
+  }
+
+  /** The remembered result of a handoff is bounded, and says whose reply ends the turn. */
+  private boolean isAttribution(JsonNode result) {
+    return isHandoffWith(HandoffResults.ANSWERED_BY) && !result.has("message");
   }
 
   private static JsonNode trimArguments(JsonNode arguments) {
@@ -79,9 +84,23 @@ record RecordedCall(
 
   /** The result of a handoff is the reply before the output guardrails, so it is not kept. */
   RecordedCall withoutReply() {
-    return endsTurn() && outcome instanceof Outcome.Succeeded
-        ? new RecordedCall(
-            id, tool, arguments, edited, new Outcome.Succeeded(Json.object(), Usage.NONE), trimmed)
-        : this;
+    if (!endsTurn() || !(outcome instanceof Outcome.Succeeded ok)) {
+      return this;
+    }
+    JsonNode kept =
+        isHandoff()
+            ? HandoffResults.toRemember(edited.orElse(arguments), ok.result())
+            : Json.object();
+    return new RecordedCall(
+        id, tool, arguments, edited, new Outcome.Succeeded(kept, Usage.NONE), trimmed);
+  }
+
+  boolean isHandoff() {
+    return tool.equals(InternalTools.HANDOFF);
+  }
+
+  /** Returns whether this is a handoff whose result has the field. */
+  boolean isHandoffWith(String field) {
+    return isHandoff() && outcome instanceof Outcome.Succeeded ok && ok.result().has(field);
   }
 }

@@ -98,6 +98,25 @@ record RememberedTurn(
     return work.map(TurnRecord::rounds).orElse(List.of());
   }
 
+  /** Returns the reply, after any text that the agent wrote together with a handoff. */
+  String replyWithHandoffText() {
+    return rounds().stream()
+        .filter(ModelRound::handsOff)
+        .map(ModelRound::commentary)
+        .reduce((_, last) -> last)
+        .map(it -> HandoffResults.join(it, reply))
+        .orElse(reply);
+  }
+
+  /** Returns the remembered result of the handoff whose receiver wrote the reply. */
+  Optional<JsonNode> handoffResult() {
+    return rounds().stream()
+        .flatMap(it -> it.calls().stream())
+        .filter(it -> it.isHandoffWith(HandoffResults.ANSWERED_BY))
+        .map(it -> ((Outcome.Succeeded) it.outcome()).result())
+        .findFirst();
+  }
+
   boolean sensitive() {
     return calls.filter(CallsText::sensitive).isPresent()
         || work.filter(TurnRecord::sensitive).isPresent();
@@ -128,7 +147,9 @@ record RememberedTurn(
     return "Asked: "
         + SessionText.truncate(message, isFirst ? 2_000 : 120)
         + data
-        + " Answered: "
+        + handoffResult()
+            .map(it -> " Answered by " + it.path(HandoffResults.ANSWERED_BY).asText() + ": ")
+            .orElse(" Answered: ")
         + SessionText.truncate(reply, isFirst ? 600 : 120)
         + (results.isEmpty() ? "" : " Calls: " + SessionText.truncate(results, 600));
   }

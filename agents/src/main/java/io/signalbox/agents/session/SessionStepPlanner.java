@@ -251,20 +251,29 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         .flatMap(
             it ->
                 endsTurn(it.call()) && it.outcome() instanceof Outcome.Succeeded ok
-                    ? Stream.of(concludeByTool(it.call(), ok.result(), requested.metadata()))
+                    ? Stream.of(concludeByTool(it.call(), ok.result(), requested))
                     : Stream.empty())
         .findFirst()
         .map(it -> new SessionEvent.Concluded(exchange.key(), it));
   }
 
-  private JsonNode concludeByTool(ModelAnswer.Call call, JsonNode outcome, JsonNode metadata) {
+  private JsonNode concludeByTool(
+      ModelAnswer.Call call, JsonNode outcome, ModelAnswer.ToolCalls requested) {
+    JsonNode metadata = requested.metadata();
     if (call.tool().equals(InternalTools.FINISH)) {
       return result(call.arguments().toString(), Optional.of(call.arguments()), metadata)
           .put("finished", true);
     }
-    if (outcome.has("handedTo")) {
-      return result(call.arguments().path("message").asText(), Optional.empty(), metadata)
-          .set("handoff", Json.object().set("to", outcome.get("handedTo")));
+    if (outcome.has(HandoffResults.HANDED_TO)) {
+      String text = JsonReplyParser.withoutReasoning(requested.content()).strip();
+      String note = call.arguments().path("message").asText();
+      ObjectNode handoff = Json.object().set("to", outcome.get(HandoffResults.HANDED_TO));
+      if (exchange.inConversation()) {
+        note = HandoffResults.join(text, note);
+      } else if (!text.isEmpty()) {
+        handoff.put("text", text);
+      }
+      return result(note, Optional.empty(), metadata).set("handoff", handoff);
     }
     // The other agent has answered in place of this one.
     ObjectNode merged = metadata instanceof ObjectNode it ? it.deepCopy() : Json.object();
@@ -272,7 +281,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       merged.setAll(it.deepCopy().retain("state", "contextId", "taskId", "closedTaskId"));
     }
     return result("", Optional.ofNullable(outcome.get("data")), merged)
-        .put("answeredBy", outcome.path("answeredBy").asText(call.arguments().path("to").asText()))
+        .put(HandoffResults.ANSWERED_BY, HandoffResults.answeredBy(call.arguments(), outcome))
         .set("message", outcome.path("message"));
   }
 
@@ -286,6 +295,10 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
             ? it.deepCopy().without(List.of("thoughts", ModelAnswer.REMOTE_DATA))
             : metadata);
     result.put("toolCalls", exchange.calls().size());
+    if (HandoffLoader.source(exchange).isPresent()) {
+      HandoffResults.listCalls(exchange)
+          .forEach(it -> result.withArrayProperty(HandoffResults.CALLS).add(it));
+    }
     return exchange.repeatedCalls() == 0
         ? result
         : result.put("repeatedModelCalls", exchange.repeatedCalls());

@@ -51,7 +51,9 @@ final class ShownContents {
             input.filter(TurnInput::hasData).map(ShownContents::data).stream(),
             input.stream().flatMap(ShownContents::ofInput),
             ofCalls(turn).filter(_ -> withCalls),
-            Stream.of(ShownContent.of(ShownContent.Kind.REPLY, turn.reply(), turn.sensitive())))
+            Stream.of(
+                ShownContent.of(
+                    ShownContent.Kind.REPLY, turn.replyWithHandoffText(), turn.sensitive())))
         .flatMap(it -> it);
   }
 

@@ -44,13 +44,20 @@ final class TurnRenderer {
   }
 
   void add(PlainTurn turn) {
+    add(turn, "My tool calls in this turn");
+  }
+
+  /** Adds a turn from the session of the agent that has handed off the conversation. */
+  void addHanded(PlainTurn turn, String agent) {
+    add(turn, "The tool calls of the agent " + agent + " in this turn");
+  }
+
+  private void add(PlainTurn turn, String callsTitle) {
     addUser(
         turn.message() + (turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
         turn.media());
     addReply(
-        (turn.calls().isEmpty()
-                ? ""
-                : "My tool calls in this turn:\n" + delimit(turn.calls()) + "\n")
+        (turn.calls().isEmpty() ? "" : callsTitle + ":\n" + delimit(turn.calls()) + "\n")
             + turn.reply());
   }
 

@@ -15,7 +15,9 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -142,6 +144,21 @@ class A2aToolTest {
                  {'name': 'i.png', 'mediaType': 'image/png', 'data': 'iVBORw0KBBBB'},
                  {'mediaType': 'application/pdf', 'url': 'https://files.example/r.pdf'}]"""));
     assertThat(result.path("files")).hasSize(4);
+  }
+
+  @Test
+  void chunksThatBeginAlikeAreStillOneFile() {
+    for (String row : List.of("2026-01-01 started\n", "\0\0\0\0\0\0\0\0", "OggS\0\0page")) {
+      Base64.Encoder encoder = Base64.getEncoder();
+      String part =
+          "{'raw': '%s', 'filename': 'f'}"
+              .formatted(encoder.encodeToString(row.getBytes(StandardCharsets.UTF_8)));
+
+      JsonNode result = completedWith("'artifacts': [{'parts': [%s, %s]}]".formatted(part, part));
+
+      assertThat(result.path("attachments").findValuesAsText("data"))
+          .containsExactly(encoder.encodeToString(row.repeat(2).getBytes(StandardCharsets.UTF_8)));
+    }
   }
 
   @Test

@@ -117,11 +117,11 @@ record RunFootprint(
       }
       if (isMessage) {
         String name = call.arguments().path("session").asText("");
+        String nameOfCall = run.id() + "-" + call.id();
         SessionId session =
-            new SessionId(
-                run.tenant(), call.target(), name.isEmpty() ? run.id() + "-" + call.id() : name);
+            new SessionId(run.tenant(), call.target(), name.isEmpty() ? nameOfCall : name);
         // A fork has its own copy of a named session, whose name ends with the fork's id.
-        boolean isOwn = name.isEmpty() || name.equals(run.id()) || name.endsWith("." + run.id());
+        boolean isOwn = session.session().equals(nameOfCall) || name.equals(run.id()) || name.endsWith("." + run.id());
         (isOwn ? ownSessions : namedSessions).add(session);
       }
     }

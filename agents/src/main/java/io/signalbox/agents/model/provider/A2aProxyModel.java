@@ -49,7 +49,11 @@ final class A2aProxyModel implements ModelClient {
           : send(request, false);
     }
     if (!result.isObject()) {
-      return new ModelAnswer.Failed(422, "The remote agent gave no answer: " + result.asText());
+      return new ModelAnswer.Failed(
+          422,
+          "The call to the remote agent %s has no result. %s"
+              .formatted(
+                  request.model(), request.scriptInputs().path("failure").asText(result.asText())));
     }
     String state = result.path("state").asText();
     if (state.equals(COMPLETED) || ModelAnswer.isRemoteQuestion(result)) {
@@ -57,10 +61,36 @@ final class A2aProxyModel implements ModelClient {
     }
     return onlyFetched
         ? send(request, false)
-        : new ModelAnswer.Failed(
-            422,
-            "The remote agent has not done its task: "
-                + result.<ObjectNode>deepCopy().without(List.of("files", Attachment.FIELD)));
+        : new ModelAnswer.Failed(422, describeFailure(request, result));
+  }
+
+  private static String describeFailure(ModelRequest request, JsonNode result) {
+    String reason =
+        (result.path("message").asText() + " " + (hasData(result) ? result.get("data") : ""))
+            .strip();
+    return "Task '%s' of the remote agent %s has the state %s%s"
+        .formatted(
+            result.path(TASK).asText(),
+            request.model(),
+            result.path("state").asText(),
+            reason.isEmpty() ? ", and the agent gave no reason." : ": " + reason);
+  }
+
+  private static boolean hasData(JsonNode result) {
+    return result.hasNonNull("data") && !result.get("data").equals(Json.object());
+  }
+
+  /** Returns the text of a reply whose remote task has none. */
+  private static String describeWithoutText(JsonNode result) {
+    if (hasData(result)) {
+      return result.get("data").toString();
+    }
+    if (ModelAnswer.isRemoteQuestion(result)) {
+      return result.path("state").asText().equals(AUTH_REQUIRED)
+          ? "The remote agent requires authentication."
+          : "The remote agent requires input.";
+    }
+    return Attachment.labels(Attachment.listOf(result.path(Attachment.FIELD)));
   }
 
   /** Returns the metadata of the session's last reply from this remote agent. */
@@ -142,10 +172,7 @@ final class A2aProxyModel implements ModelClient {
     }
     String text = result.path("message").asText();
     if (text.isEmpty()) {
-      text =
-          result.path("data").isEmpty() && result.path("state").asText().equals(AUTH_REQUIRED)
-              ? "The remote agent requires authentication."
-              : result.path("data").toString();
+      text = describeWithoutText(result);
     }
     if (!result.path("data").isEmpty()) {
       metadata.set(ModelAnswer.REMOTE_DATA, result.get("data"));

@@ -9,20 +9,41 @@ import io.signalbox.protocol.a2a.A2aLegacyTranslator;
 import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Flattens a remote agent's task or message into a tool result that a model can read easily. All
  * methods are pure.
  */
 final class A2aToolResults {
-  /** Two parts that begin with the same so many Base64 characters are files of one format. */
-  private static final int SIGNATURE_LENGTH = 8;
+  /** The first bytes of the formats whose files are damaged if they are concatenated. */
+  private static final List<Pattern> SIGNATURES =
+      Stream.of(
+              "\\x89PNG",
+              "\\xFF\\xD8\\xFF",
+              "GIF8[79]a",
+              "II\\*\\x00|MM\\x00\\*",
+              "RIFF....(WEBP|WAVE|AVI )",
+              "....ftyp",
+              "ID3[\\x02-\\x04]",
+              "fLaC",
+              "%PDF-",
+              "PK\\x03\\x04",
+              "<\\?xml |<svg ",
+              "(?i)<!doctype ")
+          .map(it -> Pattern.compile(it, Pattern.DOTALL))
+          .toList();
+
+  /** The number of Base64 characters that hold the longest signature. */
+  private static final int SIGNATURE_LENGTH = 16;
 
   private A2aToolResults() {}
 
@@ -106,7 +127,21 @@ final class A2aToolResults {
         && part.hasNonNull("raw")
         && (name.isEmpty() ? type.isEmpty() && !firstName.isEmpty() : name.equals(firstName))
         && (type.isEmpty() || type.equals(first.path("mediaType").asText()))
-        && !bytes.regionMatches(0, firstBytes, 0, SIGNATURE_LENGTH);
+        && !haveSameSignature(firstBytes, bytes);
+  }
+
+  /** Chunks of logs and tables often begin alike, so only a format's signature starts a file. */
+  private static boolean haveSameSignature(String first, String second) {
+    String one = firstBytes(first);
+    String other = firstBytes(second);
+    return SIGNATURES.stream()
+        .anyMatch(it -> it.matcher(one).lookingAt() && it.matcher(other).lookingAt());
+  }
+
+  private static String firstBytes(String base64) {
+    return A2aFiles.decode(base64.substring(0, Math.min(base64.length(), SIGNATURE_LENGTH)))
+        .map(it -> new String(it, StandardCharsets.ISO_8859_1))
+        .orElse("");
   }
 
   private static JsonNode join(List<JsonNode> chunks) {

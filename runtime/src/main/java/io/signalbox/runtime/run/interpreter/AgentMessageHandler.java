@@ -78,7 +78,10 @@ final class AgentMessageHandler {
           "message-count", "the agents have made " + MAX_CALLS + " calls within one task");
     }
     boolean waits =
-        tool.name().equals(InternalTools.ASK) || (handoff && !call.arguments().has("handoffs"));
+        tool.name().equals(InternalTools.ASK)
+            || (handoff
+                && !call.arguments().has("handoffs")
+                && AgentMessageTree.findPredecessor(context.state(), sender, to).isEmpty());
     return waits && AgentMessageTree.wouldDeadlock(context.state(), call.target(), to)
         ? refuse(
             "message-circle",
@@ -250,6 +253,19 @@ final class AgentMessageHandler {
     }
     if (kind.equals("handoff") && call.arguments().has("reply")) {
       with.set("reply", call.arguments().get("reply"));
+    }
+    if (kind.equals("handoff")) {
+      TaskExecution sender = context.state().get(execution.parent());
+      AgentMessageTree.findPredecessor(context.state(), sender, to)
+          .ifPresent(
+              earlier -> {
+                // The receiver's session still waits for the reply to its own handoff.
+                with.put("session", context.run.id() + "-" + execution.id());
+                hop.put(AgentMessageTree.HAND_BACK, true);
+                // The receiver's instructions may have placeholders for its data.
+                Optional.ofNullable(earlier.arguments().get("data"))
+                    .ifPresent(it -> with.set("data", it));
+              });
     }
     context.calls.dispatch(
         execution, CallKind.AGENT, to, with, Optional.empty(), OnUnknownOutcome.IDEMPOTENT);

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -23,6 +24,9 @@ public final class AgentMessageTree {
 
   /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
   static final String RECEIVER_SEPARATOR = ">";
+
+  /** Marks the hop of a handoff to an agent that has handed off the same task before. */
+  static final String HAND_BACK = "back";
 
   private AgentMessageTree() {}
 
@@ -59,11 +63,33 @@ public final class AgentMessageTree {
         .map(it -> it.arguments().path("to").asText());
   }
 
-  /** Returns the open messages with the same sender and receiver, oldest first. */
+  /**
+   * Returns the agent's call from which the task has come to the sender by handoffs alone, if any.
+   */
+  static Optional<TaskState.Calling> findPredecessor(
+      RunState state, TaskExecution sender, String agent) {
+    TaskExecution current = sender;
+    while (current.asked().filter(it -> it.tool().equals(InternalTools.HANDOFF)).isPresent()) {
+      current = state.get(current.parent());
+      if (current.work() instanceof TaskState.Calling call && call.target().equals(agent)) {
+        return Optional.of(call);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether this is a handoff to a predecessor, which has a session of its own. */
+  static boolean isHandBack(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Calling call
+        && call.arguments().path(DueTimes.HOP).has(HAND_BACK);
+  }
+
+  /** Returns the open messages with the same sender and mailbox, oldest first. */
   public static Stream<TaskExecution> openBetweenSameAgents(
       RunState state, TaskExecution execution) {
     String to = execution.asked().map(it -> it.arguments().path("to").asText()).orElse("");
     return callsInTask(state, execution).stream()
+        .filter(it -> !isHandBack(it) && !isHandBack(execution))
         .filter(
             it ->
                 FreezeRules.requestingAgent(it).equals(FreezeRules.requestingAgent(execution))

@@ -1,0 +1,134 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the sender and the receiver of a handoff learn of each other's work. */
+interface HandoffScenarios {
+  Crews crews();
+
+  StubOpenAiModel model();
+
+  private static String call(String tool, String arguments) throws IOException {
+    return "{function: {name: %s, arguments: '%s'}}".formatted(tool, Client.yaml(arguments));
+  }
+
+  private static String handoff(String to, String note) throws IOException {
+    return call("message_handoff", "{to: %s, message: %s}".formatted(to, note));
+  }
+
+  private static RecordingService.Said responds(String text, String... calls) throws IOException {
+    return StubOpenAiModel.message(
+        "{content: '%s', tool_calls: [%s]}".formatted(text, String.join(", ", calls)));
+  }
+
+  @Test
+  default void theTextAndTheCallsBesideAHandoffReachItsReceiver() throws Exception {
+    crews().put("agents/lodging", "{model: openai/m, tools: [echo], handoffs: [travel]}");
+    crews().put("agents/travel", "model: openai/m");
+    model()
+        .answers(
+            it ->
+                it.body().contains("You are lodging")
+                    ? responds(
+                        "<think>Unsure.</think>Roma has rooms.",
+                        handoff("travel", "Yours"),
+                        call("echo", "{room: 12}"))
+                    : StubOpenAiModel.says("Booked"));
+
+    crews().reply("lodging", "s", "Find a room");
+    assertThat(model().lastPrompt())
+        .containsOnlyOnce("lodging wrote: Roma has rooms.")
+        .containsPattern("echo \\S+12\\S+ \\S+12")
+        .doesNotContain("It is unknown", "Unsure");
+
+    crews().reply("lodging", "s", "And another");
+    assertThat(model().lastPrompt())
+        .contains("Roma has rooms.\\n\\nBooked", "The tool calls of the agent lodging")
+        .doesNotContain("My tool calls");
+
+    String run = crews().begin("{process: swarm, members: [lodging, travel]}");
+    crews().result(run);
+    assertThat(crews().said(run, "text")).contains("Roma has rooms.\n\nYours");
+    assertThat(model().lastPrompt()).containsOnlyOnce("Roma has rooms.").doesNotContain("Unsure");
+  }
+
+  @Test
+  default void anAgentIsHandedItsMessageBackAndSeesItsOwnWork() throws Exception {
+    crews()
+        .put(
+            "agents/sorter",
+            "{model: openai/m, tools: [echo], handoffs: [biller], handoffFilter: {tools: false}}");
+    crews().put("agents/biller", "{model: openai/m, handoffs: [sorter]}");
+    model()
+        .answers(
+            it -> {
+              if (it.body().contains("You are biller")) {
+                assertThat(it.body()).doesNotContain("C-815");
+                return responds("", handoff("sorter", "Not mine"));
+              }
+              return it.body().contains("From biller: Not mine")
+                  ? StubOpenAiModel.says("Sorted")
+                  : responds("", call("echo", "{customer: C-815}"), handoff("biller", "Yours"));
+            });
+
+    JsonNode reply = crews().say("sorter", "s", "My kettle leaks").expect(200).json().path("reply");
+
+    Crews.is(reply.path("message"), "Sorted");
+    Crews.is(reply.path("answeredBy"), "sorter");
+    assertThat(model().lastPrompt()).contains("My kettle leaks", "C-815");
+  }
+
+  @Test
+  default void handoffsBackAndForthEndAtTheLimitInsideAndOutsideACrew() throws Exception {
+    String script =
+        "handoffs: [%s]\nlimits: {hops: 5}\nscript: [{tool: message.handoff, arguments: {to: %1$s, message: Yours}}, {reply: '{{result}}'}]";
+    crews().agent("ping", script.formatted("pong"));
+    crews().agent("pong", script.formatted("ping"));
+    crews().send("rally", "ping", "s", "go");
+    String crew =
+        crews().begin("{members: [ping], tasks: [{name: t, member: ping, description: Go}]}");
+
+    for (String run : List.of("rally", crew)) {
+      assertThat(crews().result(run).path("message").asText()).contains("limit of 5 (limits.hops)");
+      assertThat(crews().refusals(run)).containsExactly("message-hops");
+    }
+  }
+
+  @Test
+  default void anAgentThatWasAskedCannotHandOffToTheAsker() throws Exception {
+    String script = "script: [{tool: message.%s, arguments: {to: %s, message: Go}}, {reply: Done}]";
+    crews().agent("curious", "messages: [shy]\n" + script.formatted("ask", "shy"));
+    crews().agent("shy", "handoffs: [curious]\n" + script.formatted("handoff", "curious"));
+    crews().send("asked", "curious", "s", "go");
+
+    crews().result("asked");
+    assertThat(crews().refusals("asked")).containsExactly("message-circle");
+  }
+
+  @Test
+  default void theSenderLearnsWhichAgentAnsweredAndWhichToolsItCalled() throws Exception {
+    String script = "tools: [echo]\nscript: [{tool: echo, arguments: {card: C-4111}}, %s]";
+    crews().agent("cashier", script.formatted("{reply: Which card}"));
+    crews()
+        .agent(
+            "accounts",
+            "handoffs: [cashier]\n"
+                + script.formatted(
+                    "{tool: message.handoff, arguments: {to: cashier, message: Pay}}"));
+    crews().put("agents/greeter", "{model: openai/m, handoffs: [accounts]}");
+    model().answers(_ -> responds("", handoff("accounts", "Yours")));
+    crews().reply("greeter", "s", "Refund me");
+    model().answers(_ -> StubOpenAiModel.says("Noted"));
+
+    assertThat(crews().reply("greeter", "s", "The visa")).isEqualTo("Noted");
+    assertThat(model().lastPrompt())
+        .containsPattern("answeredBy\\W+cashier")
+        .contains("accounts called echo: succeeded", "cashier called echo: succeeded", "Which card")
+        .doesNotContain("C-4111");
+  }
+}
