@@ -121,7 +121,10 @@ record RunFootprint(
         SessionId session =
             new SessionId(run.tenant(), call.target(), name.isEmpty() ? nameOfCall : name);
         // A fork has its own copy of a named session, whose name ends with the fork's id.
-        boolean isOwn = session.session().equals(nameOfCall) || name.equals(run.id()) || name.endsWith("." + run.id());
+        boolean isOwn =
+            session.session().equals(nameOfCall)
+                || name.equals(run.id())
+                || name.endsWith("." + run.id());
         (isOwn ? ownSessions : namedSessions).add(session);
       }
     }

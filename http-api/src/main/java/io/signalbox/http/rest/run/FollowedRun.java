@@ -2,6 +2,8 @@ package io.signalbox.http.rest.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.conversation.ConversationId;
@@ -119,6 +121,17 @@ final class FollowedRun {
   }
 
   void readHistory() {
+    try {
+      readPages();
+    } catch (RefusalException e) {
+      // A parent journals the start of a child before the child exists.
+      if (path.isEmpty() || !(e.refusal() instanceof Refusal.NotFound)) {
+        throw e;
+      }
+    }
+  }
+
+  private void readPages() {
     ViewQuery.Reply.Events page;
     do {
       page =
