@@ -95,6 +95,42 @@ interface CrewScenarios {
   }
 
   @Test
+  default void aLeaderMayNameAMemberByItsRoleAndAnErrorNamesTheLeader() throws Exception {
+    crews().agent("rooms", "role: Hotel Expert\ngoal: Book\nscript: [{reply: Roma}]");
+    saying("assigner", "{steps: [{to: Hotel Expert, task: Search}]}");
+    saying("talker", "I think the hotel expert should speak next.");
+    crews().agent("vague", "script: [{reply: Hm}, {reply: Hm}]");
+    String members = "{members: [a, rooms], ";
+    String selector = members + "maxTurns: 1, process: selector, selector: {agent: ";
+    is(run(members + "maxTurns: 2, process: hierarchical, manager: assigner}").path("by"), "rooms");
+    is(run(selector + "talker}}").path("by"), "rooms");
+    String faulted = "/v1/runs/" + crews().begin(selector + "vague}}");
+    assertThat(
+            Eventually.get(
+                "the run has faulted",
+                () -> crews().client().get(faulted).json().at("/error/detail").asText(),
+                it -> !it.isEmpty()))
+        .contains("agent \"vague\" is not a choice");
+  }
+
+  @Test
+  default void anInvalidOutputSchemaGetsAWarningAndIsBlamedForTheFailure() throws Exception {
+    Client client = crews().client();
+    String agent =
+        "{model: scripted/x, outputSchema: {type: objekt}, script: [{reply: {n: 1}}, {reply: {n: 1}}]}";
+    is(
+        client.put("/v1/agents/typo", agent).expect(201).json().at("/warnings/0/pointer"),
+        "/outputSchema");
+    assertThat(crews().say("typo", "s", "Count").problem(422).path("detail").asText())
+        .contains("is not a valid JSON Schema: /type");
+    String crew =
+        "{members: [a], tasks: [{name: t, member: a, description: T, output: {type: objekt}}]}";
+    is(
+        client.put("/v1/crews/typo", crew).expect(201).json().at("/warnings/0/pointer"),
+        "/tasks/0/output");
+  }
+
+  @Test
   default void aVoteIsMatchedOrAskedForAgain() throws Exception {
     crews().agent("wordy", "script: {turns: [[{reply: Hear me}], [{reply: 'I vote **Buy**.'}]]}");
     crews()

@@ -1,16 +1,20 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,77 +43,118 @@ final class AgentOutputValidator {
     /** The output is valid. The parsed value is present if the agent has a schema. */
     record Valid(Optional<JsonNode> data) implements Verdict {}
 
-    record Invalid(List<String> schemaErrors) implements Verdict {}
+    /**
+     * The output is invalid.
+     *
+     * @param schemaErrors the errors for the model, which may quote the JSON parser
+     * @param reason the explanation for the user
+     */
+    record Invalid(List<String> schemaErrors, String reason) implements Verdict {
+      Invalid(List<String> schemaErrors) {
+        this(schemaErrors, String.join("; ", schemaErrors));
+      }
+    }
   }
 
   /**
    * Validates a final answer. A remote agent may put its result into data parts, and its question
    * is exempt, because it could otherwise never be answered.
    */
-  static Verdict validateAnswer(Optional<JsonNode> schema, ModelAnswer.Text answer) {
-    if (schema.isEmpty() || ModelAnswer.isRemoteQuestion(answer.metadata())) {
+  static Verdict validateAnswer(AgentDefinition agent, ModelAnswer.Text answer) {
+    if (ModelAnswer.isRemoteQuestion(answer.metadata())) {
       return new Verdict.Valid(Optional.empty());
     }
-    Verdict ofText = validate(schema, answer.content());
+    Verdict ofText = validateReply(agent, answer.content());
     JsonNode data = answer.metadata().get(ModelAnswer.REMOTE_DATA);
     return ofText instanceof Verdict.Invalid && data != null
-        ? validate(schema, data.toString())
+        ? validateReply(agent, data.toString())
         : ofText;
   }
 
+  static Verdict validateReply(AgentDefinition agent, String reply) {
+    return validate(agent.outputSchema(), agent.instructions(), reply);
+  }
+
   static Verdict validate(Optional<JsonNode> schema, String reply) {
+    return validate(schema, "", reply);
+  }
+
+  private static Verdict validate(Optional<JsonNode> schema, String instructions, String reply) {
     if (schema.isEmpty()) {
       return new Verdict.Valid(Optional.empty());
     }
-    String text = ChoiceReplyReader.read(schema.get(), reply).map(JsonNode::toString).orElse(reply);
-    JsonNode value;
+    ChoiceReplyReader choices = new ChoiceReplyReader(schema.get(), instructions);
+    String text = JsonReplyParser.withoutReasoning(reply);
+    List<JsonReplyParser.Candidate> all = JsonReplyParser.candidates(text);
+    Optional<JsonNode> chosen =
+        all.stream().anyMatch(it -> it.value().isObject())
+            ? Optional.empty()
+            : choices.readProse(reply);
+    if (chosen.isPresent()) {
+      return check(choices, chosen.get());
+    }
     try {
-      Matcher fenced = FENCED.matcher(text);
-      value = UntrustedJson.STRICT_READER.readTree(fenced.matches() ? fenced.group(1) : text);
+      Matcher fenced = FENCED.matcher(reply);
+      JsonNode value =
+          UntrustedJson.STRICT_READER.readTree(fenced.matches() ? fenced.group(1) : reply);
+      return value.isMissingNode()
+          ? new Verdict.Invalid(List.of("not one JSON value: empty"), "it is empty")
+          : check(choices, value);
     } catch (JsonProcessingException e) {
-      return findInProse(schema.get(), JsonReplyParser.withoutReasoning(text))
-          .orElseGet(
-              () -> new Verdict.Invalid(List.of("not one JSON value: " + e.getOriginalMessage())));
+      return findInProse(choices, text, all).orElseGet(() -> notJson(e));
     }
-    if (value.isMissingNode()) {
-      return new Verdict.Invalid(List.of("not one JSON value: empty"));
-    }
-    List<String> errors = schemaErrors(schema.get(), value);
+  }
+
+  private static Verdict notJson(JsonProcessingException e) {
+    JsonLocation at = e.getLocation();
+    return new Verdict.Invalid(
+        List.of("not one JSON value: " + e.getOriginalMessage()),
+        "it is not one JSON value"
+            + (at == null || at.getLineNr() < 1
+                ? ""
+                : " (see line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr())));
+  }
+
+  private static Verdict check(ChoiceReplyReader choices, JsonNode written) {
+    JsonNode value = choices.correct(written);
+    List<String> errors = schemaErrors(choices.schema(), value);
     return errors.isEmpty() ? new Verdict.Valid(Optional.of(value)) : new Verdict.Invalid(errors);
   }
 
   /**
-   * Takes the value that ends the text after some prose, because earlier ones are drafts. Otherwise
-   * exactly one of the text's values must satisfy the schema.
+   * Takes the value that concludes the text, because earlier ones are drafts. Otherwise exactly one
+   * of the text's values must satisfy the schema. An example or a value that the text takes back is
+   * never taken.
    */
-  private static Optional<Verdict> findInProse(JsonNode schema, String text) {
-    List<JsonReplyParser.Candidate> all = JsonReplyParser.candidates(text);
+  private static Optional<Verdict> findInProse(
+      ChoiceReplyReader choices, String text, List<JsonReplyParser.Candidate> all) {
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    JsonReplyParser.Candidate last = all.getLast();
-    boolean isConclusion =
-        all.size() == 1
-            || (!hasWords(text.substring(last.end()))
-                && hasWords(text.substring(all.get(all.size() - 2).end(), last.start()))
-                && !last.value().isArray());
-    List<JsonNode> valid =
-        (isConclusion ? List.of(last) : all)
-            .stream()
-                .map(JsonReplyParser.Candidate::value)
-                .distinct()
-                .filter(it -> schemaErrors(schema, it).isEmpty())
-                .toList();
-    if (valid.size() == 1) {
-      return Optional.of(new Verdict.Valid(Optional.of(valid.getFirst())));
+    int last = all.size() - 1;
+    boolean concludes =
+        last == 0
+            || (JsonReplyContext.of(text, all, last).isConclusion()
+                && !all.getLast().value().isArray());
+    Set<Verdict> valid = new HashSet<>();
+    boolean isAnswer = false;
+    for (int i = concludes ? last : 0; i <= last; i++) {
+      Verdict verdict = check(choices, all.get(i).value());
+      JsonReplyContext context = JsonReplyContext.of(text, all, i);
+      if (verdict instanceof Verdict.Invalid && concludes) {
+        return Optional.of(verdict);
+      }
+      if (verdict instanceof Verdict.Valid && !context.isIllustration()) {
+        valid.add(verdict);
+        isAnswer = !context.isSuperseded();
+      }
     }
-    return isConclusion
-        ? Optional.of(new Verdict.Invalid(schemaErrors(schema, last.value())))
-        : Optional.empty();
-  }
-
-  private static boolean hasWords(String text) {
-    return text.replace("```json", "").chars().anyMatch(Character::isLetter);
+    return valid.size() == 1 && isAnswer
+        ? valid.stream().findFirst()
+        : Optional.of(
+            new Verdict.Invalid(
+                List.of("not one JSON value: no value in the text is clearly the final answer"),
+                "it is not one JSON value, and no value in it is clearly the final answer"));
   }
 
   private static List<String> schemaErrors(JsonNode schema, JsonNode value) {

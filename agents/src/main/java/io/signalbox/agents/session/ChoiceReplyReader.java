@@ -1,65 +1,72 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.conversation.ChoiceMatcher;
-import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.protocol.conversation.MemberMatcher;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads a crew's vote, choice of speaker or assignment from a reply that does not spell it as the
- * schema does. Only schemas with the title {@code crew-choice} are read this way. It is pure.
+ * schema does. Only schemas with the title {@code crew-choice} are read this way. It is pure, and
+ * the caller must still validate what it returns.
+ *
+ * @param instructions the agent's instructions, which list the members if it leads a crew
  */
-final class ChoiceReplyReader {
+record ChoiceReplyReader(JsonNode schema, String instructions) {
   private static final String TITLE = "crew-choice";
 
-  private ChoiceReplyReader() {}
+  /** The fields that name a member. Other choices are votes, which are read more strictly. */
+  private static final Set<String> MEMBER_FIELDS = Set.of("next", "to");
 
-  /** Returns the value that the reply means. The caller must still validate it. */
-  static Optional<JsonNode> read(JsonNode schema, String text) {
-    if (!schema.path("title").asText().equals(TITLE)) {
-      return Optional.empty();
-    }
-    Optional<JsonNode> object = parseObject(text);
-    if (object.isPresent()) {
-      correctChoices(schema, object.get());
-      return object;
-    }
+  static boolean isChoice(JsonNode schema) {
+    return schema.path("title").asText().equals(TITLE);
+  }
+
+  /** Returns the value that a reply without a JSON object means. */
+  Optional<JsonNode> readProse(String text) {
     String field = schema.at("/required/0").asText();
-    return match(schema.path("properties").path(field), text)
-        .map(it -> Json.object().put(field, it));
+    return isChoice(schema)
+        ? match(field, schema.path("properties").path(field), text)
+            .map(it -> Json.object().put(field, it))
+        : Optional.empty();
   }
 
-  private static Optional<JsonNode> parseObject(String text) {
-    int start = text.indexOf('{', Math.max(0, text.lastIndexOf("</think>")));
-    int end = text.lastIndexOf('}');
-    try {
-      return start < 0 || end < start
-          ? Optional.empty()
-          : Optional.of(UntrustedJson.STRICT_READER.readTree(text.substring(start, end + 1)));
-    } catch (JsonProcessingException _) {
-      return Optional.empty();
+  /** Returns the value with its choices spelled as in the schema. */
+  JsonNode correct(JsonNode value) {
+    if (!isChoice(schema)) {
+      return value;
     }
+    JsonNode copy = value.deepCopy();
+    correctChoices(schema, copy);
+    return copy;
   }
 
-  private static void correctChoices(JsonNode schema, JsonNode value) {
-    if (value.isArray() && schema.has("items")) {
-      value.forEach(it -> correctChoices(schema.get("items"), it));
+  private void correctChoices(JsonNode part, JsonNode value) {
+    if (value.isArray() && part.has("items")) {
+      // A longer list is invalid anyway.
+      value
+          .valueStream()
+          .limit(part.path("maxItems").asInt(Integer.MAX_VALUE))
+          .forEach(it -> correctChoices(part.get("items"), it));
     } else if (value instanceof ObjectNode object) {
-      schema
-          .path("properties")
+      part.path("properties")
           .forEachEntry(
               (name, property) -> {
-                match(property, object.path(name).asText()).ifPresent(it -> object.put(name, it));
+                match(name, property, object.path(name).asText())
+                    .ifPresent(it -> object.put(name, it));
                 correctChoices(property, object.path(name));
               });
     }
   }
 
-  private static Optional<String> match(JsonNode property, String text) {
-    return ChoiceMatcher.match(
-        text, property.path("enum").valueStream().map(JsonNode::asText).toList());
+  private Optional<String> match(String field, JsonNode property, String text) {
+    List<String> options = property.path("enum").valueStream().map(JsonNode::asText).toList();
+    return MEMBER_FIELDS.contains(field)
+        ? new MemberMatcher(options, instructions).match(text)
+        : ChoiceMatcher.match(text, options);
   }
 }

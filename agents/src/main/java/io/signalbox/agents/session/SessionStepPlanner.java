@@ -92,7 +92,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         new Outcome.Failed(
                 errorKind(it.status()),
                 it.status(),
-                it.detail(),
+                TurnFailureMessages.modelFailure(agent(), it),
                 it.retryAfter(),
                 Optional.empty(),
                 it.limited())
@@ -197,7 +197,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
           failed("validation", 422, SessionGuardrails.describeRefusal(text))
               .withCode(ErrorCode.MODEL_REFUSED));
     }
-    return switch (AgentOutputValidator.validateAnswer(agent().outputSchema(), text)) {
+    return switch (AgentOutputValidator.validateAnswer(agent(), text)) {
       case Verdict.Valid valid -> {
         String message =
             valid.data().isPresent()
@@ -216,8 +216,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
               failed(
                       "validation",
                       422,
-                      "The agent's reply does not satisfy its output schema: "
-                          + String.join("; ", invalid.schemaErrors()))
+                      TurnFailureMessages.invalidReply(exchange, invalid.reason()))
                   .withCode(ErrorCode.RESULT_INVALID));
     };
   }
@@ -231,7 +230,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     if (exchange.countedReplies().count() < agent().limits().modelCalls()
         || requested.calls().stream().anyMatch(this::endsTurn)
         || JsonReplyParser.withoutReasoning(text).isBlank()
-        || AgentOutputValidator.validate(agent().outputSchema(), text) instanceof Verdict.Invalid) {
+        || AgentOutputValidator.validateReply(agent(), text) instanceof Verdict.Invalid) {
       return Optional.empty();
     }
     ObjectNode metadata =

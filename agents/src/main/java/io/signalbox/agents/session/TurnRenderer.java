@@ -175,8 +175,7 @@ final class TurnRenderer {
   }
 
   private String repairPrompt(String reply) {
-    return switch (AgentOutputValidator.validate(
-        exchange.received().agent().outputSchema(), reply)) {
+    return switch (AgentOutputValidator.validateReply(exchange.received().agent(), reply)) {
       case AgentOutputValidator.Verdict.Invalid faulty ->
           "Your reply does not satisfy the output schema:\n- "
               + String.join("\n- ", faulty.schemaErrors())

@@ -26,7 +26,12 @@ class AgentOutputValidatorTest {
         "The tag was in the prompt {'n':2}</think>{'n':1}",
         "Here it is:\n```JSON\n{'n':1}\n```\nAnything else?",
         "As [1] says, a set {a, b} gives {'n':1} (see [2]).",
-        "My draft was {'n':2}, but it is {'n':1}"
+        "My draft was {'n':2}, but it is {'n':1}",
+        "Draft: {'n':2}\nFinal:\n```json\n{'n':1}\n```\nHope that helps.",
+        "For example, {'n':0} means none. I count {'n':1} here.",
+        "My review of the draft: {'n':1}\nHowever, prices may change.",
+        "Here is a draft: {'n':1}",
+        "{'n':1}\nOnce more: {'n':1} Thanks!"
       })
   void theValueIsFound(String reply) {
     assertThat(validate(reply))
@@ -40,10 +45,30 @@ class AgentOutputValidatorTest {
         "Cut off: {'outer': {'n':1}, 'more",
         "{'n':1} {'n':2}",
         "Either {'n':1} or {'n':2}, I think.",
-        "The example is {'n':1}, and my answer is {'m':2}"
+        "The example is {'n':1}, and my answer is {'m':2}",
+        "Draft: {'n':1}\nFinal:\n```json\n{'m':2}\n```\nHope that helps.",
+        "I had {'n':1} and now have {'m':2}, as you see.",
+        "I had {'n':1} and now have {'n':2,}",
+        "Draft: {'n':1}\nThe real number is two.",
+        "I cannot tell. An example would be {'n':0} but I have no data.",
+        "I need the list. The reply would look like this:\n```json\n{'n':0}\n```",
+        "{'n':1}\nWait, I have miscounted.",
+        "{'n':0}\nThis is just an example."
       })
   void aValueThatIsNotClearlyTheAnswerIsNotTaken(String reply) {
     assertThat(validate(reply)).isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
+  }
+
+  @Test
+  void aVoteMayHaveReasonsAroundItButIsNeverAnExample() {
+    Optional<JsonNode> vote =
+        Optional.of(
+            json(
+                "{'title':'crew-choice','type':'object','required':['choice'],'properties':{'choice':{'enum':['yes','no']}}}"));
+    assertThat(AgentOutputValidator.validate(vote, "{\"choice\":\"Yes\"}\nIt is ready, see [1]."))
+        .isEqualTo(new AgentOutputValidator.Verdict.Valid(Optional.of(json("{'choice':'yes'}"))));
+    assertThat(AgentOutputValidator.validate(vote, "I abstain. Example: {\"choice\":\"yes\"}"))
+        .isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
   }
 
   @Test
@@ -52,7 +77,8 @@ class AgentOutputValidatorTest {
     Function<String, AgentOutputValidator.Verdict> verdict =
         metadata ->
             AgentOutputValidator.validateAnswer(
-                schema, new ModelAnswer.Text("Hm.", SessionFixtures.json(metadata), Usage.NONE));
+                SessionFixtures.agent(5, schema, Optional.empty()),
+                new ModelAnswer.Text("Hm.", SessionFixtures.json(metadata), Usage.NONE));
 
     assertThat(verdict.apply("{'state':'input-required'}"))
         .isEqualTo(new AgentOutputValidator.Verdict.Valid(Optional.empty()));

@@ -152,6 +152,7 @@ class CompactionPlannerTest {
     assertThat(calls).isLessThanOrEqualTo(12);
     assertThat(((Outcome.Failed) session.told()).errorCode())
         .isEqualTo(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
+    assertThat(((Outcome.Failed) session.told()).detail()).contains("shorter message", "Too long.");
   }
 
   @Test

@@ -255,11 +255,15 @@ class SessionDeciderTest {
   void aReplyThatMissesItsSchemaTwiceFailsWithTheFaults() {
     var agent =
         agent(5, Optional.of(json("{'type':'object','required':['risk']}")), Optional.empty());
-    play.converse(converse("k1", agent)).model("k1", 1, text("{}")).model("k1", 2, text("{} {}"));
+    play.converse(converse("k1", agent))
+        .model("k1", 1, text("{}"))
+        .model("k1", 2, text("{\"risk\": high}"));
     var failed = (Outcome.Failed) play.told();
     assertThat(failed.kind()).isEqualTo("validation");
     assertThat(failed.status()).isEqualTo(422);
-    assertThat(failed.detail()).contains("not one JSON value");
+    assertThat(failed.detail())
+        .contains(agent.name(), "not one JSON value", "line 1", "limits.repairs")
+        .doesNotContain("token");
   }
 
   @Test

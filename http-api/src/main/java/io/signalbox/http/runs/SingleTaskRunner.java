@@ -91,8 +91,8 @@ public final class SingleTaskRunner {
           .withMember("rule", TextNode.valueOf(error.rule().orElse("tool-approvers")));
     }
     if (error.errorCode() == ErrorCode.CONTEXT_LENGTH_EXCEEDED) {
-      // Clients retry a 502, which cannot help here.
-      return ProblemException.invalid(detail);
+      // Clients retry a 502, which cannot help here. The title would blame the connection.
+      return ProblemException.invalid(error.detail().orElse(detail));
     }
     if (kind.equals("runtime") && error.errorCode() == ErrorCode.CONFLICT) {
       return ProblemException.conflict(detail);

@@ -140,7 +140,7 @@ public final class ChoiceMatcher {
   /**
    * Returns the option also with other separators and without accents, unless another one is so.
    */
-  private static Stream<String> spellings(String option, List<String> options) {
+  static Stream<String> spellings(String option, List<String> options) {
     String exact = PhraseOccurrence.normalize(option);
     String plain = plain(exact);
     if (options.stream().filter(it -> plain(it).equalsIgnoreCase(plain)).count() > 1) {

@@ -119,6 +119,29 @@ final class ConversationVocabulary {
           been my our your wir ich sind bin ist alles todo está tout est c'est всё все
           """);
 
+  /** Words that make "to APPROVE" something that the speaker does not do now. */
+  static final Set<String> REFUSALS =
+      words(
+          """
+          refuse refuses refused refusing decline declines declined declining unable unwilling
+          unready reluctant hesitant hesitate premature impossible too yet need needs needed require
+          requires required order close closer wrong hard difficult not no never cannot
+          """);
+
+  /** Words that make "to APPROVE" the speaker's present act, whatever precedes them. */
+  static final Set<String> CONSENTS = words("happy glad pleased delighted");
+
+  /** Words that label the state of the whole work, as in "Final verdict: APPROVE". */
+  static final Set<String> VERDICT_LABELS =
+      words("status verdict decision result overall final all everything my");
+
+  /** An unchecked box, an entry with an open state, or a heading of work that remains. */
+  static final Pattern OPEN_WORK =
+      Pattern.compile(
+          "(?im)\\[ ]|[:|-] ?(to ?do|open|pending|in progress|not started|not done) ?([.,;|]|$)"
+              + "|\\b(remaining|to ?do|pending|outstanding|in progress|still open):"
+              + "\\s*+(?!none|nothing|n/a|no\\b|0\\b)\\S");
+
   /** Announces more work. */
   static final Pattern CONTINUATION =
       Pattern.compile(

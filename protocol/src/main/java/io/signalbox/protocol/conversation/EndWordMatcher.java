@@ -3,6 +3,7 @@ package io.signalbox.protocol.conversation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the words that end a conversation, as people and models write them. It is pure. */
@@ -28,6 +29,17 @@ public final class EndWordMatcher {
           "happily",
           "probably");
 
+  private static final Set<String> WITHIN_REFUSAL =
+      Set.of("be", "say", "give", "mark", "call", "declare", "it", "this", "as", "an", "my");
+  private static final Pattern REFUSAL_BEFORE =
+      Pattern.compile(
+          "\\b((cannot|can't|won't|(can|will|do) not|don't)"
+              + "( (honestly|possibly|currently|responsibly|safely|in good (conscience|faith)))+"
+              + "|withhold(ing)?( my)?)$");
+  private static final Pattern REFUSAL_AFTER =
+      Pattern.compile("(?i):? (is )?(denied|refused|withheld|declined)\\b");
+  private static final Pattern LIST_MARKER = Pattern.compile("\\s*+([-+•|]|\\[[ xX]]|\\d++[.)])");
+
   /** The languages of fenced blocks that may hold a reply instead of a program. */
   private static final Set<String> REPLY_FORMATS =
       Set.of(
@@ -41,13 +53,16 @@ public final class EndWordMatcher {
     if (phrase.codePoints().noneMatch(Character::isLetterOrDigit)) {
       return text.contains(endWord);
     }
-    return PhraseOccurrence.find(PhraseOccurrence.normalize(withoutSourceCode(text)), phrase)
-        .stream()
+    String prose = PhraseOccurrence.normalize(withoutSourceCode(text));
+    boolean listsOpenWork = ConversationVocabulary.OPEN_WORK.matcher(prose).find();
+    return PhraseOccurrence.find(prose, phrase).stream()
         .anyMatch(
             it ->
                 it.isAsserted()
                     && !isInstruction(it)
                     && !isPromise(it)
+                    && !isRefused(it)
+                    && !(listsOpenWork && isListEntry(it))
                     && !isConditional(it)
                     && isSignal(it, phrase)
                     && !isProgressReport(it, phrase));
@@ -102,6 +117,32 @@ public final class EndWordMatcher {
             word ->
                 ConversationVocabulary.PROMISES.contains(word)
                     || (word.equals("can") && before.contains("then")));
+  }
+
+  private static boolean isRefused(PhraseOccurrence it) {
+    List<String> before = it.wordsBefore().stream().dropWhile(WITHIN_REFUSAL::contains).toList();
+    boolean refusesInfinitive =
+        before.size() > 1
+            && before.getFirst().equals("to")
+            && !ConversationVocabulary.CONSENTS.contains(before.get(1))
+            && before.stream()
+                .limit(7)
+                .takeWhile(word -> !Set.of("and", "but", "so").contains(word))
+                .anyMatch(
+                    word -> ConversationVocabulary.REFUSALS.contains(word) || word.endsWith("n't"));
+    return refusesInfinitive
+        || REFUSAL_BEFORE.matcher(String.join(" ", it.sentenceBefore().reversed())).find()
+        || REFUSAL_AFTER.matcher(it.following()).lookingAt();
+  }
+
+  /** Returns whether the word is the state or the heading of one entry in a list of work. */
+  private static boolean isListEntry(PhraseOccurrence it) {
+    String line = it.text().substring(it.text().lastIndexOf('\n', it.start()) + 1, it.start());
+    List<String> label = it.sentenceBefore();
+    return (label.isEmpty() || !ConversationVocabulary.VERDICT_LABELS.containsAll(label))
+        && (LIST_MARKER.matcher(line).lookingAt()
+            || line.stripTrailing().endsWith(":")
+            || it.following().startsWith(":"));
   }
 
   private static boolean isConditional(PhraseOccurrence it) {

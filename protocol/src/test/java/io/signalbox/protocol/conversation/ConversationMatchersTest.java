@@ -60,6 +60,22 @@ class ConversationMatchersTest {
           DONE | DONE, let me know if you need more | true
           DONE | It will be sunny. DONE | true
           APPROVE | I cannot APPROVE this | false
+          APPROVE | I refuse to APPROVE | false
+          APPROVE | Too early to APPROVE. | false
+          APPROVE | I see no reason to APPROVE | false
+          APPROVE | I'm not in a position to APPROVE | false
+          APPROVE | I need more tests to APPROVE. | false
+          APPROVE | I cannot, in good conscience, APPROVE this. | false
+          APPROVE | I withhold my APPROVE | false
+          APPROVE | APPROVE denied. | false
+          APPROVE | I am happy to APPROVE | true
+          APPROVE | I found no errors and have decided to APPROVE. | true
+          APPROVE | I can't find any errors APPROVE | true
+          DONE | It has yet to be DONE | false
+          DONE | I have set the ticket to DONE | true
+          DONE | Done: intro. Remaining: body. | false
+          DONE | Body: pending. Intro: DONE | false
+          DONE | Done: intro and body. Remaining: none. | true
           END CHAT | **end  chat** now | true
           [END] | Goodbye.[END] | true
           *** | a *** b | true
@@ -73,6 +89,22 @@ class ConversationMatchersTest {
           """)
   void anEndWordCountsWhereItIsStated(String word, String text, boolean stated) {
     assertThat(EndWordMatcher.isStated(text, word)).isEqualTo(stated);
+  }
+
+  @Test
+  void anEntryInAListWithOpenWorkIsNoEndWord() {
+    assertThat(
+            List.of(
+                "- [x] intro: DONE\n- [ ] body: TODO",
+                "1. body - in progress\n2. intro - DONE",
+                "| intro | DONE |\n| body | open |"))
+        .noneMatch(it -> EndWordMatcher.isStated(it, "DONE"));
+    assertThat(
+            List.of(
+                "- [x] intro: DONE\n- [x] body: DONE",
+                "Your packing list:\n- [ ] passport\n\nDONE",
+                "- [ ] passport\nStatus: DONE"))
+        .allMatch(it -> EndWordMatcher.isStated(it, "DONE"));
   }
 
   @Test

@@ -90,7 +90,7 @@ final class AgentCall implements ProviderRequester {
         }
         Optional<AgentPromptFeatures> fewer = features.after(e, request);
         if (fewer.isEmpty()) {
-          return failure;
+          return ContextOverflow.withHint(failure, e, inputTokens());
         }
         features = fewer.get();
       }

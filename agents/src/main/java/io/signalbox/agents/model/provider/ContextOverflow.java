@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.ModelAnswer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,13 +20,16 @@ public final class ContextOverflow {
               + "|too large for model|reduce the length of the messages|max_prompt_tokens"
               + "|exceeded model token limit|range of input length|too many total text bytes"
               + "|`inputs`.{0,40}(must be <=|must have less)|token.?limit.?(exceeded|reached)"
-              + "|string_above_max_length");
+              + "|string_above_max_length|current length is \\d+ while limit is"
+              + "|\\b(prompt|input|messages?|conversation)( length| size| tokens?)?"
+              + "( \\(?[\\d,]+( tokens)?\\)?)? exceed(s|ed)? (the )?(model's )?(max|token)"
+              + "|model max length exceeded");
 
   private static final Pattern STATED_LIMIT =
       Pattern.compile(
           "(?i)(?:max(?:imum)? (?:context|prompt|model|(?:allowed )?input) length"
               + "|context (?:size|length|window)|n_ctx|supports up to|\\(TPM\\): Limit"
-              + "|tokens allowed|token limit|limit of|must be <=)(?: is| of| only|[ :(])*"
+              + "|tokens allowed|token limit|limit of|while limit|must be <=)(?: is| of| only|[ :(])*"
               + "(\\d[\\d,]{2,9})|(?:>|with) (\\d{3,8})(?: maximum|\\b,)");
 
   /** The request alone exceeds an account's tokens per minute, so waiting cannot help. */
@@ -33,6 +38,9 @@ public final class ContextOverflow {
 
   /** Proxies and streams report throttling with other statuses than 429 too. */
   private static final Pattern THROTTLING = Pattern.compile("(?i)throttl|rate.limit|please wait");
+
+  private static final Set<String> OTHER_CAUSES =
+      Set.of("content_filter", ProviderErrorCodes.NO_CREDIT);
 
   private ContextOverflow() {}
 
@@ -46,6 +54,28 @@ public final class ContextOverflow {
         || (!Set.of(401, 402, 403, 429).contains(status)
             && !THROTTLING.matcher(error.errorText()).find()
             && WORDING.matcher(error.errorText()).find());
+  }
+
+  /**
+   * Adds a remedy to the refusal of a long prompt, which may be an overflow in an unknown wording.
+   *
+   * @param tokens the estimated size of the prompt
+   */
+  static ModelAnswer.Failed withHint(
+      ModelAnswer.Failed failure, ProviderCallException error, long tokens) {
+    if (tokens <= AgentCapabilities.Window.MIN_TOKENS
+        || !error.isRejection(Set.of(400, 422))
+        || error.providerCode().filter(OTHER_CAUSES::contains).isPresent()) {
+      return failure;
+    }
+    return new ModelAnswer.Failed(
+        failure.status(),
+        "%s (The prompt had about %d tokens. If the model takes fewer, set the agent's window.tokens below the model's limit.)"
+            .formatted(failure.detail(), tokens),
+        failure.retryAfter(),
+        failure.limited(),
+        failure.drew(),
+        failure.code());
   }
 
   /** Returns the model's limit in tokens, if the error's message states it. */

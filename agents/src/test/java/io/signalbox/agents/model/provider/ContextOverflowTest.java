@@ -47,12 +47,29 @@ class ContextOverflowTest {
         "413|6000|Request too large for model `m` on tokens per minute (TPM): Limit 6000, Requested 9000",
         "429|30000|Request too large for m in organization o on tokens per min (TPM): Limit 30000, Requested 40000.",
         "400||Input is too long for requested model.",
+        "400||Prompt exceeds max length",
+        "400||Input length 9000 exceeds the maximum length 8192",
+        "400||model max length exceeded, max length:8192",
+        "400|8192|Current length is 9000 while limit is 8192",
         "500||Context size has been exceeded.",
         "413||Request Entity Too Large"
       })
   void anOverflowIsRecognized(int status, @Nullable Integer limit, String message) {
     assertThat(ContextOverflow.matches(error(status, message))).isTrue();
     assertThat(ContextOverflow.statedLimit(message)).isEqualTo(Optional.ofNullable(limit));
+  }
+
+  @Test
+  void anotherRefusalOfALongPromptNamesTheWindow() {
+    ProviderCallException unknown = error(400, "max_tokens exceeds the maximum of 4096");
+    ProviderCallException denied = error(401, "No.");
+    assertThat(ContextOverflow.matches(unknown)).isFalse();
+    assertThat(ContextOverflow.withHint(unknown.failure(), unknown, 5_000).detail())
+        .contains("max_tokens exceeds", "5000 tokens", "window.tokens");
+    assertThat(ContextOverflow.withHint(unknown.failure(), unknown, 50))
+        .isEqualTo(unknown.failure());
+    assertThat(ContextOverflow.withHint(denied.failure(), denied, 5_000))
+        .isEqualTo(denied.failure());
   }
 
   @Test

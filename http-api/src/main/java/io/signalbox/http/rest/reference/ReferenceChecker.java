@@ -65,15 +65,17 @@ public record ReferenceChecker(
         .collect(
             Collectors.toMap(
                 Map.Entry::getKey,
-                it -> withConditionWarnings(finder.find(it.getKey()), it.getKey(), it.getValue())));
+                it -> withContentWarnings(finder.find(it.getKey()), it.getKey(), it.getValue())));
   }
 
-  /** Adds the warnings about the fields and values that a policy's conditions name. */
-  List<ValidationError> withConditionWarnings(
+  /** Adds the warnings about a policy's conditions and about the schemas of replies. */
+  List<ValidationError> withContentWarnings(
       List<ValidationError> warnings, ResourceId id, JsonNode body) {
-    return id.kind().equals("policy")
-        ? Stream.concat(warnings.stream(), linter.findWarnings(body).stream()).toList()
-        : warnings;
+    List<ValidationError> own =
+        id.kind().equals("policy")
+            ? linter.findWarnings(body)
+            : OutputSchemaWarnings.find(id.kind(), body);
+    return Stream.concat(warnings.stream(), own.stream()).toList();
   }
 
   /** Returns the warnings of a resource that has just been saved. */

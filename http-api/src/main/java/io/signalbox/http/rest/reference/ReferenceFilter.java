@@ -82,7 +82,7 @@ public record ReferenceFilter(ReferenceChecker checker) {
   /** The resource is already stored, so a failure of the check must not fail the request. */
   private List<ValidationError> findWarnings(ApiCall call, ResourceId id, ObjectNode saved) {
     try {
-      return checker.withConditionWarnings(checker.checkSaved(call, id), id, saved);
+      return checker.withContentWarnings(checker.checkSaved(call, id), id, saved);
     } catch (RuntimeException e) {
       log.warn("The references of the {} could not be checked: {}", id.describe(), e.toString());
       return List.of(new ValidationError("", "is saved, but its references could not be checked"));

@@ -150,7 +150,8 @@ public final class JsonFieldReader {
   /** Returns a string that is required and must not be blank. */
   public String requiredText(String name) {
     boolean missing = nonNull(name).isEmpty();
-    Optional<String> found = text(name).filter(value -> expect(!value.isBlank(), name, "is empty"));
+    Optional<String> found =
+        text(name).filter(value -> expect(!value.isBlank(), name, "must not be empty"));
     if (missing) {
       addError(name, "is required");
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.conversation.MemberMatcher;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -99,6 +100,7 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
     return InternalTools.withParameters(tool, parameters);
   }
 
+  /** {@link MemberMatcher} reads the roles back from these lines. */
   private String describe(List<String> names) {
     return names.stream()
         .map(it -> ("- " + it + " " + facts(it, BUDGET / 3 / names.size())).strip())
@@ -111,7 +113,7 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
     if (arguments.path(OTHERS).has(name)) {
       facts.add(arguments.path(OTHERS).path(name).asText());
     } else if (agent != null) {
-      addFact(facts, "role: ", cut(agent.role(), maxLength));
+      addFact(facts, MemberMatcher.ROLE_LABEL, cut(agent.role(), maxLength));
       addFact(facts, "goal: ", cut(agent.goal(), maxLength));
     }
     addFact(facts, "description: ", arguments.path(DESCRIPTIONS).path(name).asText());
