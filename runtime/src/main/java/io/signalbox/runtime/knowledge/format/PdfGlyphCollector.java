@@ -12,6 +12,7 @@ import org.apache.pdfbox.cos.COSBase;
 import org.apache.pdfbox.cos.COSName;
 import org.apache.pdfbox.pdmodel.PDDocument;
 import org.apache.pdfbox.pdmodel.PDPage;
+import org.apache.pdfbox.pdmodel.common.PDRectangle;
 import org.apache.pdfbox.pdmodel.font.PDFont;
 import org.apache.pdfbox.pdmodel.font.PDType3Font;
 import org.apache.pdfbox.text.PDFTextStripper;
@@ -21,9 +22,10 @@ import org.apache.pdfbox.util.Vector;
 
 /** Collects the text of a PDF page by page, with its positions, and notes what has no text. */
 final class PdfGlyphCollector extends PDFTextStripper {
-  private final List<List<PdfFragment>> pages = new ArrayList<>();
+  private final List<PdfPageText> pages = new ArrayList<>();
   private final SkippedParts skipped;
-  private List<PdfFragment> fragments = List.of();
+  private PdfPageText content = PdfPageText.EMPTY;
+  private PdfRulings rulings = new PdfRulings(PDRectangle.A4);
   private int drawn;
   private int unmapped;
   private int pictures;
@@ -33,8 +35,8 @@ final class PdfGlyphCollector extends PDFTextStripper {
     this.skipped = skipped;
   }
 
-  /** Returns the fragments of each page. */
-  static List<List<PdfFragment>> collect(PDDocument pdf, SkippedParts skipped) throws IOException {
+  /** Returns the text of each page. */
+  static List<PdfPageText> collect(PDDocument pdf, SkippedParts skipped) throws IOException {
     PdfGlyphCollector collector = new PdfGlyphCollector(skipped);
     collector.setShouldSeparateByBeads(false);
     collector.writeText(pdf, Writer.nullWriter());
@@ -46,31 +48,33 @@ final class PdfGlyphCollector extends PDFTextStripper {
   public void processPage(PDPage page) {
     addEmptyPages(getCurrentPageNo() - 1);
     String name = "page " + (pages.size() + 1);
-    fragments = List.of();
+    content = PdfPageText.EMPTY;
     drawn = 0;
     unmapped = 0;
     pictures = 0;
     pictureArea = 0;
     try {
+      rulings = new PdfRulings(page.getCropBox());
       super.processPage(page);
       report(name, page);
     } catch (IOException | RuntimeException _) {
       skipped.add(name, "The page is damaged. Its text is missing or incomplete.");
       writePage();
     }
-    pages.add(fragments);
+    pages.add(content);
   }
 
   /** The superclass passes over the pages that have no content. */
   private void addEmptyPages(int last) {
     while (pages.size() < last) {
-      pages.add(List.of());
+      pages.add(PdfPageText.EMPTY);
       skipped.add("page " + pages.size(), "The page is empty.");
     }
   }
 
   private void report(String name, PDPage page) {
-    String text = fragments.stream().map(PdfFragment::text).collect(Collectors.joining(" "));
+    String text =
+        content.fragments().stream().map(PdfFragment::text).collect(Collectors.joining(" "));
     long readable = text.chars().filter(it -> Character.isLetterOrDigit(it) || it == ' ').count();
     long unassigned =
         text.chars()
@@ -78,7 +82,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
             .count();
     double area = page.getCropBox().getWidth() * page.getCropBox().getHeight();
     if (2 * (unmapped + unassigned) > drawn && readable <= 0.7 * text.length()) {
-      fragments = List.of();
+      content = PdfPageText.EMPTY;
       skipped.add(
           name,
           "The fonts of the page do not say which characters they show. Run OCR on the file.");
@@ -117,18 +121,21 @@ final class PdfGlyphCollector extends PDFTextStripper {
       pictures++;
       pictureArea += Math.abs(place.getScalingFactorX() * place.getScalingFactorY());
     }
+    rulings.accept(
+        operator.getName(), operands, getGraphicsState().getCurrentTransformationMatrix());
     super.processOperator(operator, operands);
   }
 
   @Override
   protected void writePage() {
-    fragments =
-        PdfFragment.join(
+    content =
+        PdfPageText.of(
             charactersByArticle.stream()
                 .flatMap(List::stream)
                 .map(PdfGlyphCollector::toGlyph)
                 .filter(it -> !it.text().isEmpty())
-                .toList());
+                .toList(),
+            rulings);
   }
 
   private static PdfFragment toGlyph(TextPosition position) {

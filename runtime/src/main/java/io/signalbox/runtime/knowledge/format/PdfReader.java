@@ -76,13 +76,14 @@ final class PdfReader {
 
   static List<DocumentBlock> read(Path file, SkippedParts skipped) throws IOException {
     try (PDDocument pdf = Loader.loadPDF(file.toFile())) {
-      List<List<PdfFragment>> pages = PdfGlyphCollector.collect(pdf, skipped);
-      PdfReader reader = new PdfReader(pages, skipped);
-      Iterator<List<PdfFragment>> texts = pages.iterator();
+      List<PdfPageText> pages = PdfGlyphCollector.collect(pdf, skipped);
+      PdfReader reader =
+          new PdfReader(pages.stream().map(PdfPageText::fragments).toList(), skipped);
+      Iterator<PdfPageText> texts = pages.iterator();
       int number = 0;
       for (PDPage page : pdf.getPages()) {
         number++;
-        reader.readPage(texts.hasNext() ? texts.next() : List.of(), number);
+        reader.readPage(texts.hasNext() ? texts.next() : PdfPageText.EMPTY, number);
         try {
           page.getAnnotations().forEach(it -> reader.readAnnotation(it, skipped));
         } catch (IOException _) {
@@ -155,13 +156,34 @@ final class PdfReader {
     }
   }
 
-  private void readPage(List<PdfFragment> fragments, int number) {
+  private void readPage(PdfPageText page, int number) {
+    List<PdfFragment> fragments = page.fragments();
     blocks.add(new PageStart());
     float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
-    List<PdfBand> bands = PdfBand.group(PdfReadingOrder.repair(fragments));
+    List<List<PdfBand>> texts =
+        page.texts().stream().map(it -> PdfBand.group(PdfReadingOrder.repair(it))).toList();
+    // The bands of the whole page show whether a table begins or ends it.
+    List<PdfBand> bands = new ArrayList<>(texts.getFirst());
+    List<Integer> starts = new ArrayList<>();
+    for (int i = 0; i < page.tables().size(); i++) {
+      starts.add(bands.size());
+      bands.addAll(page.tables().get(i).bands());
+      bands.addAll(texts.get(i + 1));
+    }
     int next = 0;
-    while (next < bands.size()) {
-      int end = PdfTableFinder.findEnd(bands, next);
+    for (int i = 0; i < starts.size(); i++) {
+      PdfRuledTable table = page.tables().get(i);
+      readText(bands, next, starts.get(i), number, usual);
+      blocks.add(tables.assemble(table, bands, starts.get(i), number));
+      next = starts.get(i) + table.rows().size();
+    }
+    readText(bands, next, bands.size(), number, usual);
+  }
+
+  private void readText(List<PdfBand> bands, int from, int to, int number, float usual) {
+    int next = from;
+    while (next < to) {
+      int end = PdfTableFinder.findEnd(bands.subList(0, to), next);
       if (end == next) {
         bands.get(next++).asLines().forEach(it -> addLine(it, usual));
       } else {

@@ -2,9 +2,13 @@ package io.signalbox.runtime.knowledge.format;
 
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
+import io.signalbox.runtime.knowledge.text.TableAssembler;
 import io.signalbox.runtime.knowledge.text.TableRow;
 import io.signalbox.runtime.knowledge.text.TableSections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +23,10 @@ final class PdfTableHeaders {
   /** The last table that ended a page. The rows are the last few, which show its columns. */
   private record OpenTable(int page, List<PdfBand> header, List<PdfBand> rows) {}
 
+  /** The header of the open table, if that table is ruled. */
+  private record RuledHeader(PdfGrid grid, List<List<String>> rows) {}
+
+  private Optional<RuledHeader> ruled = Optional.empty();
   private OpenTable open = new OpenTable(-1, List.of(), List.of());
 
   PdfTableHeaders(PdfLineJoiner joiner, SkippedParts skipped) {
@@ -34,11 +42,53 @@ final class PdfTableHeaders {
       own = concat(open.header(), own);
       table = PdfTableFinder.assemble(own, joiner);
     }
+    if (remember(table, own, end >= bands.size() - 3, page)) {
+      ruled = Optional.empty();
+    }
+    return table;
+  }
+
+  /** Returns a ruled table, whose rows are the bands of a page from {@code start}. */
+  Table assemble(PdfRuledTable drawn, List<PdfBand> bands, int start, int page) {
+    int end = start + drawn.rows().size();
+    List<PdfBand> own = bands.subList(start, end);
+    List<List<String>> rows = drawn.texts(joiner);
+    int headerRows = drawn.headerRows();
+    Table table = toTable(rows, headerRows);
+    if (open.page() == page - 1 && start <= 3) {
+      Optional<RuledHeader> header = ruled.filter(it -> it.grid().hasColumnsOf(drawn.grid()));
+      if (header.isEmpty() && continues(own, table, start)) {
+        return assemble(bands, start, end, page);
+      } else if (header.isPresent() && startsWithData(own, table, start)) {
+        own = concat(open.header(), own);
+        rows.addAll(0, header.get().rows());
+        headerRows = header.get().rows().size();
+        table = toTable(rows, headerRows);
+      }
+    }
+    if (remember(table, own, end >= bands.size() - 3, page)) {
+      int from = own.indexOf(open.header().getFirst());
+      ruled =
+          Optional.of(
+              new RuledHeader(drawn.grid(), rows.subList(from, from + open.header().size())));
+    }
+    return table;
+  }
+
+  /** A header of one row is not marked, because the first row can also be a title. */
+  private static Table toTable(List<List<String>> rows, int headerRows) {
+    return TableAssembler.table(
+        rows,
+        IntStream.range(0, headerRows > 1 ? headerRows : 0).boxed().collect(Collectors.toSet()));
+  }
+
+  /** Lists a missing header, and returns whether the table may continue on the next page. */
+  private boolean remember(Table table, List<PdfBand> own, boolean endsPage, int page) {
     List<TableSections.TableSection> sections = TableSections.of(table.rows());
     List<TableRow> header = sections.getLast().header();
-    if (end >= bands.size() - 3
-        && !header.isEmpty()
-        && header.stream().noneMatch(TableRow::hasFigures)) {
+    boolean opens =
+        endsPage && !header.isEmpty() && header.stream().noneMatch(TableRow::hasFigures);
+    if (opens) {
       // Each band gives one row.
       int from = table.rows().lastIndexOf(header.getFirst());
       int to = Math.min(own.size(), from + header.size());
@@ -52,21 +102,21 @@ final class PdfTableHeaders {
           "The rows are indexed, but the names of their columns were not found. Add the table as"
               + " CSV or as a spreadsheet.");
     }
-    return table;
+    return opens;
   }
 
-  /**
-   * A table continues if it has the open table's columns and no header of its own. A first row of
-   * words is no header if it is set like the rows before it and unlike their header.
-   */
-  private boolean continues(List<PdfBand> own, Table table, int start) {
+  /** A first row of words is no header if it is set unlike the open table's header. */
+  private boolean startsWithData(List<PdfBand> own, Table table, int start) {
     PdfFragment first = own.getFirst().first();
     PdfFragment header = open.header().getFirst().first();
-    boolean isData =
-        table.rows().getFirst().hasFigures() || (start <= 1 && header.bold() && !first.bold());
+    return table.rows().getFirst().hasFigures() || (start <= 1 && header.bold() && !first.bold());
+  }
+
+  /** A table continues if it has the open table's columns and no header of its own. */
+  private boolean continues(List<PdfBand> own, Table table, int start) {
     List<PdfBand> before = concat(open.header(), open.rows());
     int width = width(PdfTableFinder.assemble(before, joiner));
-    return isData
+    return startsWithData(own, table, start)
         && (width(table) == width
             || (2 * width(table) > width
                 && width(table) < width

@@ -1,0 +1,118 @@
+package io.signalbox.runtime.knowledge.format;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The text of a page, divided at its ruled tables. Each glyph is in one table or in one text.
+ *
+ * @param texts the fragments before each table, and then those after the last
+ */
+record PdfPageText(List<List<PdfFragment>> texts, List<PdfRuledTable> tables) {
+  static final PdfPageText EMPTY = new PdfPageText(List.of(List.of()), List.of());
+
+  static PdfPageText of(List<PdfFragment> glyphs, PdfRulings rulings) {
+    int angle =
+        glyphs.stream()
+            .collect(Collectors.groupingBy(PdfFragment::angle, TreeMap::new, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .max(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .orElse(0);
+    List<PdfGrid> grids = new ArrayList<>(PdfGrid.find(rulings, angle));
+    grids.sort(Comparator.comparingInt(it -> -it.cells().size()));
+    boolean[] taken = new boolean[glyphs.size()];
+    Map<Integer, PdfRuledTable> starts = new HashMap<>();
+    for (PdfGrid grid : grids) {
+      Map<Integer, List<PdfFragment>> cells = new HashMap<>();
+      List<Integer> inside = new ArrayList<>();
+      int previous = -1;
+      int dividedWords = 0;
+      boolean nested = false;
+      for (int i = 0; i < glyphs.size(); i++) {
+        PdfFragment glyph = glyphs.get(i);
+        int cell = cellOf(glyph, grid, angle);
+        if (cell != previous && i > 0 && touches(glyphs.get(i - 1), glyph)) {
+          dividedWords++;
+        }
+        if (cell >= 0) {
+          nested |= taken[i];
+          cells.computeIfAbsent(cell, _ -> new ArrayList<>()).add(glyph);
+          inside.add(i);
+        }
+        previous = cell;
+      }
+      PdfRuledTable table = PdfRuledTable.of(grid, cells);
+      // Lines that run through words are not the borders of cells.
+      if (!nested && dividedWords == 0 && table.isTable()) {
+        inside.forEach(it -> taken[it] = true);
+        starts.put(
+            inside.stream()
+                .filter(it -> !glyphs.get(it).text().isBlank())
+                .findFirst()
+                .orElseThrow(),
+            table);
+      }
+    }
+    return divide(glyphs, taken, starts);
+  }
+
+  /** A table stands where its first glyph is drawn. */
+  private static PdfPageText divide(
+      List<PdfFragment> glyphs, boolean[] taken, Map<Integer, PdfRuledTable> starts) {
+    List<List<PdfFragment>> texts = new ArrayList<>();
+    List<PdfRuledTable> tables = new ArrayList<>();
+    List<PdfFragment> text = new ArrayList<>();
+    for (int i = 0; i < glyphs.size(); i++) {
+      PdfRuledTable table = starts.get(i);
+      if (table != null) {
+        texts.add(PdfFragment.join(text));
+        tables.add(table);
+        text.clear();
+      } else if (!taken[i]) {
+        text.add(glyphs.get(i));
+      }
+    }
+    // A title can be drawn last.
+    List<PdfFragment> last = PdfFragment.join(text);
+    for (int i = 0; i < tables.size(); i++) {
+      Predicate<PdfFragment> above = tables.get(i).above();
+      texts.get(i).addAll(last.stream().filter(above).toList());
+      last.removeIf(above);
+    }
+    texts.add(last);
+    return new PdfPageText(texts, tables);
+  }
+
+  private static boolean touches(PdfFragment glyph, PdfFragment next) {
+    return !glyph.text().isBlank()
+        && !next.text().isBlank()
+        && glyph.sharesLine(next)
+        && Math.abs(next.left() - glyph.right()) < 0.1 * next.size();
+  }
+
+  /** The names of narrow columns can be turned against the rest of the table. */
+  private static int cellOf(PdfFragment glyph, PdfGrid grid, int angle) {
+    double turn = Math.toRadians(glyph.angle() - angle);
+    double x = (glyph.left() + glyph.right()) / 2;
+    double y = glyph.y() - 0.3 * glyph.size();
+    return grid.cellAt(
+        x * Math.cos(turn) + y * Math.sin(turn), y * Math.cos(turn) - x * Math.sin(turn));
+  }
+
+  /** Returns all the text of the page. */
+  List<PdfFragment> fragments() {
+    return Stream.concat(
+            texts.stream().flatMap(List::stream),
+            tables.stream().flatMap(it -> it.bands().stream()).flatMap(PdfBand::fragments))
+        .toList();
+  }
+}

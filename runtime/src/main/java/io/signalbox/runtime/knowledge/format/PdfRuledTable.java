@@ -1,0 +1,148 @@
+package io.signalbox.runtime.knowledge.format;
+
+import io.signalbox.runtime.knowledge.format.PdfBand.PdfCell;
+import io.signalbox.runtime.knowledge.format.PdfGrid.GridCell;
+import io.signalbox.runtime.knowledge.text.InlineMarkup;
+import io.signalbox.runtime.knowledge.text.TableRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A table whose cells are given by drawn lines.
+ *
+ * @param rows the cells that have text, by the row in which they begin
+ */
+record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
+  private static final int MAX_CELL_LENGTH = 1_000;
+  private static final int MAX_REPEATED_LENGTH = 200;
+  private static final int MAX_HEADER_ROWS = 3;
+
+  /** The text of a cell in the order in which it is drawn. */
+  record RuledCell(GridCell place, List<PdfFragment> fragments) {
+    /** Justified text has wide gaps, which divide a line into fragments. */
+    List<PdfFragment> lines() {
+      List<PdfFragment> lines = new ArrayList<>();
+      int start = 0;
+      for (int i = 1; i <= fragments.size(); i++) {
+        if (i == fragments.size() || !fragments.get(start).sharesLine(fragments.get(i))) {
+          List<PdfCell> words =
+              fragments.subList(start, i).stream().map(it -> new PdfCell(List.of(it))).toList();
+          lines.addAll(new PdfBand(words).asLines());
+          start = i;
+        }
+      }
+      return lines;
+    }
+
+    int length() {
+      return fragments.stream().mapToInt(it -> it.text().length()).sum();
+    }
+
+    /** A gap in a cell across columns shows that only the line between them is missing. */
+    boolean hasSeveralValues() {
+      return figures() > 1 || (place.columns() > 1 && fragments.size() > lines().size());
+    }
+
+    long figures() {
+      return fragments.stream()
+          .filter(it -> TableRow.of(List.of(it.text()), false).hasFigures())
+          .count();
+    }
+  }
+
+  /** Takes the glyphs of each cell by the cell's index in the grid. */
+  static PdfRuledTable of(PdfGrid grid, Map<Integer, List<PdfFragment>> glyphs) {
+    Map<Integer, List<RuledCell>> rows =
+        new TreeMap<>(glyphs)
+            .entrySet().stream()
+                .map(
+                    it ->
+                        new RuledCell(
+                            grid.cells().get(it.getKey()), PdfFragment.join(it.getValue())))
+                .filter(it -> !it.fragments().isEmpty())
+                .collect(
+                    Collectors.groupingBy(
+                        it -> it.place().row(), TreeMap::new, Collectors.toList()));
+    return new PdfRuledTable(grid, List.copyOf(rows.values()));
+  }
+
+  /**
+   * Returns whether the lines divide the text into the cells of a table. A chart has mostly empty
+   * cells, a form has boxes that share no columns, and a page layout has long texts. If a cell has
+   * several figures, or a few rows are tall in every column, some rows or columns have no line
+   * between them.
+   */
+  boolean isTable() {
+    List<RuledCell> cells = rows.stream().flatMap(List::stream).toList();
+    long fullRows = rows.stream().filter(it -> it.size() > 1).count();
+    int widest = rows.stream().mapToInt(List::size).max().orElse(0);
+    return fullRows >= 2
+        && 2 * fullRows > rows.size()
+        && 2 * cells.size() > grid.cells().size()
+        && 4 * widest >= 3 * grid.width()
+        && cells.stream().allMatch(it -> it.length() <= MAX_CELL_LENGTH && !it.hasSeveralValues())
+        && (fullRows > 3 || rows.stream().noneMatch(PdfRuledTable::mayBeSeveralRows));
+  }
+
+  private static boolean mayBeSeveralRows(List<RuledCell> row) {
+    return row.size() > 1 && row.stream().allMatch(it -> it.lines().size() > 1);
+  }
+
+  /** Returns whether a fragment stands above the table and within its width. */
+  Predicate<PdfFragment> above() {
+    List<PdfCell> cells = bands().stream().flatMap(it -> it.cells().stream()).toList();
+    PdfFragment first = cells.getFirst().lines().getFirst();
+    float left = cells.stream().map(PdfCell::left).reduce(first.left(), Math::min);
+    float right = cells.stream().map(PdfCell::right).reduce(first.right(), Math::max);
+    return it ->
+        it.angle() == first.angle() && it.y() < first.y() && it.left() < right && it.right() > left;
+  }
+
+  /** Returns the number of rows of a header in which a name stands above several others. */
+  int headerRows() {
+    List<GridCell> first = rows.getFirst().stream().map(RuledCell::place).toList();
+    int height = first.stream().mapToInt(GridCell::rows).max().orElse(1);
+    return height <= MAX_HEADER_ROWS
+            && height < rows.size()
+            && first.stream().anyMatch(it -> it.columns() > 1 && it.rows() < height)
+        ? height
+        : 1;
+  }
+
+  /** A merged cell is repeated in each of its rows, and in a header also in each column. */
+  List<List<String>> texts(PdfLineJoiner joiner) {
+    List<List<String>> texts = new ArrayList<>();
+    rows.forEach(_ -> texts.add(new ArrayList<>(Collections.nCopies(grid.width(), ""))));
+    int header = headerRows();
+    for (int row = 0; row < rows.size(); row++) {
+      for (RuledCell cell : rows.get(row)) {
+        GridCell place = cell.place();
+        String text = InlineMarkup.oneLine(joiner.join(cell.lines()));
+        texts.get(row).set(place.column(), text);
+        int columns = row < header && cell.figures() == 0 ? place.columns() : 1;
+        for (int y = row;
+            text.length() <= MAX_REPEATED_LENGTH
+                && y < rows.size()
+                && rows.get(y).getFirst().place().row() < place.row() + place.rows();
+            y++) {
+          List<String> covered = texts.get(y);
+          IntStream.range(0, columns).forEach(x -> covered.set(place.column() + x, text));
+        }
+      }
+    }
+    return texts;
+  }
+
+  /** Returns one band for each row. */
+  List<PdfBand> bands() {
+    return rows.stream()
+        .map(row -> new PdfBand(row.stream().map(it -> new PdfCell(it.lines())).toList()))
+        .toList();
+  }
+}

@@ -1,0 +1,164 @@
+package io.signalbox.runtime.knowledge.format;
+
+import java.awt.geom.Line2D;
+import java.awt.geom.Point2D;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.pdfbox.cos.COSBase;
+import org.apache.pdfbox.cos.COSNumber;
+import org.apache.pdfbox.pdmodel.common.PDRectangle;
+import org.apache.pdfbox.util.Matrix;
+
+/**
+ * Collects the horizontal and vertical lines of a page, which are stroked or drawn as thin filled
+ * shapes. A page with too many lines is a drawing and has no rulings.
+ */
+final class PdfRulings {
+  /** Lines that are at most this many points apart count as touching. */
+  static final float TOLERANCE = 3;
+
+  private static final int MAX_SEGMENTS = 20_000;
+  private static final int MAX_RULINGS = 400;
+
+  /** A line at {@code position} on one axis that runs along the other. */
+  record Ruling(float position, float from, float to) {
+    boolean covers(float point) {
+      return from - TOLERANCE <= point && point <= to + TOLERANCE;
+    }
+
+    boolean crosses(Ruling other) {
+      return covers(other.position) && other.covers(position);
+    }
+  }
+
+  private final PDRectangle page;
+  private final List<Line2D> painted = new ArrayList<>();
+  private final List<List<Point2D>> path = new ArrayList<>();
+  private int points;
+
+  PdfRulings(PDRectangle page) {
+    this.page = page;
+  }
+
+  /** Follows one operator of the page's content. */
+  void accept(String operator, List<COSBase> operands, Matrix matrix) {
+    if (points > MAX_SEGMENTS) {
+      return;
+    }
+    switch (operator) {
+      // A curve is left out, and the path goes on at its end.
+      case "m", "c", "v", "y", "l", "re" -> extend(operator, operands, matrix);
+      case "h" -> close();
+      case "S", "B", "B*" -> paint(true);
+      case "s", "b", "b*" -> {
+        close();
+        paint(true);
+      }
+      case "f", "F", "f*" -> paint(false);
+      case "n" -> {
+        points -= path.stream().mapToInt(List::size).sum();
+        path.clear();
+      }
+      default -> {}
+    }
+  }
+
+  private void extend(String operator, List<COSBase> operands, Matrix matrix) {
+    List<Float> values =
+        operands.stream().map(it -> it instanceof COSNumber n ? n.floatValue() : 0f).toList();
+    boolean rectangle = operator.equals("re");
+    int first = values.size() - (rectangle ? 4 : 2);
+    if (first < 0) {
+      return;
+    }
+    if (!operator.equals("l") || path.isEmpty()) {
+      path.add(new ArrayList<>());
+    }
+    float x = values.get(first);
+    float y = values.get(first + 1);
+    add(matrix.transformPoint(x, y));
+    if (rectangle) {
+      add(matrix.transformPoint(x + values.get(first + 2), y));
+      add(matrix.transformPoint(x + values.get(first + 2), y + values.getLast()));
+      add(matrix.transformPoint(x, y + values.getLast()));
+      close();
+    }
+  }
+
+  private void add(Point2D point) {
+    points++;
+    path.getLast().add(point);
+  }
+
+  private void close() {
+    if (!path.isEmpty()) {
+      add(path.getLast().getFirst());
+    }
+  }
+
+  private void paint(boolean stroked) {
+    for (List<Point2D> shape : path) {
+      var xs = shape.stream().mapToDouble(Point2D::getX).summaryStatistics();
+      var ys = shape.stream().mapToDouble(Point2D::getY).summaryStatistics();
+      if (stroked || Math.min(xs.getMax() - xs.getMin(), ys.getMax() - ys.getMin()) < TOLERANCE) {
+        for (int i = 1; i < shape.size(); i++) {
+          painted.add(new Line2D.Float(shape.get(i - 1), shape.get(i)));
+        }
+      }
+    }
+    path.clear();
+  }
+
+  /** Returns the lines along or across text of this angle, in the coordinates of that text. */
+  List<Ruling> find(int angle, boolean along) {
+    if (points > MAX_SEGMENTS) {
+      return List.of();
+    }
+    List<Ruling> pieces = new ArrayList<>();
+    for (Line2D line : painted) {
+      Point2D.Float start = turn(line.getP1(), angle, along);
+      Point2D.Float end = turn(line.getP2(), angle, along);
+      if (Math.abs(start.y - end.y) < 1 && Math.abs(start.x - end.x) > 1) {
+        pieces.add(new Ruling(start.y, Math.min(start.x, end.x), Math.max(start.x, end.x)));
+      }
+    }
+    List<Ruling> rulings = join(pieces);
+    return rulings.size() > MAX_RULINGS ? List.of() : rulings;
+  }
+
+  private Point2D.Float turn(Point2D point, int angle, boolean along) {
+    double cos = Math.cos(Math.toRadians(angle));
+    double sin = Math.sin(Math.toRadians(angle));
+    double x = point.getX() - page.getLowerLeftX();
+    double y = point.getY() - page.getLowerLeftY();
+    float left = (float) (x * cos + y * sin);
+    float down = (float) (x * sin - y * cos);
+    return along ? new Point2D.Float(left, down) : new Point2D.Float(down, left);
+  }
+
+  /** Borders are often drawn cell by cell, or as double lines. */
+  private static List<Ruling> join(List<Ruling> pieces) {
+    pieces.sort(Comparator.comparingDouble(Ruling::position));
+    float position = -Float.MAX_VALUE;
+    for (int i = 0; i < pieces.size(); i++) {
+      Ruling piece = pieces.get(i);
+      position = piece.position - position > TOLERANCE ? piece.position : position;
+      pieces.set(i, new Ruling(position, piece.from, piece.to));
+    }
+    pieces.sort(Comparator.comparingDouble(Ruling::position).thenComparingDouble(Ruling::from));
+    List<Ruling> joined = new ArrayList<>();
+    for (Ruling piece : pieces) {
+      if (!joined.isEmpty()
+          && joined.getLast().position == piece.position
+          && joined.getLast().covers(piece.from)) {
+        Ruling last = joined.removeLast();
+        joined.add(new Ruling(last.position, last.from, Math.max(last.to, piece.to)));
+      } else {
+        joined.add(piece);
+      }
+    }
+    joined.removeIf(it -> it.to - it.from < 2 * TOLERANCE);
+    return joined;
+  }
+}
