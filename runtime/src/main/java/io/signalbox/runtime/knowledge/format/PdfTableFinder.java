@@ -170,6 +170,10 @@ final class PdfTableFinder {
                 touched.getFirst().right = Math.max(touched.getFirst().right, cell.right());
               }
             });
+    // The last rows of a ruled table can have one cell each.
+    if (columns.isEmpty()) {
+      columns.add(new PdfColumn(bands.getFirst().cells().getFirst()));
+    }
     columns.sort(Comparator.comparingDouble(it -> it.left));
     return columns;
   }
