@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import type { Turn } from '../conversation/fromSession'
 import type { Attachment } from '../conversation/model'
-import { fileLabels, filesOfEvent, type SessionFiles } from '../conversation/sessionFiles'
+import { fileLabels, filesOfEvent, placeOfTurn, type SessionFiles } from '../conversation/sessionFiles'
 
 const MAX_EXPORT_PAGES = 200
 
@@ -23,20 +23,20 @@ export async function* exportedEvents(name: string, session: string, signal?: Ab
 /** Loads the content of the files that these turns name. `load` is defined while it waits for the user. */
 export function useSessionFiles(agent: string, session: string, turns: Turn[]) {
   const [isWanted, setWanted] = useState(false)
-  const times = new Set(turns.filter((turn) => fileLabels(turn).length > 0).map(({ at }) => Date.parse(at)))
+  const places = new Set(turns.filter((turn) => fileLabels(turn).length > 0).map(placeOfTurn))
   const isSmall = turns[0]?.role === 'user' && turns.flatMap(fileLabels).length <= MAX_FILES_AT_ONCE
   const { data = {}, error } = useQuery({
-    queryKey: ['session-files', agent, session, [...times]], enabled: times.size > 0 && (isSmall || isWanted), staleTime: 'static', gcTime: 0, placeholderData: keepPreviousData,
+    queryKey: ['session-files', agent, session, [...places], turns.flatMap(fileLabels).length], enabled: places.size > 0 && (isSmall || isWanted), staleTime: 'static', gcTime: 0, placeholderData: keepPreviousData,
     queryFn: async ({ signal }) => {
       const files: SessionFiles = {}
       for await (const event of exportedEvents(agent, session, signal)) {
-        const found = times.has(Date.parse(String(event.at))) && filesOfEvent(event)
-        if (found) files[found[0]] = await resolve(found[1], signal) as Attachment[]
+        const found = filesOfEvent(event)
+        if (found && places.has(found[0])) files[found[0]] = await resolve(found[1], signal) as Attachment[]
       }
       return files
     },
   })
-  return { files: data, error, load: times.size > 0 && !isSmall && !isWanted ? () => setWanted(true) : undefined }
+  return { files: data, error, load: places.size > 0 && !isSmall && !isWanted ? () => setWanted(true) : undefined }
 }
 
 /** Replaces the links that stand for values which did not fit into the response. */

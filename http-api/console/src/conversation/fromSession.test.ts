@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { fromSession, restoreContent, runOfOpenCalls, runsOfUnapprovedCalls, type Turn } from './fromSession'
 import type { JournalCall } from './journal'
 import { toolCalls } from './model'
+import { filesOfEvent, type SessionFiles } from './sessionFiles'
 
 const AT = '2026-03-01T12:00:00Z'
 const turn = (role: string, key: string, more: object = {}): Turn =>
@@ -57,6 +58,15 @@ it('shows a queued message after the answer to the previous one', () => {
   const text = (role: string, key: string, content: string) => ({ ...turn(role, key), tool: undefined, content })
   const entries = fromSession('Support', [text('user', 'r-2', 'One'), text('user', 'r-9', 'Two'), text('agent', 'r-2', 'First answer')])
   expect(entries).toMatchObject(['One', 'First answer', 'Two'].map((said) => ({ parts: [{ text: said }] })))
+})
+
+it('shows the answer after a handoff under the name of the agent that gave it, with its files', () => {
+  const file = { name: 'receipt.pdf', mediaType: 'application/pdf', data: 'AA==' }
+  const outcome = { result: { attachments: [file] } }
+  const files = Object.fromEntries([filesOfEvent({ key: 'r-2', outcome })!]) as SessionFiles
+  const answer = { ...turn('agent', 'r-2', { answeredBy: 'billing', attachments: ['receipt.pdf (application/pdf)'] }), tool: undefined, content: 'Refunded.' }
+  expect(fromSession('Support', [...FIRST.slice(0, 2), answer], {}, files).at(-1)).toMatchObject({ speaker: 'Billing', parts: [{ text: 'Refunded.' }, { file }] })
+  expect(filesOfEvent({ key: 'r-2', callId: 'm0001t001', outcome })).toBeUndefined()
 })
 
 it('restores a truncated result from the event of the same message', () => {

@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/gateway'
+import { heading } from '../workflow/names'
 import type { JournalCall } from './journal'
 import { outcomeOfFailure, parseJson, toPart, type Entry, type ToolCall, type Usage } from './model'
 import { fileParts, type SessionFiles } from './sessionFiles'
@@ -6,7 +7,7 @@ import { fileParts, type SessionFiles } from './sessionFiles'
 export type Turn = Schemas['Session']['transcript'][number]
 
 interface Metadata {
-  key?: string; run?: string; from?: string; editedBy?: string; failed?: boolean; truncated?: boolean
+  key?: string; run?: string; from?: string; answeredBy?: string; editedBy?: string; failed?: boolean; truncated?: boolean
   callId?: string; outcome?: string; code?: string; editedArguments?: string
   modelCall?: number; model?: string; thoughts?: string; priced?: boolean
   usage?: { inputTokens: number; outputTokens: number; costMicros: number }
@@ -23,7 +24,7 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
   const turns = groupByMessage(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
-    const { key, from, editedBy, failed, thoughts, model, run } = metadata(turn)
+    const { key, from, answeredBy, editedBy, failed, thoughts, model, run } = metadata(turn)
     const id = `${key}/${turn.at}/${turn.role}/${entries.filter(({ at }) => at === turn.at).length}`
     if (turn.role === 'tool') return
     if (turn.role === 'user') {
@@ -32,11 +33,11 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
     }
     const part = turn.tool ? toolCall(turns, i, journal) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
     if (turn.tool && isSameResponse(turns[i - 1], turn)) {
-      entries.at(-1)!.parts.push(part)
+      entries.at(-1)!.parts.push(part, ...fileParts(turn, files))
       return
     }
     entries.push({
-      id, role: 'assistant', speaker: agent, detail: model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
+      id, role: 'assistant', speaker: answeredBy ? heading(answeredBy) : agent, detail: answeredBy ? 'after a handoff' : model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
       parts: [...(thoughts ? [{ type: 'reasoning' as const, text: thoughts }] : []), part, ...fileParts(turn, files)],
       link: run ? { label: 'Run', href: `/runs/${encodeURIComponent(run)}` } : undefined,
     })
@@ -80,11 +81,12 @@ function contentOf(event: Record<string, unknown>, turn: Turn): string | undefin
   const { message, answer, outcome } = event as {
     message?: string
     answer?: { content?: string; calls?: { id: string; arguments: unknown }[] }
-    outcome?: { result?: unknown; detail?: string }
+    outcome?: { result?: { message?: string }; detail?: string }
   }
   if (turn.role === 'user') return message
   if (turn.role === 'tool') return event.callId === callId ? outcome?.detail ?? JSON.stringify(outcome?.result) : undefined
   if (metadata(turn).failed) return outcome?.detail
+  if (metadata(turn).answeredBy) return event.callId ? undefined : outcome?.result?.message
   return turn.tool ? JSON.stringify(answer?.calls?.find(({ id }) => id === callId)?.arguments) : answer?.content
 }
 

@@ -107,7 +107,7 @@ export function Timeline({ blocks, history, run, state }: { blocks: Block[]; his
         })}
       </ul>
       {asked && <p className="quiet">{people > 0 ? `Execution took ${span(Math.max(0, whole - people))}, and approvals took ${span(people)}.` : `Execution took ${span(whole)}.`}</p>}
-      {inputTokens + outputTokens > 0 && <p className="quiet">Model calls used {(inputTokens + outputTokens).toLocaleString('en')} tokens and cost {dollars(costMicros / 1e6)}.</p>}
+      {inputTokens + outputTokens > 0 && <p className="quiet">Model calls used {(inputTokens + outputTokens).toLocaleString('en')} tokens and cost {dollars(costMicros / 1e6)}, not counting child runs.</p>}
     </section>
   )
 }

@@ -5193,7 +5193,7 @@ components:
               role: {enum: [user, agent, tool]}
               content: {type: string}
               tool: {type: string}
-              metadata: {}
+              metadata: {description: "Details of the entry. `answeredBy` names the agent that answered after a handoff, and `attachments` names files."}
         usage: {$ref: "#/components/schemas/Usage"}
     Mailbox:
       type: object

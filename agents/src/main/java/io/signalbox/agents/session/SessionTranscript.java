@@ -61,6 +61,8 @@ final class SessionTranscript {
                   failed.detail(),
                   Optional.empty(),
                   context.put("failed", true).put("status", failed.status())));
+      case SessionEvent.Replied(String _, Outcome.Succeeded done, boolean _) ->
+          addReply(updated, done.result(), at, context);
       case SessionEvent.Steered it ->
           it.message()
               .ifPresent(
@@ -101,6 +103,32 @@ final class SessionTranscript {
       from--;
     }
     return transcript.subList(from, transcript.size());
+  }
+
+  /**
+   * Adds the parts of a reply that the agent's model did not write: the answer of another agent
+   * after a handoff, and the files from tool results.
+   */
+  private static void addReply(
+      List<Entry> transcript, JsonNode reply, Instant at, ObjectNode context) {
+    Optional<JsonNode> files = Optional.ofNullable(reply.get(Attachment.FIELD));
+    if (reply.has("answeredBy") && reply.has("message")) {
+      context.set("answeredBy", reply.get("answeredBy"));
+      String message = reply.path("message").asText();
+      transcript.add(entry(at, "agent", message, Optional.empty(), withFiles(context, files)));
+      return;
+    }
+    for (int i = transcript.size() - 1; i >= 0 && files.isPresent(); i--) {
+      Entry last = transcript.get(i);
+      if (last.role().equals("agent") && last.metadata().path("key").equals(context.get("key"))) {
+        ObjectNode metadata = last.metadata().<ObjectNode>deepCopy().without(Attachment.FIELD);
+        transcript.set(
+            i,
+            new Entry(
+                last.at(), last.role(), last.content(), last.tool(), withFiles(metadata, files)));
+        return;
+      }
+    }
   }
 
   /** Names the attachments, as far as that is possible without their blobs. */

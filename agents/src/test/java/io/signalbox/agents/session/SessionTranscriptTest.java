@@ -1,0 +1,63 @@
+package io.signalbox.agents.session;
+
+import static io.signalbox.agents.session.SessionFixtures.NOW;
+import static io.signalbox.agents.session.SessionFixtures.agent;
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.json;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionView.Entry;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SessionTranscriptTest {
+  private static final String FILES =
+      "'attachments':[{'name':'chart.png','mediaType':'image/png','data':'AA=='}]";
+
+  private final SessionState waiting =
+      new SessionSimulator()
+          .converse(converse("k1", agent()))
+          .model("k1", 1, wants(call("github.get-diff", "{}")))
+          .state();
+
+  @Test
+  void theAnswerAfterAHandoffIsAnEntryOfItsOwn() {
+    Entry answer =
+        after(reply("{'message':'Refunded.','answeredBy':'billing'," + FILES + "}")).getLast();
+
+    assertThat(answer.content()).isEqualTo("Refunded.");
+    assertThat(answer.metadata().path("answeredBy").asText()).isEqualTo("billing");
+    assertThat(answer.metadata().path("attachments")).isEqualTo(json("['chart.png (image/png)']"));
+  }
+
+  @Test
+  void theModelsAnswerNamesTheFilesThatToolsAddedToTheReply() {
+    List<Entry> transcript =
+        after(
+            new SessionEvent.ModelReplied("k1", 2, text("Here it is.")),
+            reply("{'message':'Here it is.'," + FILES + "}"));
+
+    assertThat(transcript).extracting(Entry::role).containsExactly("user", "agent", "agent");
+    assertThat(transcript.getLast().metadata().path("attachments"))
+        .isEqualTo(json("['chart.png (image/png)']"));
+    assertThat(transcript.get(1).metadata().has("attachments")).isFalse();
+  }
+
+  private static SessionEvent reply(String result) {
+    return new SessionEvent.Replied("k1", done(result));
+  }
+
+  private List<Entry> after(SessionEvent... events) {
+    AgentExchange exchange = waiting.open("k1").orElseThrow();
+    List<Entry> transcript = waiting.transcript();
+    for (SessionEvent event : events) {
+      transcript = SessionTranscript.after(transcript, exchange, event, NOW);
+    }
+    return transcript;
+  }
+}
