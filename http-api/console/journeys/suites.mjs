@@ -183,6 +183,18 @@ export const suiteJourneys = {
     await user.fill(page, 'Discard …', [], /^Discard$/)
     await page.getByText('The draft was discarded.').waitFor()
     await until('the form shows the live crew', async () => await page.getByLabel(/^Description/).first().inputValue() === 'Paints walls', 30_000)
+
+    await env.request('PUT', `/v1/suites/${name}`, {})
+    await env.request('POST', `/v1/suites/${name}/cases`, { runs: [id] })
+    await env.request('PUT', `/v1/agents/${name}/draft`, { model: 'scripted/x', instructions: 'Paint it green.', script: [{ reply: 'The fence is green.' }] })
+    await page.goto(`${env.url}/suites/${name}`)
+    await user.press(page, 'button', 'Evaluate …')
+    await pick(page, 'Subject', `Crew ${name}`)
+    await page.getByRole('combobox', { name: 'Version' }).selectOption('member')
+    await pick(page, 'Member', `Agent ${name}`)
+    await user.press(page, 'button', 'Start evaluation')
+    await page.getByText(`tests the live crew ${name} with the draft of the agent ${name}`).waitFor()
+    await title(page, /passed/)
   },
 
   async 'a running evaluation is cancelled, and a reader is offered no change'({ env, user, open, name }) {
@@ -256,5 +268,23 @@ export const suiteJourneys = {
     assert.equal(String(await downloaded(page, 'Download <b>chart</b>.svg')), svg)
     assert.ok(large.equals(await downloaded(page, 'Download large.bin')))
     await assertAccessible(page, 'session-files')
+  },
+
+  async 'a session shows the answer after a handoff, and the files that tools added to a reply'({ env, open, name }) {
+    const page = await open('/agents')
+    const png = (await page.screenshot({ clip: { x: 0, y: 0, width: 320, height: 100 } })).toString('base64')
+    const chart = { content: [{ type: 'image', mimeType: 'image/png', data: png }] }
+    const service = createServer((_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(chart))).listen(0, '127.0.0.1').unref()
+    await once(service, 'listening')
+    await env.request('PUT', `/v1/tools/${name}.chart`, { kind: 'http', risk: 'read', description: 'Draws a chart.', config: { method: 'get', url: `http://127.0.0.1:${service.address().port}/` } })
+    await env.request('PUT', `/v1/agents/${name}-billing`, { model: 'scripted/x', tools: [`${name}.chart`], script: [{ tool: `${name}.chart`, arguments: {} }, { reply: 'Here are your refunds.' }] })
+    await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/x', handoffs: [`${name}-billing`], script: [{ tool: 'message.handoff', arguments: { to: `${name}-billing`, message: 'Refunds' } }] })
+    for (const agent of [name, `${name}-billing`]) {
+      await env.request('POST', `/v1/agents/${agent}/sessions/own/messages`, { content: 'Show my refunds.' })
+      await page.goto(`${env.url}/agents/${agent}?session=own`)
+      const answer = page.getByRole('list', { name: 'Transcript' }).getByRole('listitem').filter({ hasText: /billing[^]*Here are your refunds/i }).last()
+      await until('the image is drawn', () => answer.getByRole('img').evaluate((image) => image.naturalWidth === 320), 30_000)
+      await assertAccessible(page, `session-reply-${agent}`)
+    }
   },
 }

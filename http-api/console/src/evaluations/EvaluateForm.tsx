@@ -17,7 +17,7 @@ import { mayEvaluate, mayReadCase } from './access'
 import { exactPercent, parsePassRate, type Subject } from './report'
 
 const RECORDING = 'recording'
-const VERSIONS = { live: 'The live version', draft: 'The draft' }
+const VERSIONS = { live: 'The live version', draft: 'The draft', member: 'The live version with the draft of a member' }
 
 /** Either the suite is given and the form asks for a subject, or the reverse. */
 type EvaluateProps = { suite: Schemas['Suite']; draft?: never; required?: never } | { suite?: never; draft: Subject; required: Schemas['RequiredSuite'] | undefined }
@@ -29,6 +29,7 @@ export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
   const [name, setName] = useState(suite?.name ?? required?.suite ?? '')
   const [chosen, choose] = useState(suite?.requiredBy[0] ?? '')
   const [version, setVersion] = useState<keyof typeof VERSIONS>('live')
+  const [member, setMember] = useState('')
   const [options, setOptions] = useState(DEFAULT_OPTIONS)
   const [repeats, setRepeats] = useState(String(required?.minRepeats ?? 1))
   const [passRate, setPassRate] = useState(exactPercent(required?.minPassRate ?? 1))
@@ -38,8 +39,10 @@ export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
   const send = () => {
     const [kind, agent] = chosen.split('/') as [Subject['kind'], string?]
     if (!draft && !chosen) throw new Error('Fill in “Subject”.')
+    if (hasAgent && version === 'member' && !member) throw new Error('Fill in “Member”.')
+    const variant = version === 'member' ? { member } : { version }
     const body = {
-      subject: draft ?? (hasAgent ? { kind, name: agent, version } : { kind }),
+      subject: draft ?? (hasAgent ? { kind, name: agent, ...variant } : { kind }),
       ...(hasAgent ? options : { liveReads: false }),
       repeats: parseAmount('Repeats', repeats, 'whole') ?? 1,
       parallelism: parseAmount('Trials at once', parallelism, 'whole') ?? 4,
@@ -58,6 +61,7 @@ export function EvaluateForm({ suite, draft, required }: EvaluateProps) {
           empty="There is no suite yet. Open a session or a run, and select “Save to a suite”." />
       )}
       {suite && hasAgent && <SelectField label="Version" value={version} options={VERSIONS} onChange={setVersion} />}
+      {hasAgent && version === 'member' && <MemberPicker subject={chosen} value={member} onChange={setMember} />}
       {hasAgent && <ReplayModelFields value={options} onChange={setOptions} />}
       <FieldRow>
         <TextInput label="Repeats" kind="number" value={repeats} onChange={setRepeats} hint="Trials for each case." />
@@ -93,6 +97,10 @@ function useSubjects() {
     ...agents.map(({ name }) => ({ value: `agent/${name}`, label: `Agent ${name}` })),
     ...crews.map(({ name }) => ({ value: `crew/${name}`, label: `Crew ${name}` })),
   ]
+}
+
+function MemberPicker({ subject, ...props }: { subject: string; value: string; onChange: (value: string) => void }) {
+  return <Picker label="Member" options={useSubjects().filter(({ value }) => value !== RECORDING && value !== subject)} {...props} />
 }
 
 function SubjectPicker(props: { value: string; onChange: (value: string) => void }) {

@@ -18,10 +18,11 @@ export function parsePassRate(text: string): number {
   return Number((rate / 100).toFixed(8))
 }
 
-export function describeSubject({ kind, name, version }: Subject): string {
+export function describeSubject({ kind, name, version, member }: Subject): string {
   if (kind === 'external') return 'an external agent'
   if (kind === 'recording') return 'the recorded calls'
-  return version === 'live' ? `the live ${kind} ${name}` : `the draft of the ${kind} ${name}`
+  const definition = version === 'live' ? `the live ${kind} ${name}` : `the draft of the ${kind} ${name}`
+  return member ? `${definition} with the draft of the ${member.replace('/', ' ')}` : definition
 }
 
 /** The end of a digest tells the drafts of one agent or crew apart. */

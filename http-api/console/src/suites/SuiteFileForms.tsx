@@ -1,28 +1,32 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useId, useRef, useState } from 'react'
 import { requireNew } from '../api/lists'
-import { DialogForm } from '../ui/DialogForm'
+import { DialogForm, MoreFields } from '../ui/DialogForm'
 import { parseName } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { exportSuite, importSuite, type ExportReport } from './suiteFiles'
 
+const MAX_LISTED = 500
+
 const lines = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean)
 
 export function ExportForm({ suite }: { suite: string }) {
   const [replace, setReplace] = useState('')
+  const [fields, setFields] = useState('')
   const [keep, setKeep] = useState('')
   return (
-    <DialogForm title={`Export ${suite}`} act="Export" send={() => exportSuite(suite, { keep: lines(keep), replace: lines(replace) })} outcome={(report) => <Exported report={report} />}>
+    <DialogForm title={`Export ${suite}`} act="Export" send={() => exportSuite(suite, { keep: lines(keep), replace: lines(replace), replaceFields: lines(fields) })} outcome={(report) => <Exported report={report} />}>
       <p>The ZIP file has one file for each case, for your repository. Secrets and detected personal data are replaced by pseudonyms.</p>
       <TextInput label="Also replace" optional rows={2} value={replace} onChange={setReplace} hint="Names and other texts that the detectors miss, one on each line." />
+      <TextInput label="Replace the values of these fields" optional rows={2} value={fields} onChange={setFields} hint="Field names such as customer_no, one on each line." />
       <TextInput label="Keep" optional rows={2} value={keep} onChange={setKeep} hint="Values that your agent’s code contains, such as a fixed recipient, one on each line." />
     </DialogForm>
   )
 }
 
-function Exported({ report: { cases, pseudonyms, warnings } }: { report: ExportReport }) {
+function Exported({ report: { cases, pseudonyms, replaced: values, warnings } }: { report: ExportReport }) {
   const replaced = Object.entries(pseudonyms).map(([kind, count]) => `${kind} (${count.toLocaleString('en')})`).join(', ')
   return (
     <>
@@ -31,6 +35,11 @@ function Exported({ report: { cases, pseudonyms, warnings } }: { report: ExportR
         <p><b>Read the files before you commit them.</b> The export does not find most names, postal addresses, customer numbers or the content of images.</p>
         <ul>{[...new Set(warnings)].map((warning) => <li key={warning}>{warning}</li>)}</ul>
       </Notice>
+      {values.length > 0 && (
+        <MoreFields title={values.length > MAX_LISTED ? `The first ${MAX_LISTED} replaced values` : 'The replaced values'}>
+          <ul>{values.slice(0, MAX_LISTED).map(({ value, pseudonym }) => <li key={pseudonym}>{value} became {pseudonym}</li>)}</ul>
+        </MoreFields>
+      )}
     </>
   )
 }

@@ -3,16 +3,17 @@ import { download } from '../ui/download'
 import { toBatches } from './batches'
 import { zip } from './zip'
 
-export interface ExportReport { cases: number; pseudonyms: Record<string, number>; warnings: string[] }
+export interface ExportReport { cases: number; pseudonyms: Record<string, number>; replaced: { value: string; pseudonym: string }[]; warnings: string[] }
 
 /** Downloads all files of a suite as one archive. */
-export async function exportSuite(name: string, rules: { keep: string[]; replace: string[] }): Promise<ExportReport> {
+export async function exportSuite(name: string, rules: { keep: string[]; replace: string[]; replaceFields: string[] }): Promise<ExportReport> {
   const files: { path: string; content: string }[] = []
-  const report: ExportReport = { cases: 0, pseudonyms: {}, warnings: [] }
+  const report: ExportReport = { cases: 0, pseudonyms: {}, replaced: [], warnings: [] }
   let cursor: string | undefined
   do {
     const page = await unwrap(gateway.POST('/v1/suites/{name}/export', { params: { path: { name } }, body: { ...rules, cursor } }))
     files.push(...page.files)
+    report.replaced = report.replaced.concat(page.replaced ?? [])
     report.warnings.push(...page.warnings)
     for (const [kind, count] of Object.entries(page.pseudonyms)) report.pseudonyms[kind] = (report.pseudonyms[kind] ?? 0) + count
     cursor = page.nextCursor
