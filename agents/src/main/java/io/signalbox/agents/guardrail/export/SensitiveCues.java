@@ -12,7 +12,7 @@ final class SensitiveCues {
   /** A field whose capitalised words are names. */
   static final Pattern NAME_FIELD =
       Pattern.compile(
-          "(?i)(customer|contact|patient|holder|recipient|sender|display) ?name|name|customer");
+          "(?i)(customer|contact|patient|holder|recipient|sender|display) ?name|name|customer|recipient");
 
   /** A field whose words are names in any case and script. */
   static final Pattern PERSON_FIELD =
@@ -44,6 +44,8 @@ final class SensitiveCues {
   private static final Pattern SECRET_FIELD =
       Pattern.compile(
           "(?i)(.* )?(pass(word|wd|phrase|code)|pwd|(client|api|app|webhook) ?secret|(api|private|access|secret) ?key|(access|refresh|auth|session|bearer|api) ?token)");
+  private static final Pattern PREFIXED_KEY =
+      Pattern.compile("(?<![\\w-])(sk[-_](?=[a-zA-Z_-]{0,64}\\d)[\\w-]{20,}+)");
   private static final Pattern CODE_FIELD = Pattern.compile("(?i)(.* )?(pin|cvv|cvc|otp)");
   private static final Pattern ADDRESS_FIELD =
       Pattern.compile("(?i)(.* )?((street|address|addr)( line)? ?\\d?|line ?[1-3])");
@@ -97,10 +99,13 @@ final class SensitiveCues {
         : Optional.empty();
   }
 
-  /** Returns the values of cookies, bearer tokens, and the credentials in the queries of URLs. */
+  /**
+   * Returns the values of cookies, bearer tokens, API keys, and the credentials in the queries of
+   * URLs.
+   */
   static List<String> findSecrets(CharSequence text) {
     return Stream.concat(
-            CREDENTIAL.matcher(text).results(),
+            Stream.of(CREDENTIAL, PREFIXED_KEY).flatMap(it -> it.matcher(text).results()),
             COOKIES.matcher(text).results().flatMap(it -> COOKIE.matcher(it.group(1)).results()))
         .map(it -> it.group(1))
         .filter(it -> !NO_SECRET.matcher(it).matches())

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +57,10 @@ final class SensitiveValueFinder {
           "dollars",
           "turns");
 
+  private static final List<String> PAIR_NAMES = List.of("name", "Name", "key", "Key");
+  private static final List<String> PAIR_VALUES = List.of("value", "Value");
+  private static final int MAX_FIELD_LENGTH = 64;
+
   private final Map<String, String> kindsByValue = new LinkedHashMap<>();
   private final Set<String> scanned = new HashSet<>();
   private final Set<String> keep;
@@ -77,13 +82,18 @@ final class SensitiveValueFinder {
 
   void find(JsonNode node, String field, int nesting) {
     if (node.isObject()) {
-      boolean namesTool = TOOL_FIELDS.stream().anyMatch(node::has);
+      boolean namesField = findInPair(first(node, PAIR_NAMES), first(node, PAIR_VALUES));
+      boolean namesNoPerson = namesField || TOOL_FIELDS.stream().anyMatch(node::has);
       node.forEachEntry(
           (name, value) -> {
             scan(name, "");
-            find(value, namesTool && name.equals("name") ? "" : name, nesting);
+            find(value, namesNoPerson && name.equalsIgnoreCase("name") ? "" : name, nesting);
           });
     } else if (node.isArray()) {
+      // A list of two field names, such as a schema's "required", has no digits.
+      if (node.size() == 2 && node.get(1).asText().chars().filter(Character::isDigit).count() > 1) {
+        findInPair(node.get(0), node.get(1));
+      }
       node.forEach(it -> find(it, field, nesting));
     } else if (node.isTextual()) {
       NestedJson.parse(node.textValue(), nesting)
@@ -92,6 +102,24 @@ final class SensitiveValueFinder {
         && SensitiveCues.NUMBER_FIELD.matcher(labelOf(field)).matches()) {
       scan(node.asText(), field);
     }
+  }
+
+  /**
+   * Headers and environment variables are often lists of names and values. Returns whether the name
+   * marks its value as sensitive.
+   */
+  private boolean findInPair(JsonNode name, JsonNode value) {
+    if (!name.isTextual() || !value.isTextual() || name.textValue().length() > MAX_FIELD_LENGTH) {
+      return false;
+    }
+    String label = labelOf(name.textValue());
+    Optional<String> kind = SensitiveCues.findKind(label, value.textValue());
+    kind.ifPresent(it -> add(it, value.textValue()));
+    return kind.isPresent();
+  }
+
+  private static JsonNode first(JsonNode object, List<String> fields) {
+    return object.path(fields.stream().filter(object::has).findFirst().orElse(""));
   }
 
   private static String labelOf(String field) {

@@ -121,6 +121,8 @@ class DocumentPseudonymsTest {
     error         | 401 for Bearer Zk3qLw9TnB2xVd7R                    | Zk3qLw9T
     text          | Use sbk_Zk3qLw9TnB2xVd7R-k3qLw9TnB2xVd7R_k3qLw9TnB2 | Zk3qLw9T
     Set-Cookie    | sid=wqnfkzpdlrmt; Path=/                           | wqnfkzpdlrmt
+    text          | My key is sk-proj-Zk3qLw9TnB2xVd7Rk3qLw9Tn         | Zk3qLw9T
+    recipient     | Grace Hopper                                       | Hopper
     password      | sunshine                                           | sunshine
     pin           | 4711                                               | 4711
     first_name    | ada                                                | ada
@@ -155,6 +157,20 @@ class DocumentPseudonymsTest {
     assertThat(result.path("text").asText())
         .isEqualTo(form.formatted(result.path("to").asText()))
         .doesNotContain("ada@");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[{'name': 'X-Api-Key', 'value': 'Zk3qLw9TnB2x'}]",
+        "[{'Key': 'X-Api-Key', 'Value': 'Zk3qLw9TnB2x'}]",
+        "[['X-Api-Key', 'Zk3qLw9TnB2x']]"
+      })
+  void theSecretOfANameAndValuePairIsReplacedAndItsNameStays(String headers) throws IOException {
+    assertThat(apply(json("{'required': ['password', 'user'], 'headers': " + headers + "}")))
+        .asString()
+        .contains("X-Api-Key", "[\"password\",\"user\"]")
+        .doesNotContain("Zk3q");
   }
 
   @Test
