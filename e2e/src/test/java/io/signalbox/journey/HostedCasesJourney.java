@@ -67,6 +67,14 @@ class HostedCasesJourney implements HostedCaseScenarios {
 
     assertOnlyTheUnchangedAgentPasses("later", "");
     cases.assertPasses("later", "kind: recording", List.of("recorded"));
+    for (String model : HostedCases.MODELS) {
+      JsonNode trials = cases.evaluate("later", "kind: agent, name: later, version: live", model);
+      String warnings = trials.at("/0/warnings").toString();
+      assertThat(warnings.contains("cannot show the effect of changed instructions"))
+          .as("%s", trials)
+          .isEqualTo(model.equals("recorded"));
+      assertThat(warnings).doesNotContain("differ from the recorded ones");
+    }
     assertThat(admin.get("/v1/agents/later/sessions/a").json()).isEqualTo(before);
     assertThat(GATEWAY.outside().received("/refund")).hasSize(refunds);
   }

@@ -4671,7 +4671,7 @@ components:
       type: object
       required: [code, message]
       properties:
-        code: {type: string, description: "`local-tools`, `empty-sessions`, `inexact-requests`, `not-recorded`, `reordered`, `unused-stand-ins`, `model-failed` or `no-calls`."}
+        code: {type: string, description: "`local-tools`, `empty-sessions`, `inexact-requests`, `instructions-not-tested`, `not-recorded`, `reordered`, `unused-stand-ins`, `model-failed` or `no-calls`."}
         message: {type: string}
     Recording:
       type: object

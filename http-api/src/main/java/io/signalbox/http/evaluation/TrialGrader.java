@@ -124,7 +124,7 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
               isOverBudget ? Trial.Status.SKIPPED : Trial.Status.ERROR,
               isOverBudget ? OVER_BUDGET : "The judge gave no opinion.",
               cost,
-              content);
+              isOverBudget ? content : content.put("detail", answer.result().detail()));
         }
       }
     }

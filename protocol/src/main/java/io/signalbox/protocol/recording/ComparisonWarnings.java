@@ -41,6 +41,13 @@ final class ComparisonWarnings {
               "%d of %d model requests differ from the recorded ones and got the recorded replies. A live model might answer differently."
                   .formatted(inexact, replayed.modelSteps().count())));
     }
+    // The recorded request of a hosted agent holds only its message, so nothing else is compared.
+    if (replayed.modelSteps().anyMatch(it -> it.agent().isPresent() && it.match().isPresent())) {
+      warnings.add(
+          new ReplayWarning(
+              "instructions-not-tested",
+              "A hosted agent got recorded replies, which cannot show the effect of changed instructions or another model. Use a live model to test such a change."));
+    }
     add(
         warnings,
         "not-recorded",

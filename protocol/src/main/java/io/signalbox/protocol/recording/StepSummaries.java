@@ -96,11 +96,12 @@ final class StepSummaries {
           "The replay does not call %s with %s%s."
               .formatted(tool, arguments, call.has("approval") ? ", which needed an approval" : "");
       default ->
-          "The call of %s differs: %s."
+          "The call of %s %s: %s."
               .formatted(
                   row.changes().stream().anyMatch(it -> isOrderWithin(tool, it))
                       ? tool + " with " + arguments
                       : tool,
+                  row.status().equals("reworded") ? "is only reworded" : "differs",
                   row.changes().stream()
                       .sorted(
                           Comparator.comparing(it -> it.kind().equals(ArgumentComparator.WORDING)))

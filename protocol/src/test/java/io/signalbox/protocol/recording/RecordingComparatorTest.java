@@ -124,6 +124,7 @@ class RecordingComparatorTest {
         RecordingComparator.compare(job(MAIL), job(call("mail", arguments, "{}")));
     assertThat(comparison.same()).isTrue();
     assertThat(comparison.reworded()).hasSize(1);
+    assertThat(comparison.reworded().getFirst().summary()).contains(" is only reworded: ");
 
     RecordedToolMatcher matcher = new RecordedToolMatcher(job(MAIL), List.of());
     ReplayedCall call = new ReplayedCall("mail", json(arguments), Optional.empty(), true, false);

@@ -12,6 +12,7 @@ import io.signalbox.protocol.suite.TrialCounts;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +23,7 @@ import java.util.Optional;
  * members}.
  */
 public record PublicationGate(Connection connection, DraftStore.Key key) {
+  private static final int MAX_OBSTACLES = 5;
   private static final String LATEST =
       """
       select e.id from evaluation e join suite s
@@ -105,6 +107,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
       return Optional.empty();
     }
     finder.assumeLive(candidate);
+    List<String> obstacles = new ArrayList<>();
     for (Guard guard : listGuards()) {
       Optional<DraftStore.Candidate> subject = finder.findLive(guard.key());
       if (subject.isEmpty()) {
@@ -116,10 +119,14 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
               ? findShortfall(guard, subject.get().digest(), members)
               : Optional.empty();
       if (shortfall.isPresent()) {
-        return Optional.of(describe(guard) + " " + shortfall.get());
+        if (obstacles.size() == MAX_OBSTACLES) {
+          obstacles.add("Further required suites have not passed either.");
+          break;
+        }
+        obstacles.add(describe(guard) + " " + shortfall.get());
       }
     }
-    return Optional.empty();
+    return obstacles.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", obstacles));
   }
 
   private String describe(Guard guard) {
@@ -156,7 +163,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             members.digest().orElse(""));
     if (latest.isEmpty()) {
       return Optional.of(
-          "This definition has no completed evaluation of all current cases with its own model%s. Save it as a draft, run `%s`, and then publish it."
+          "This definition has no completed evaluation of all current cases with its own model%s. With this definition saved as a draft, run `%s` before you publish it."
               .formatted(
                   members.digest().isPresent() ? " and the current members" : "", command(guard)));
     }

@@ -253,7 +253,10 @@ final class ProviderConnection {
           new ModelAnswer.Failed(
               503,
               "The connection to %s was interrupted: %s"
-                  .formatted(name, failures.mask(cause.toString())));
+                  .formatted(
+                      name,
+                      failures.mask(
+                          Optional.ofNullable(cause.getMessage()).orElse("no cause was given"))));
       default -> {
         LoggerFactory.getLogger(ProviderConnection.class)
             .error("A call to {} failed unexpectedly.", name, cause);
