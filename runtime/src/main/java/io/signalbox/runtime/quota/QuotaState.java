@@ -1,6 +1,5 @@
 package io.signalbox.runtime.quota;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaEventBatch;
@@ -50,9 +49,15 @@ public record QuotaState(
       List<String> counters,
       Stage stage,
       Instant at,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean defersNotices) {
+      Optional<Boolean> deferred) {
     Charge {
       counters = List.copyOf(counters);
+      // Only a replay's call has the field, so that older nodes can read all other snapshots.
+      deferred = deferred.filter(Boolean::booleanValue);
+    }
+
+    boolean defersNotices() {
+      return deferred.isPresent();
     }
   }
 
@@ -98,7 +103,12 @@ public record QuotaState(
         persistent(calls)
             .plus(
                 event.key(),
-                new Charge(event.most(), event.counters(), Stage.OPEN, at, event.defersNotices())),
+                new Charge(
+                    event.most(),
+                    event.counters(),
+                    Stage.OPEN,
+                    at,
+                    Optional.of(event.defersNotices()))),
         made);
   }
 
@@ -136,8 +146,7 @@ public record QuotaState(
             persistent(calls)
                 .plus(
                     key,
-                    new Charge(
-                        charge.most(), charge.counters(), stage, at, charge.defersNotices())),
+                    new Charge(charge.most(), charge.counters(), stage, at, charge.deferred())),
             made);
   }
 
