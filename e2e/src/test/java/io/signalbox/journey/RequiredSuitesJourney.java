@@ -7,9 +7,12 @@ import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -109,6 +112,44 @@ class RequiredSuitesJourney {
     admin.send("DELETE", "/v1/crews/desk", "").expect(204);
     admin.put(payer, agent(400, "Done.")).expect(201);
     assertNotPassed(admin.put("/v1/crews/desk", "{process: swarm, members: [payer]}"));
+  }
+
+  @Test
+  void anEvaluationDoesNotCountIfAMemberChangedDuringIt() throws Exception {
+    CountDownLatch changed = new CountDownLatch(1);
+    GATEWAY
+        .outside()
+        .on(
+            "/slow",
+            _ -> {
+              var _ = Uninterruptibles.awaitUninterruptibly(changed, Duration.ofMinutes(2));
+              return RecordingService.Said.json(200, "{}");
+            });
+    admin
+        .put(
+            "/v1/tools/slow",
+            "{kind: http, description: Reads., risk: read, timeout: PT2M, config: {method: GET, url: '%s/slow'}}"
+                .formatted(GATEWAY.outside().url()))
+        .expect(201);
+    admin.put("/v1/agents/veteran", says("Paid.")).expect(201);
+    guardCrew("watched", sequence("veteran", "veteran", ""));
+    String novice = "{model: scripted/a, tools: [slow], script: [{tool: slow}, {reply: '%s'}]}";
+    admin.put("/v1/agents/novice", novice.formatted("Paid.")).expect(201);
+    admin.put("/v1/crews/watched/draft", sequence("novice", "novice", "")).expect(200);
+
+    String evaluation =
+        start(admin, "watched", "{subject: {kind: crew, name: watched}, liveReads: true}");
+    Eventually.get(
+        "the trial reads", () -> GATEWAY.outside().received("/slow"), it -> !it.isEmpty());
+    admin.put("/v1/agents/novice", novice.formatted("Other."));
+    admin.put("/v1/agents/novice", novice.formatted("Paid."));
+    changed.countDown();
+
+    assertOutcome(admin, evaluation, true);
+    assertThat(admin.post("/v1/crews/watched/publish", "{}").problem(409).path("detail").asText())
+        .contains("agent/novice changed during");
+    assertOutcome(admin, evaluate("crew", "watched", ""), true);
+    admin.post("/v1/crews/watched/publish", "{}").expect(200);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.EvaluationStore;
 import io.signalbox.protocol.suite.TrialCounts;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,6 +33,18 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         and cast(e.settings as jsonb) @> cast(? as jsonb) and cast(e.settings ->> 'repeats' as integer) >= ?
         and coalesce(e.settings #>> '{subject,membersDigest}', '') = ?
       order by e.started_at desc limit 1
+      """;
+
+  /** A member's draft is the same in every trial, and the staged drafts of crews never go live. */
+  private static final String CHANGED_MEMBERS =
+      """
+      select distinct member from evaluation e join resource r using (tenant),
+        lateral (select case r.kind when 'agent' then 'agent/' else 'crew/' end || r.name as member) m
+      where e.id = ? and (r.kind, r.namespace) in (('agent', ''), ('workflow', ?))
+        and member = any (?) and member <> coalesce(e.settings #>> '{subject,member}', '')
+        and r.deleted_at is distinct from r.created_at
+        and (r.created_at between e.started_at and e.ended_at or r.deleted_at between e.started_at and e.ended_at)
+      order by 1 limit 1
       """;
 
   /** A definition and the suite that it requires. */
@@ -166,6 +179,20 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
           "This definition has no completed evaluation of all current cases with its own model%s. With this definition saved as a draft, run `%s` before you publish it."
               .formatted(
                   members.digest().isPresent() ? " and the current members" : "", command(guard)));
+    }
+    // Trials run the live members, so one that was changed and changed back was not tested.
+    List<String> changed =
+        Sql.query(
+            connection,
+            CHANGED_MEMBERS,
+            row -> row.getString(1),
+            latest.getFirst(),
+            InternalTools.CREWS,
+            connection.createArrayOf("text", members.digests().keySet().toArray()));
+    if (!changed.isEmpty()) {
+      return Optional.of(
+          "The member %s changed during its latest evaluation, %s. Run `%s` again."
+              .formatted(changed.getFirst(), latest.getFirst(), command(guard)));
     }
     TrialCounts counts = TrialCounts.NONE;
     for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.getFirst())) {
