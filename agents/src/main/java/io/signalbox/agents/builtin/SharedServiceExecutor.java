@@ -62,7 +62,8 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
                               new MemoryService.Query(
                                   arguments.path("query").asText(),
                                   arguments.path("limit").asInt(5),
-                                  arguments.path("recency").asDouble()))));
+                                  arguments.path("recency").asDouble(),
+                                  arguments.path(InternalTools.IN_REPLAY).asBoolean()))));
       case InternalTools.ADD -> addMemory(scopes.getFirst(), call, arguments);
       default ->
           throw RefusalException.invalid(

@@ -63,8 +63,18 @@ public interface MemoryService {
   /** Another memory on the same subject. */
   record Contradiction(long id, String text, String trust) {}
 
-  /** A search query. {@code recency}, from 0 to 1, is the preference given to newer memories. */
-  record Query(String text, int limit, double recency) {}
+  /**
+   * A search query.
+   *
+   * @param recency the preference given to newer memories, from 0 to 1
+   * @param replay whether a replay searches, whose spending sends no budget warning
+   */
+  record Query(String text, int limit, double recency, boolean replay) {
+    /** Creates a query outside a replay. */
+    public Query(String text, int limit, double recency) {
+      this(text, limit, recency, false);
+    }
+  }
 
   /** Stores the notes atomically and returns their ids. */
   List<Long> add(MemoryScope scope, List<NewMemory> notes);

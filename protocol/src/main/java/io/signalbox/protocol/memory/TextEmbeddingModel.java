@@ -24,6 +24,11 @@ public interface TextEmbeddingModel {
     return of(texts, calls);
   }
 
+  /** Returns the model as a replay uses it, whose spending sends no budget warning. */
+  default TextEmbeddingModel forReplay() {
+    return this;
+  }
+
   /** Returns whether the texts leave the gateway. */
   default boolean isRemote() {
     return false;

@@ -33,6 +33,9 @@ public final class InternalTools {
   /** The id of the search that an agent with {@code recall} makes before a turn. */
   public static final String RECALL_CALL_ID = "recall";
 
+  /** The argument with which a replay marks a live search. A caller cannot set it. */
+  public static final String IN_REPLAY = "inReplay";
+
   public static final String SAY = "conversation.say";
   public static final String READ = "conversation.read";
 

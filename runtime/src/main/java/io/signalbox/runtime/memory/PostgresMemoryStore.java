@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Stores memories in PostgreSQL and searches them with per-node indexes. Every search first applies
@@ -32,14 +31,11 @@ import java.util.stream.Stream;
  * index alone.
  */
 public final class PostgresMemoryStore implements MemoryService {
-  /** The number of leading characters of a text that are embedded. */
-  private static final int MAX_EMBEDDED_CHARACTERS = 2_000;
-
   private static final int INDEX_OVERHEAD_BYTES = 8_192;
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
-  private final BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls;
+  private final MemoryEmbedder embedder;
   private final MemorySettings settings;
   private final Map<MemoryScope, CachedIndex> indexes;
   private final Optional<CandidateReranker> reranker;
@@ -64,7 +60,7 @@ public final class PostgresMemoryStore implements MemoryService {
       Optional<TextReranker> reranker,
       BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls,
       MemorySettings settings) {
-    this.embeddingCalls = embeddingCalls;
+    this.embedder = new MemoryEmbedder(embeddingModel, embeddingCalls);
     this.database = database;
     this.keys = keys;
     this.embeddingModel = embeddingModel;
@@ -91,7 +87,8 @@ public final class PostgresMemoryStore implements MemoryService {
                         it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep)))
             .toList();
     List<byte[]> vectors =
-        embed(scope, notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
+        embedder.embed(
+            scope, notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
     return database.callOrRefuse(
         connection ->
             MemoryScopeRows.lock(connection, keys, scope)
@@ -111,7 +108,8 @@ public final class PostgresMemoryStore implements MemoryService {
    */
   public Database.Work<?> prepareReplace(
       MemoryScope scope, String document, List<MemoryNote> passages) {
-    List<byte[]> vectors = embed(scope, passages.stream().map(MemoryTextAnalyzer::searchableText));
+    List<byte[]> vectors =
+        embedder.embed(scope, passages.stream().map(MemoryTextAnalyzer::searchableText));
     return connection -> {
       MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
       rows.forget("document = ?", document);
@@ -123,19 +121,6 @@ public final class PostgresMemoryStore implements MemoryService {
     };
   }
 
-  private List<byte[]> embed(MemoryScope scope, Stream<String> texts) {
-    return embeddingModel
-        .of(
-            scope,
-            texts
-                .map(it -> it.substring(0, Math.min(it.length(), MAX_EMBEDDED_CHARACTERS)))
-                .toList(),
-            call -> embeddingCalls.accept(scope, call))
-        .stream()
-        .map(QuantizedVectors::quantize)
-        .toList();
-  }
-
   @Override
   public List<Memory> search(List<MemoryScope> scopes, Query query) {
     if (query.text().isBlank()) {
@@ -144,7 +129,7 @@ public final class PostgresMemoryStore implements MemoryService {
     if (scopes.isEmpty()) {
       return List.of();
     }
-    byte[] vector = embed(scopes.getFirst(), Stream.of(query.text())).getFirst();
+    byte[] vector = embedder.embedQuery(scopes.getFirst(), query);
     int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
     Query pool = new Query(query.text(), poolSize, query.recency());
     boolean withNeighbours =
@@ -330,7 +315,8 @@ public final class PostgresMemoryStore implements MemoryService {
       return;
     }
     List<byte[]> vectors =
-        embed(scope, batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
+        embedder.embed(
+            scope, batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
     database.callOrRefuse(
         connection -> {
           MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);

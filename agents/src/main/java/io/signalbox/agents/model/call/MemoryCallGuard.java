@@ -43,7 +43,17 @@ public record MemoryCallGuard(
   /** Returns a model that embeds the texts of a scope under the rules of its tenant. */
   public static TextEmbeddingModel guarding(
       TextEmbeddingModel model, Supplier<MemoryCallGuard> guard) {
+    return guarding(model, guard, false);
+  }
+
+  private static TextEmbeddingModel guarding(
+      TextEmbeddingModel model, Supplier<MemoryCallGuard> guard, boolean isReplay) {
     return new TextEmbeddingModel() {
+      @Override
+      public TextEmbeddingModel forReplay() {
+        return guarding(model, guard, true);
+      }
+
       @Override
       public String model() {
         return model.model();
@@ -56,7 +66,9 @@ public record MemoryCallGuard(
 
       @Override
       public List<float[]> of(MemoryScope scope, List<String> texts, Consumer<RemoteCall> calls) {
-        return texts.isEmpty() ? List.of() : guard.get().embed(model, scope, texts, calls);
+        return texts.isEmpty()
+            ? List.of()
+            : guard.get().embed(model, scope, isReplay, texts, calls);
       }
     };
   }
@@ -82,6 +94,7 @@ public record MemoryCallGuard(
   private List<float[]> embed(
       TextEmbeddingModel model,
       MemoryScope scope,
+      boolean isReplay,
       List<String> texts,
       Consumer<TextEmbeddingModel.RemoteCall> calls) {
     accounting.requireUnfrozen(scope.tenant(), scope.namespace());
@@ -94,7 +107,9 @@ public record MemoryCallGuard(
             scope.name().startsWith(AGENT_SCOPE)
                 ? scope.name().substring(AGENT_SCOPE.length())
                 : "",
-            "");
+            "",
+            Optional.empty(),
+            isReplay);
     // All texts are inspected before the first is sent.
     List<List<String>> batches =
         texts.stream()
@@ -151,7 +166,8 @@ public record MemoryCallGuard(
     long most = texts.stream().mapToLong(it -> it.getBytes(StandardCharsets.UTF_8).length).sum();
     CallLog.Pricing prices = pricing.forTenant(tenant);
     Optional<Long> cost = prices.costMicros(name, TokenUsage.of(most, 0));
-    Bill bill = SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L));
+    Bill bill =
+        SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L)).withReplay(where.replay());
     try (var reservation =
         accounting.reserve(cost.isPresent() ? bill : bill.withUnpricedModel(name))) {
       return model.of(

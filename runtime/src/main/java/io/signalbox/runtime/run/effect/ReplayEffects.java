@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.effect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.recording.ReplayedCall;
@@ -93,7 +94,18 @@ final class ReplayEffects {
             approvalRule,
             isGoverned,
             mayRunLive),
-        Optional.of(call).filter(_ -> mayRunLive));
+        Optional.of(call).filter(_ -> mayRunLive).map(ReplayEffects::markSearch));
+  }
+
+  /** The embedding of a search is billed outside the run, and must not send a budget warning. */
+  private static Perform markSearch(Perform call) {
+    return call.tool()
+                .filter(
+                    it -> InternalTools.isInternal(it) && it.name().equals(InternalTools.SEARCH))
+                .isPresent()
+            && call.arguments() instanceof ObjectNode arguments
+        ? call.withArguments(arguments.deepCopy().put(InternalTools.IN_REPLAY, true))
+        : call;
   }
 
   private static Optional<TaskState.Calling> findCall(RunState state, String key) {

@@ -54,6 +54,7 @@ final class BuiltInToolCalls {
         return Optional.empty();
       }
       with.set("scopes", Json.tree(scopes));
+      with.remove(InternalTools.IN_REPLAY);
       if (writes) {
         with.put(
             "by",
