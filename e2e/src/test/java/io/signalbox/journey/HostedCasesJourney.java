@@ -170,6 +170,26 @@ class HostedCasesJourney implements HostedCaseScenarios {
   }
 
   @Test
+  void aCrewThatFailsAsItsRecordingDidIsJudgedByTheChecks() throws Exception {
+    agent("pays", "");
+    agent("breaks", ", outputSchema: {type: object, required: [done]}");
+    crews.put(
+        "crews/broken",
+        "{members: [pays, breaks], tasks: [{name: a, member: pays, description: Refund}, {name: b, member: breaks, description: Report}]}");
+    String run = crews.start("broken", "ORD-1");
+    assertThat(admin.ended(run).path("status").asText()).isEqualTo("faulted");
+    cases.save("broken", "runs: [" + run + "]");
+    String subject = "kind: crew, name: broken, version: live";
+
+    cases.assertPasses("broken", subject, HostedCases.MODELS);
+    crews.put("agents/pays", "{model: openai/m, tools: [refund], instructions: Be generous.}");
+    cases.assertFailsAtTheAmount("broken", subject);
+    isDown.set(true);
+    assertThat(cases.evaluate("broken", subject, "live").at("/0/status").asText())
+        .isEqualTo("error");
+  }
+
+  @Test
   void aSummaryIsRecordedAndCarriedInTheHistory() throws Exception {
     String window = ", window: {exchanges: 2, summarise: true}";
     agent("summary", window);

@@ -13,6 +13,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -21,6 +23,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -82,7 +85,7 @@ record SubjectExecutor(
             Optional.empty(),
             Optional.of(call.caller().caller()));
     Blocking.await(jobs.modules().runs().ask(run, start.inReplay(mode), RunCommand.Start::new));
-    return awaitEnd(call, run, deadline, timeout);
+    return awaitEnd(call, run, started.recording(), deadline, timeout);
   }
 
   /**
@@ -148,7 +151,8 @@ record SubjectExecutor(
                     .set("data", Json.object()));
   }
 
-  private Ending awaitEnd(ApiCall call, RunId run, Instant deadline, Duration timeout) {
+  private Ending awaitEnd(
+      ApiCall call, RunId run, Recording recording, Instant deadline, Duration timeout) {
     RunEntityClient runs = jobs.modules().runs();
     RunView view = Blocking.await(runs.get(run));
     while (!view.status().ended()) {
@@ -159,9 +163,21 @@ record SubjectExecutor(
       Blocking.pause(POLL_INTERVAL);
       view = Blocking.await(runs.get(run));
     }
+    // The evaluation's own budget may have caused a refusal, which then says nothing about the
+    // crew.
+    boolean failedAsRecorded =
+        view.status() == RunStatus.FAULTED
+            && view.error()
+                .map(WorkflowError::errorCode)
+                .filter(
+                    it ->
+                        it != ErrorCode.BUDGET_EXCEEDED
+                            || EvaluationRuns.findBudget(run.id()).isEmpty())
+                .filter(it -> RecordedFailure.isRepeated(recording, it))
+                .isPresent();
     return new Ending(
         Optional.empty(),
-        view.status() == RunStatus.COMPLETED
+        view.status() == RunStatus.COMPLETED || failedAsRecorded
             ? Optional.empty()
             : Optional.of(SingleTaskRunner.toProblem(view).detail()));
   }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.ReplayWarning;
 import io.signalbox.protocol.run.Outcome;
@@ -58,6 +59,14 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
                 content
                     .withArray("warnings")
                     .add("The case lacks the earlier history of its session. " + it));
+    RecordedFailure.codeOfRun(work.recorded())
+        .ifPresent(
+            it ->
+                content
+                    .withArray("warnings")
+                    .add(
+                        "The recorded run failed with %s, so a trial that ends with the same error can pass."
+                            .formatted(it)));
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =

@@ -12,6 +12,7 @@ import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.RecordingReader;
 import io.signalbox.protocol.recording.SessionRecording;
@@ -75,6 +76,7 @@ public record JournalRecordingReader(
           .put("namespace", start.workflow().namespace())
           .put("name", start.workflow().name())
           .set("input", start.input());
+      recorder.read(first).error().ifPresent(it -> RecordedFailure.markRun(input, it.errorCode()));
     }
     return recorder.build("run", first.id(), input, recorder.read(runs.getLast()).output());
   }

@@ -46,6 +46,7 @@ final class JournalledCallCollector {
   private final Map<Long, JournalledCall> localHolds = new HashMap<>();
   private Optional<RunEvent.RunStarted> start = Optional.empty();
   private Optional<JsonNode> output = Optional.empty();
+  private Optional<WorkflowError> error = Optional.empty();
   private boolean isErased;
   private RunId owner;
   private Instant at = Instant.EPOCH;
@@ -65,6 +66,10 @@ final class JournalledCallCollector {
 
   Optional<JsonNode> output() {
     return output;
+  }
+
+  Optional<WorkflowError> error() {
+    return error;
   }
 
   boolean isErased() {
@@ -101,7 +106,11 @@ final class JournalledCallCollector {
   private void add(RunEvent event) {
     switch (event) {
       case RunEvent.RunStarted it -> start = Optional.of(it);
-      case RunEvent.RunCompleted it -> output = Optional.of(it.output());
+      case RunEvent.RunCompleted it -> {
+        output = Optional.of(it.output());
+        error = Optional.empty();
+      }
+      case RunEvent.RunFaulted it -> error = Optional.of(it.error());
       case RunEvent.RunErased _ -> isErased = true;
       case RunEvent.ToolRequested it when it.local().isPresent() ->
           localHolds.put(it.id(), localCall(it.local().get()));
