@@ -22,6 +22,8 @@ final class SensitiveCues {
       Pattern.compile(
           "(?i).*(phone|mobile|tel|fax|card|ssn|social|national|tax).*|(.* )?(pin|cvv|cvc|otp|pass(word|code))");
 
+  static final Pattern CREDENTIAL_HEADER = Pattern.compile("(?i)(.* )?(authorization|cookie)");
+
   /** A field of JSON or of a Python object inside a longer text. */
   static final Pattern QUOTED_FIELD =
       Pattern.compile("(?<![\\w-])([\\w-]{1,40}+)(?:[\"'] ?: ?|=)[\"']([^\"'\\n]{1,200}+)[\"']");

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,6 +58,9 @@ final class SensitiveValueFinder {
 
   private static final List<String> PAIR_NAMES = List.of("name", "Name", "key", "Key");
   private static final List<String> PAIR_VALUES = List.of("value", "Value");
+  private static final Pattern PAIR_VALUE = Pattern.compile("[ =]|\\d\\D*+\\d");
+  private static final Set<String> NAME_PARTS =
+      Set.of("first", "middle", "last", "given", "family", "full");
   private static final int MAX_FIELD_LENGTH = 64;
 
   private final Map<String, String> kindsByValue = new LinkedHashMap<>();
@@ -82,17 +84,20 @@ final class SensitiveValueFinder {
 
   void find(JsonNode node, String field, int nesting) {
     if (node.isObject()) {
-      boolean namesField = findInPair(first(node, PAIR_NAMES), first(node, PAIR_VALUES));
+      boolean namesField = findInPair(first(node, PAIR_NAMES), first(node, PAIR_VALUES), nesting);
       boolean namesNoPerson = namesField || TOOL_FIELDS.stream().anyMatch(node::has);
       node.forEachEntry(
           (name, value) -> {
             scan(name, "");
-            find(value, namesNoPerson && name.equalsIgnoreCase("name") ? "" : name, nesting);
+            find(
+                value,
+                namesNoPerson && name.equalsIgnoreCase("name") ? "" : qualify(field, name),
+                nesting);
           });
     } else if (node.isArray()) {
-      // A list of two field names, such as a schema's "required", has no digits.
-      if (node.size() == 2 && node.get(1).asText().chars().filter(Character::isDigit).count() > 1) {
-        findInPair(node.get(0), node.get(1));
+      // A list of two field names, such as a schema's "required", has no digits or spaces.
+      if (node.size() == 2 && PAIR_VALUE.matcher(node.get(1).asText()).find()) {
+        findInPair(node.get(0), node.get(1), nesting);
       }
       node.forEach(it -> find(it, field, nesting));
     } else if (node.isTextual()) {
@@ -108,14 +113,27 @@ final class SensitiveValueFinder {
    * Headers and environment variables are often lists of names and values. Returns whether the name
    * marks its value as sensitive.
    */
-  private boolean findInPair(JsonNode name, JsonNode value) {
-    if (!name.isTextual() || !value.isTextual() || name.textValue().length() > MAX_FIELD_LENGTH) {
+  private boolean findInPair(JsonNode name, JsonNode value, int nesting) {
+    if (!name.isTextual() || !value.isValueNode() || name.textValue().length() > MAX_FIELD_LENGTH) {
       return false;
     }
+    // JSON in the value is searched once, as the value of its own field.
+    if (NestedJson.parse(value.asText(), nesting).isEmpty()) {
+      find(value, name.textValue(), nesting);
+    }
     String label = labelOf(name.textValue());
-    Optional<String> kind = SensitiveCues.findKind(label, value.textValue());
-    kind.ifPresent(it -> add(it, value.textValue()));
-    return kind.isPresent();
+    return SensitiveCues.findKind(label, value.asText()).isPresent()
+        || SensitiveCues.CREDENTIAL_HEADER.matcher(label).matches();
+  }
+
+  /** In {@code name.first} and {@code password.value}, the outer field says what the value is. */
+  private static String qualify(String outer, String inner) {
+    if (PAIR_VALUES.contains(inner) && !outer.isEmpty()) {
+      return outer;
+    }
+    return NAME_PARTS.contains(inner) && SensitiveCues.NAME_FIELD.matcher(labelOf(outer)).matches()
+        ? inner + " name"
+        : inner;
   }
 
   private static JsonNode first(JsonNode object, List<String> fields) {

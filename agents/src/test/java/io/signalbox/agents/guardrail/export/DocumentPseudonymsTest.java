@@ -173,6 +173,26 @@ class DocumentPseudonymsTest {
         .doesNotContain("Zk3q");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'name': 'Authorization', 'value': 'Basic Zk3qLw9TnB2xVd7R'}",
+        "[['Authorization', 'Basic Zk3qLwQTnBRxVdSR']]",
+        "{'Authorization': 'Token Zk3qLw9TnB2xVd7R'}",
+        "{'name': 'Cookie', 'value': 'sid=Zk3qLw9TnB2x'}",
+        "{'name': 'GITHUB_TOKEN', 'value': 'Zk3qLw9TnB2xVd7R'}",
+        "{'token': 'Zk3qLw9TnB2xVd7R'}",
+        "{'secret': 'Zk3qLw9TnB2xVd7R'}",
+        "{'password': {'value': 'Zk3qword'}}",
+        "{'key': 'pin', 'value': 4711}",
+        "{'key': 'last_name', 'value': 'Hopper'}",
+        "{'name': {'first': 'Grace', 'last': 'Hopper'}}",
+        "{'name': [{'family': 'Hopper', 'given': ['Grace']}]}"
+      })
+  void aCueCountsInAPairAndInTheFieldAroundAValue(String document) throws IOException {
+    assertThat(apply(json(document))).asString().doesNotContain("Zk3q", "4711", "Grace", "Hopper");
+  }
+
   @Test
   void aNameEndsWithItsSentence() throws IOException {
     assertThat(
