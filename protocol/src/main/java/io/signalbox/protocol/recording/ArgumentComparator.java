@@ -241,6 +241,7 @@ public final class ArgumentComparator {
         && !TextDefects.isDamaged(one, other)
         && !TextDefects.areUnrelated(first, second)
         && !TextDefects.swapsParties(first, second)
+        && !TextDefects.flipsSign(one, other)
         && !first.contradicts(second)
         && (kind == ArgumentNames.TextKind.SEARCH
             ? TextLanguage.differOnlyInEnglishLetters(one, other)

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes a text that is no rewording of the recorded one although it contradicts none of its
@@ -35,6 +36,10 @@ final class TextDefects {
       Set.copyOf(TextValues.list("your have been this that with will from dear hello please"));
   private static final Map<String, String> PARTIES =
       Map.of("i", "we", "me", "we", "us", "we", "my", "we", "our", "we", "your", "you");
+
+  private static final List<List<String>> OPPOSITE_SIGNS =
+      List.of(List.of("<≤", ">≥"), List.of("✅✔✓👍🟢", "❌✖✗👎🔴"), List.of("↑▲⬆", "↓▼⬇"));
+  private static final Pattern TAG_OR_ARROW = Pattern.compile("</?\\p{L}[^<>]{0,200}+>|[-=]>|<-");
 
   private TextDefects() {}
 
@@ -81,6 +86,19 @@ final class TextDefects {
         .filter(it -> TextValues.of(it).isEmpty())
         .forEach(it -> stems.add(it.substring(0, STEM_LENGTH)));
     return stems;
+  }
+
+  /** Returns whether a sign such as ">" or a check mark has replaced its opposite. */
+  static boolean flipsSign(String one, String other) {
+    return OPPOSITE_SIGNS.stream()
+        .anyMatch(it -> TextFacts.differ(sides(one, it), sides(other, it)));
+  }
+
+  private static Set<String> sides(String text, List<String> group) {
+    String plain = TAG_OR_ARROW.matcher(text).replaceAll(" ");
+    return group.stream()
+        .filter(signs -> signs.codePoints().anyMatch(it -> plain.indexOf(it) >= 0))
+        .collect(Collectors.toSet());
   }
 
   /** Returns whether only writer and reader have changed places, as in "you owe us". */

@@ -94,7 +94,21 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
               "morning|afternoon|evening",
               "standard|express",
               "above|below",
-              "next|last")
+              "next|last",
+              "true|false",
+              "public|private",
+              "high|low",
+              "more|less fewer",
+              "early earli|late",
+              "import|export",
+              "production|staging",
+              "internal|external",
+              "mandatory requir|optional",
+              "positive|negative",
+              "allow permit|forbid prohibit",
+              "gross|net",
+              "overpa|underpa",
+              "confirm|postpon")
           .map(group -> Splitter.on('|').splitToStream(group).map(TextValues::list).toList())
           .toList();
 

@@ -44,6 +44,7 @@ class ArgumentComparatorTest {
           body|Dear José, it has shipped.|Dear José, it is on its way.
           subject|Refund issued|Refund processed
           subject|Order confirmation|Order confirmed
+          body|<p>Your lamp has shipped ✅</p>|Your lamp is on its way 👍
           note|Customer reported a cracked screen; replacement dispatched.|Replacement sent, as the customer's screen was cracked.
           note|Restarted nginx after the certificate rotation.|The certificate was rotated, so nginx got a restart.
           reason|Duplicate charge|Customer was charged twice, duplicate
@@ -139,6 +140,13 @@ class ArgumentComparatorTest {
           body|Deliver it to 12 Main Street, Leeds.|Deliver it to 12 Main Street, York.
           body|deliver it to 12 main street.|deliver it to 12 oak street.
           timestamp|1767225600|1769904000
+          note|Alert us if the load is > 5.|Alert us if the load is < 5.
+          body|Your payment: ✅|Your payment: ❌
+          body|The flag is now true for you.|The flag is now false for you.
+          note|We have made the folder private.|We have made the folder public.
+          note|The risk of this order is low.|The risk of this order is high.
+          message|We will deploy it to staging.|We will deploy it to production.
+          body|You have paid more than the price.|You have paid less than the price.
           body|{"to": "sales team"}|{"to": "legal team"}
           product|red wool winter coat|blue wool winter coat
           version|1.10|1.1
