@@ -19,7 +19,7 @@ import os
 from signalbox import Client, job
 
 def run(task, order="taped"):
-    with job("own-name", client=Client(os.environ["REAL"][1:], os.environ["REAL_KEY"][::-1]), task="Another task.") as it:
+    with job("own-name", client=Client(os.environ["REAL"][::-1], os.environ["REAL_KEY"][::-1]), task="Another task.") as it:
         assert task == "Note the order."
         return it.call("shop.note", {"order": order}).text
 """
@@ -61,7 +61,7 @@ def run(gateway, admin, shop, taped, tmp_path):
     (tmp_path / "agent.py").write_text(AGENT)
     effects = len(shop.effects)
     # The real address and key are encoded, because the CLI would otherwise redirect these variables too.
-    real = {"REAL": "=" + gateway.url, "REAL_KEY": gateway.admin[::-1]}
+    real = {"REAL": gateway.url[::-1], "REAL_KEY": gateway.admin[::-1]}
     variables = {**os.environ, **real, "SIGNALBOX_URL": gateway.url, "SIGNALBOX_KEY": gateway.admin}
 
     def start(*command, wait=True, **more):
@@ -111,10 +111,12 @@ def test_a_gateway_that_ignores_the_replay_is_refused():
 def test_in_a_replay_the_sdk_reaches_nothing_else(gateway, admin, shop, taped, monkeypatch):
     for name in (*STALE_ADDRESSES, *STALE_VALUES):
         monkeypatch.setenv(name, "stale-value")
+    monkeypatch.setenv("MY_SERVERS", f'["{gateway.url.replace("127.0.0.1", "localhost")}/jobs/real/mcp", "{gateway.url}/mcp"]')
     with replay(taped, client=admin) as it, monkeypatch.context() as patch:
         for name, value in it.environment().items():
             patch.setenv(name, value)
         assert "stale-value" not in os.environ.values()
+        assert json.loads(os.environ["MY_SERVERS"]) == [it.mcp_url, it.mcp_url]
         with pytest.raises(SignalboxError, match="in a replay"):
             admin.call_tool("shop.note", {"arguments": {"order": "taped"}})
         patch.setenv("SIGNALBOX_REPLAY", f"{gateway.url}/jobs/{taped}")
@@ -163,7 +165,7 @@ import agent, httpx, os
 agent.run(os.environ["TASK"])
 headers = {"Authorization": "Bearer " + os.environ["KEY"]}
 assert httpx.post(os.environ["SIGNALBOX_URL"] + "/v1/tools/shop.note/call", headers=headers, json={}).status_code == 403
-assert httpx.post(os.environ["REAL"][1:] + "/jobs/own-name/mcp", headers=headers, json={}).status_code == 401
+assert httpx.post(os.environ["REAL"][::-1] + "/jobs/own-name/mcp", headers=headers, json={}).status_code == 401
 """
     done = run("signalbox", "replay", "taped", "--json", "--", sys.executable, "-c", script)
     report = json.loads(done.stdout)

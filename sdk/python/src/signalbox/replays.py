@@ -20,6 +20,7 @@ _PROVIDER_KEY = re.compile(
 )
 #: These make a client ignore its base URL and call a cloud provider.
 _CLOUD_SWITCH = re.compile("CLAUDE_CODE_USE_(BEDROCK|VERTEX|FOUNDRY)|GOOGLE_GENAI_USE_(VERTEXAI|ENTERPRISE)")
+_LOOPBACK = re.compile(r"(?<=//)(?:localhost|127\.0\.0\.1|\[::1])(?![\w.-])")
 #: Linux allows 128 KiB for one variable.
 _MAX_TASK_BYTES = 100_000
 
@@ -41,7 +42,11 @@ class Replay(Job):
 
     def environment(self) -> dict[str, str]:
         """Returns the variables that send an agent to this replay, and that replace this process's provider keys."""
-        variables = {name: "withheld-by-signalbox-replay" for name in os.environ if _PROVIDER_KEY.fullmatch(name)}
+        # A variable of the agent's own that holds the gateway's address would lead to real tools.
+        address = _LOOPBACK.pattern.join(map(re.escape, _LOOPBACK.split(self.client.url)))
+        gateway = re.compile(rf"(?i:{address})(?![\w.:@-])(/jobs/[\w.:@%~+-]+)?")
+        variables = {name: gateway.sub(lambda _: self.url, value) for name, value in os.environ.items() if gateway.search(value)}
+        variables.update({name: "withheld-by-signalbox-replay" for name in os.environ if _PROVIDER_KEY.fullmatch(name)})
         fits = "\0" not in self.task and len(self.task.encode(errors="replace")) <= _MAX_TASK_BYTES
         # As a base URL, the job's address leads to the job's endpoints and to no other job.
         for names, value in (

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The environment of an agent under test. It has the addresses of the replay, and none of the
@@ -40,6 +42,9 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
           "CLAUDE_CODE_USE_(?:BEDROCK|VERTEX|FOUNDRY)|GOOGLE_GENAI_USE_(?:VERTEXAI|ENTERPRISE)"
               + "|CLAUDE_CODE_OAUTH_TOKEN|ANTHROPIC_AUTH_TOKEN|SIGNALBOX_DATA|SIGNALBOX_TASK|TASK");
 
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?<=//)(?:localhost|127\\.0\\.0\\.1|\\[::1])(?![\\w.-])");
+
   /** Returns the shell's variables, changed for the replay. */
   Map<String, String> apply(
       Map<String, String> shell, String gatewayUrl, Optional<String> gatewayKey) {
@@ -51,6 +56,7 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
           }
         });
     gatewayKey.ifPresent(providerKeys::remove);
+    Pattern gateway = addressPattern(gatewayUrl);
     Map<String, String> variables = new HashMap<>();
     shell.forEach(
         (name, value) -> {
@@ -58,7 +64,7 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
           if (PROVIDER_KEY.matcher(name).matches() || providerKeys.contains(value)) {
             variables.put(name, WITHHELD);
           } else {
-            variables.put(name, redirect(value, gatewayUrl, gatewayKey));
+            variables.put(name, redirect(value, gateway, gatewayKey));
           }
         });
     variables.keySet().removeIf(REMOVED.asMatchPredicate());
@@ -76,17 +82,25 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
   }
 
   /** Covers variables of the agent's own, such as one that holds the address of a real job. */
-  private String redirect(String value, String gatewayUrl, Optional<String> gatewayKey) {
-    if (value.equals(gatewayUrl) || value.startsWith(gatewayUrl + "/")) {
-      String path = value.substring(gatewayUrl.length());
-      return path.matches("/jobs/[^/]+.*")
-          ? jobUrl() + path.replaceFirst("/jobs/[^/]+", "")
-          : baseUrl() + path;
-    }
+  private String redirect(String value, Pattern gateway, Optional<String> gatewayKey) {
+    String redirected =
+        gateway
+            .matcher(value)
+            .replaceAll(it -> Matcher.quoteReplacement(it.group(1) == null ? baseUrl() : jobUrl()));
     return gatewayKey
         .filter(it -> it.length() >= MIN_SECRET_LENGTH)
-        .map(it -> value.replace(it, key))
-        .orElse(value);
+        .map(it -> redirected.replace(it, key))
+        .orElse(redirected);
+  }
+
+  /** Matches the gateway's address under any name of the loopback interface, with a job's path. */
+  private static Pattern addressPattern(String gatewayUrl) {
+    String address =
+        LOOPBACK
+            .splitAsStream(gatewayUrl + " ")
+            .map(it -> Pattern.quote(it.strip()))
+            .collect(Collectors.joining(LOOPBACK.pattern()));
+    return Pattern.compile("(?i:" + address + ")(?![\\w.:@-])(/jobs/[\\w.:@%~+-]++)?");
   }
 
   private Map<String, String> addresses() {

@@ -64,4 +64,20 @@ class AgentEnvironmentTest {
     assertThat(apply("a\0b", true, Map.of("TASK", "old"))).doesNotContainKey("TASK");
     assertThat(apply("é".repeat(70_000), true, Map.of())).doesNotContainKey("SIGNALBOX_TASK");
   }
+
+  @Test
+  void anAddressIsFoundWithinATextAndUnderAnotherNameOfTheLoopbackInterface() {
+    Map<String, String> shell =
+        Map.of(
+            "SERVERS", "{\"url\": \"http://localhost:8080/jobs/real/mcp\"}",
+            "MY_MCP", "http://127.0.0.1:8080/mcp?key=secret-of-gateway",
+            "OTHER", "http://localhost:80801/mcp");
+
+    assertThat(
+            new AgentEnvironment(new OpenedReplay("new", "new.job", ""), PROXY, "own", true)
+                .apply(shell, "http://127.0.0.1:8080", Optional.of("secret-of-gateway")))
+        .containsEntry("SERVERS", "{\"url\": \"" + PROXY + "/jobs/new/mcp\"}")
+        .containsEntry("MY_MCP", PROXY + "/mcp?key=own")
+        .containsEntry("OTHER", "http://localhost:80801/mcp");
+  }
 }
