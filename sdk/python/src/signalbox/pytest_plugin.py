@@ -162,7 +162,10 @@ def _import(folder: Path, url: str, key: str) -> str:
     suite = f"{prefix}-files-{digest.hexdigest()[:12]}"
     with closing(Client(url, key)) as client:
         for index, files in enumerate(batches):
-            client.request("POST", f"/v1/suites/{suite}/import", {"files": files, "append": index > 0, "more": index < len(batches) - 1})
+            body = {"files": files, "append": index > 0, "more": index < len(batches) - 1}
+            if len(batches) > 1:
+                body["unchanged"] = True  # Another worker may be running the same files.
+            client.request("POST", f"/v1/suites/{suite}/import", body)
     return suite
 
 

@@ -10,8 +10,9 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Runs the command-line client in this JVM, as the caller whose key the data folder holds. */
 record CliSession(Client client, Path data) {
@@ -29,10 +30,12 @@ record CliSession(Client client, Path data) {
   }
 
   Outcome run(Object... words) throws ReflectiveOperationException {
-    String[] arguments =
-        Stream.concat(Stream.of(words), Stream.of("--url", client.gateway(), "--data", data))
-            .map(Object::toString)
-            .toArray(String[]::new);
+    List<Object> all = new ArrayList<>(List.of(words));
+    // The words after "--" belong to the user's command.
+    all.addAll(
+        all.contains("--") ? all.indexOf("--") : all.size(),
+        List.of("--url", client.gateway(), "--data", data));
+    String[] arguments = all.stream().map(Object::toString).toArray(String[]::new);
     Method run = Class.forName("io.signalbox.cli.Main").getDeclaredMethod("run", String[].class);
     run.setAccessible(true);
     PrintStream out = System.out;

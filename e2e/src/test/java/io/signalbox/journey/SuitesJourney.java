@@ -180,7 +180,7 @@ class SuitesJourney {
         .allSatisfy(
             it ->
                 assertThat(it.problem(409).path("detail").asText())
-                    .contains("belongs to the replay"));
+                    .startsWith("This session belongs to the replay"));
     admin.post(agent + "/sessions/s/fork", "session: " + name + "0").expect(200);
   }
 

@@ -1885,6 +1885,7 @@ paths:
                   type: array
                   items: {type: object, required: [path], properties: {path: {type: string}, content: {type: string}, base64: {type: string, description: "The file's bytes, in place of `content`."}}}
                 more: {type: boolean, description: "Further requests bring the remaining case files. Until then, those cases have the status `missing`."}
+                unchanged: {type: boolean, description: "With `more`, states that the files equal those of any earlier import under this name. The remaining cases then keep their content, so running evaluations are not disturbed."}
                 append: {type: boolean, description: "The files are remaining case files of an import that said `more`."}
                 replace: {type: boolean, description: Allows replacing a suite that has cases which were saved on this gateway.}
       responses:

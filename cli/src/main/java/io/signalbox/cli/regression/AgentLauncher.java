@@ -69,6 +69,9 @@ final class AgentLauncher {
       try (ReplayProxy proxy = new ReplayProxy(gateway, replay, options.timeout())) {
         AgentExit exit = run(new AgentEnvironment(replay, proxy.url(), proxy.key(), true), streams);
         List<String> problems = new ArrayList<>(exit.problems());
+        if (!problems.isEmpty()) {
+          proxy.lastRejection().ifPresent(problems::add);
+        }
         for (String request : proxy.refusedWrites()) {
           problems.add(
               "The command sent " + request + ", which is outside the job and was refused.");

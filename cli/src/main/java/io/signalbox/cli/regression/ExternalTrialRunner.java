@@ -11,6 +11,7 @@ import io.signalbox.cli.regression.AgentLauncher.AgentStreams;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 /** Runs the user's command once for each trial of an evaluation. The gateway judges the trials. */
 final class ExternalTrialRunner {
   private static final int KEPT_LINES = 15;
+  private static final Set<Integer> INVALID_REQUEST = Set.of(400, 413, 422);
 
   private final GatewayClient client;
   private final String path;
@@ -96,10 +98,24 @@ final class ExternalTrialRunner {
     if (!exit.problems().isEmpty()) {
       body.put("error", String.join(" ", exit.problems()));
     }
-    JsonNode judged = RequestRetrier.send(() -> client.query(trialPath + "/finish", body));
+    JsonNode judged = finish(trialPath + "/finish", body);
     // The output may hold secrets, so it is shown here and never sent to the gateway.
     boolean isError = judged.path("status").asText().equals("error");
     printProgress(judged, isError ? List.copyOf(output) : List.of());
+  }
+
+  /** A result that the gateway refuses is an error of its own trial, and the others go on. */
+  private JsonNode finish(String finishPath, ObjectNode body) throws CliException {
+    try {
+      return RequestRetrier.send(() -> client.query(finishPath, body));
+    } catch (CliException failure) {
+      if (!body.has("result") || !INVALID_REQUEST.contains(failure.status())) {
+        throw failure;
+      }
+      String cause = failure.problem().path("detail").asText("It is too large or malformed.");
+      return finish(
+          finishPath, CliJson.object().put("error", "The result file is unusable: " + cause));
+    }
   }
 
   private synchronized void printProgress(JsonNode trial, List<String> output) {

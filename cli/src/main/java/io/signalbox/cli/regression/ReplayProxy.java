@@ -1,9 +1,11 @@
 package io.signalbox.cli.regression;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
+import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -34,6 +37,9 @@ final class ReplayProxy implements AutoCloseable {
   private static final String PROCESS = "Signalbox-Process";
   private static final int MAX_BODY_BYTES = 48 << 20;
   private static final int MAX_REFUSALS = 20;
+  private static final int MAX_CAUSE_LENGTH = 300;
+  private static final int MAX_PROBLEM_BYTES = 65_536;
+  private static final Set<Integer> INVALID_REQUEST = Set.of(400, 413, 415, 422);
   private static final Pattern CONNECTION_HEADER =
       Pattern.compile(
           "(?i)host|connection|keep-alive|content-length|transfer-encoding|expect|upgrade|te|date"
@@ -46,6 +52,7 @@ final class ReplayProxy implements AutoCloseable {
   private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
   private final String key = "replay-" + UUID.randomUUID();
   private final Set<String> refused = new ConcurrentSkipListSet<>();
+  private volatile Optional<String> lastRejection = Optional.empty();
 
   /** Behind a proxy, only this header tells the gateway that an equal call is a second call. */
   private volatile String process = UUID.randomUUID().toString();
@@ -75,6 +82,26 @@ final class ReplayProxy implements AutoCloseable {
   /** Returns the refused requests that could have changed something. */
   List<String> refusedWrites() {
     return List.copyOf(refused);
+  }
+
+  /** Describes the last request that the gateway found invalid. Many clients hide that cause. */
+  Optional<String> lastRejection() {
+    return lastRejection;
+  }
+
+  private void noteRejection(ReplayProxyRoute.Forward route, int status, byte[] body) {
+    JsonNode problem = CliJson.parseLenient(new String(body, StandardCharsets.UTF_8));
+    String cause = problem.path("detail").asText(problem.at("/error/message").asText(""));
+    if (!cause.isBlank()) {
+      lastRejection =
+          Optional.of(
+              "The gateway answered %s %s with %d: %s"
+                  .formatted(
+                      route.method(),
+                      route.path(),
+                      status,
+                      DisplayFormat.truncate(cause, MAX_CAUSE_LENGTH)));
+    }
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -120,6 +147,11 @@ final class ReplayProxy implements AutoCloseable {
     exchange.sendResponseHeaders(response.statusCode(), isEmpty ? -1 : Math.max(length, 0));
     try (InputStream in = response.body()) {
       OutputStream out = exchange.getResponseBody();
+      if (INVALID_REQUEST.contains(response.statusCode()) && !isEmpty) {
+        byte[] problem = in.readNBytes(MAX_PROBLEM_BYTES);
+        noteRejection(route, response.statusCode(), problem);
+        out.write(problem);
+      }
       byte[] buffer = new byte[16_384];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         out.write(buffer, 0, count);

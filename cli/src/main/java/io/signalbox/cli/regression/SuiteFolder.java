@@ -71,7 +71,7 @@ final class SuiteFolder {
           prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
               + "-files-"
               + HexFormat.of().formatHex(digest.digest(), 0, 6);
-      importAs(client, suite, false);
+      send(client, suite, false, true);
       return suite;
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
@@ -80,6 +80,12 @@ final class SuiteFolder {
 
   /** Sends the files' bytes in requests of a limited size, and returns the suite. */
   JsonNode importAs(GatewayClient client, String suite, boolean replace) throws CliException {
+    return send(client, suite, replace, false);
+  }
+
+  private JsonNode send(
+      GatewayClient client, String suite, boolean replace, boolean isNamedByContent)
+      throws CliException {
     List<List<String>> batches = new ArrayList<>();
     long size = 0;
     for (String file : files()) {
@@ -98,6 +104,10 @@ final class SuiteFolder {
               .put("append", i > 0)
               .put("more", i < batches.size() - 1)
               .put("replace", replace);
+      if (isNamedByContent && batches.size() > 1) {
+        // Another evaluation of the same files may be running.
+        body.put("unchanged", true);
+      }
       for (String file : batches.get(i)) {
         body.withArrayProperty("files")
             .addObject()

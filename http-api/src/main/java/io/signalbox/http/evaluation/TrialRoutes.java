@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
@@ -55,9 +56,18 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
             .listCases(call.tenant(), evaluation.suite().orElseThrow(), "", Suite.MAX_CASES)
             .stream()
             .filter(it -> SuiteAccess.findMissingPermission(call, it).isEmpty())
+            .filter(_ -> maySeeLiveReads(call, evaluation))
             .map(SuiteCase::id)
             .collect(Collectors.toSet());
     return it -> EvaluationReport.trialJson(evaluation, it, readable.contains(it.caseId()));
+  }
+
+  /** Live reads bring the tenant's real data into a trial, even if its case is an imported one. */
+  private static boolean maySeeLiveReads(ApiCall call, Evaluation evaluation) {
+    return !evaluation.settings().liveReads()
+        || evaluation.startedBy().equals(call.caller().id())
+        || Stream.of("run:read", "thread:read")
+            .allMatch(call.caller().rights()::allowsInAllNamespaces);
   }
 
   private ApiResponse list(ApiCall call) {
@@ -105,6 +115,11 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     Evaluation evaluation = lookup.require(call);
     Trial trial = require(call, evaluation);
     SuiteCase saved = requireReadableCase(call, trial);
+    if (!maySeeLiveReads(call, evaluation)) {
+      throw ProblemException.notPermitted(
+          "thread:read",
+          "This evaluation had live reads, so its comparisons need the permissions run:read and thread:read in every namespace.");
+    }
     if (saved.status() != SuiteCase.Status.READY) {
       throw SuiteAccess.unusable(saved);
     }

@@ -26,14 +26,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The routes that open, read and end jobs, and that read recordings and comparisons. A job belongs
  * to the caller that opened it, and needs no permissions beyond those for the calls it makes.
  *
- * @param suiteCases finds the recording that {@code {"suite", "case"}} names
+ * @param suiteCases finds the case that {@code {"suite", "case"}} names
  */
-public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording> suiteCases) {
+public record JobRoutes(
+    JobService jobs, BiFunction<ApiCall, JsonNode, JobRoutes.SavedCase> suiteCases) {
   private static final int MAX_TASK_LENGTH = 8_000;
   private static final int MAX_HISTORIES = 100;
   private static final ReplayWarning EMPTY_SESSIONS =
@@ -44,6 +46,9 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
   private static final List<String> REPLAY_OPTIONS = List.of("model", "standIns", "liveReads");
   private static final String SOURCE_FORMS =
       "must be a job's name, or an object with run, thread, recording, or suite and case";
+
+  /** The recording of a suite's case, with the case's input as its task, and its stand-ins. */
+  public record SavedCase(Recording recording, List<ReplayOptions.StandIn> standIns) {}
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -155,9 +160,18 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
     }
     fields.validate();
     jobs.replays().requireSupport();
+    SavedCase found =
+        source.get().has("suite")
+            ? suiteCases.apply(call, source.get())
+            : new SavedCase(load(call, source.get()), List.of());
+    // The first stand-in that fits answers, so those of the request take precedence.
+    ReplayOptions all =
+        new ReplayOptions(
+            options.model(),
+            Stream.concat(options.standIns().stream(), found.standIns().stream()).toList(),
+            options.liveReads());
     return describe(
-        call,
-        jobs.replays().openJob(call, call.path(JobRequest.JOB), load(call, source.get()), options));
+        call, jobs.replays().openJob(call, call.path(JobRequest.JOB), found.recording(), all));
   }
 
   private static boolean isSource(JsonNode source) {
@@ -183,8 +197,6 @@ public record JobRoutes(JobService jobs, BiFunction<ApiCall, JsonNode, Recording
     if (source.has("thread")) {
       return recordings().ofThread(call, source.get("thread").textValue());
     }
-    return source.has("recording")
-        ? Recording.parse(source.get("recording"))
-        : suiteCases.apply(call, source);
+    return Recording.parse(source.path("recording"));
   }
 }

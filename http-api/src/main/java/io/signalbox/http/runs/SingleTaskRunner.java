@@ -95,7 +95,7 @@ public final class SingleTaskRunner {
       return ProblemException.invalid(error.detail().orElse(detail));
     }
     if (kind.equals("runtime") && error.errorCode() == ErrorCode.CONFLICT) {
-      return ProblemException.conflict(detail);
+      return ProblemException.conflict(error.detail().orElse(detail));
     }
     if (kind.equals("validation")) {
       return error.status() == 404

@@ -1,13 +1,16 @@
 package io.signalbox.http.suite;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
@@ -88,20 +91,23 @@ public record SuiteAccess(SuiteStore store) {
     return content;
   }
 
-  /**
-   * Returns the recording that {@code {suite, case}} names, for a replay in the job of the request.
-   */
-  public Recording loadForReplay(ApiCall call, JsonNode reference) {
+  /** Returns the case that {@code {suite, case}} names, for a replay in the job of the request. */
+  public JobRoutes.SavedCase loadForReplay(ApiCall call, JsonNode reference) {
     if (!call.caller().rights().allowsInAllNamespaces("suite:read")) {
       throw ProblemException.notPermitted("suite:read");
     }
     SuiteCase saved =
         requireCase(call, reference.path("suite").asText(), reference.path("case").asText());
-    Recording recording = load(call, saved).parseRecording();
+    CaseContent content = load(call, saved);
+    Recording recording = content.parseRecording();
     if (!store.registerCopy(JobService.runId(call), saved.id())) {
       throw unusable(saved);
     }
-    return recording;
+    return new JobRoutes.SavedCase(
+        content.input().isTextual() && recording.input() instanceof ObjectNode input
+            ? recording.withInput(input.deepCopy().set("task", content.input()))
+            : recording,
+        content.options(ReplayOptions.LIVE, false).standIns());
   }
 
   public static ProblemException unusable(SuiteCase saved) {

@@ -79,6 +79,7 @@ public record SuiteFileRoutes(
     boolean hasMore = fields.flag("more", false);
     boolean appends = fields.flag("append", false);
     boolean replaces = fields.flag("replace", false);
+    boolean isRepeated = fields.flag("unchanged", false);
     if (files.stream().map(SuiteFile::path).distinct().count() < files.size()) {
       fields.addError("files", "must not have a path twice");
     }
@@ -93,7 +94,8 @@ public record SuiteFileRoutes(
       expressions.validate(call.tenant(), cases.stream().map(it -> it.content().path("checks")));
       access.store().importCases(call.tenant(), name, cases);
     } else {
-      SuiteStore.Import suite = SuiteFiles.readSuite(files, hasMore, replaces);
+      SuiteStore.Import suite =
+          SuiteFiles.readSuite(files, hasMore, replaces).withRepeated(isRepeated);
       expressions.validate(
           call.tenant(),
           Stream.concat(

@@ -69,7 +69,7 @@ final class SuiteFiles {
               SuiteFile.casePath(missing.iterator().next()), ByteString.emptyByteString())
           .damaged("is missing. Restore it, or remove its name from \"cases\" in suite.json.");
     }
-    return new SuiteStore.Import(definition, cases, missing, mayReplaceSaved);
+    return new SuiteStore.Import(definition, cases, missing, mayReplaceSaved, false);
   }
 
   static String writeCase(CaseContent content) {

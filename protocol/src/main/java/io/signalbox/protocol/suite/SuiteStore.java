@@ -58,12 +58,23 @@ public interface SuiteStore {
    *
    * @param missing the names of the cases that later requests bring
    * @param mayReplaceSaved whether cases that were saved on this gateway may be replaced
+   * @param isRepeated whether the same files were imported before, so that a case that a later
+   *     request brings stays usable until then
    */
   record Import(
-      Definition definition, List<NewCase> cases, Set<String> missing, boolean mayReplaceSaved) {
+      Definition definition,
+      List<NewCase> cases,
+      Set<String> missing,
+      boolean mayReplaceSaved,
+      boolean isRepeated) {
     public Import {
       cases = List.copyOf(cases);
       missing = Set.copyOf(missing);
+    }
+
+    /** Returns a copy which states whether the same files may have been imported before. */
+    public Import withRepeated(boolean repeated) {
+      return new Import(definition, cases, missing, mayReplaceSaved, repeated);
     }
   }
 

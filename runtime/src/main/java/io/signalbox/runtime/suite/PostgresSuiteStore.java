@@ -15,11 +15,11 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /** Keeps suites in the tables {@code suite} and {@code suite_case}. */
 public record PostgresSuiteStore(Database database, ContentKeyStore keys) implements SuiteStore {
@@ -180,7 +180,8 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
 
   @Override
   public void importSuite(String tenant, String suite, Import imported, String by) {
-    Set<String> brought = imported.cases().stream().map(NewCase::name).collect(Collectors.toSet());
+    Set<String> kept = new HashSet<>(imported.isRepeated() ? imported.missing() : Set.of());
+    imported.cases().forEach(it -> kept.add(it.name()));
     change(
         tenant,
         connection -> {
@@ -195,13 +196,17 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
           store(connection, tenant, suite, imported.definition(), UPDATE);
           List<String> removed =
               before.stream()
-                  .filter(it -> !isImported(it) || !brought.contains(it.name()))
+                  .filter(it -> !isImported(it) || !kept.contains(it.name()))
                   .map(SuiteCase::id)
                   .toList();
           new EvaluationRemover(connection, tenant).requireUnheldCases(removed);
           new SuiteCaseEraser(connection, tenant, by, "Its case was replaced by an import.")
               .delete(removed);
-          for (String name : imported.missing()) {
+          Set<String> missing = new HashSet<>(imported.missing());
+          before.stream()
+              .filter(it -> isImported(it) && kept.contains(it.name()))
+              .forEach(it -> missing.remove(it.name()));
+          for (String name : missing) {
             cases.upsert(
                 suite,
                 new NewCase(
@@ -213,7 +218,7 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
                     Set.of()));
           }
           boolean hasChanged = storeAll(cases, suite, imported.cases());
-          return hasChanged || !removed.isEmpty() || !imported.missing().isEmpty()
+          return hasChanged || !removed.isEmpty() || !missing.isEmpty()
               ? revise(connection, tenant, suite)
               : 0;
         });
