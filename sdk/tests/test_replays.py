@@ -268,7 +268,7 @@ def test_trials_above_the_budget_fail_the_evaluation_and_its_report(run, chat, t
     done = run("signalbox", "eval", "chats", *options, "--", sys.executable, "-c", CHAT, "OPENAI_BASE_URL")
     assert done.returncode == 1
     assert "[3/3] skipped chat" in done.stderr
-    assert done.stdout.count("A budget did not cover") == 1, done.stdout
+    assert done.stdout.count("skipped A budget did not cover") == 1, done.stdout
     errors = ElementTree.parse(tmp_path / "reports/chats.xml").findall("testsuite/testcase/error")
     assert ["budget" in it.text for it in errors] == [True] * 3
 
