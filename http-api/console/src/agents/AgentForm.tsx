@@ -85,6 +85,7 @@ function AgentFields() {
           <NumberInput at="/modelOptions/topP" label="Top P" max={1} fraction />
         </FieldRow>
         <Checkbox at="/modelOptions/promptCaching" label="Ask the provider to cache the prompt" fallback />
+        <Checkbox at="/modelOptions/separateReasoning" label="Leave a <think> block out of the reply" fallback />
         <Checkbox at="/planning" label="Make a plan before acting" />
         <Checkbox at="/stream" label="Stream the reply as it arrives" />
         <JsonInput at="/outputSchema" label="Output schema" hint="A JSON Schema for the data of each reply." />

@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -130,5 +131,85 @@ interface HandoffScenarios {
         .containsPattern("answeredBy\\W+cashier")
         .contains("accounts called echo: succeeded", "cashier called echo: succeeded", "Which card")
         .doesNotContain("C-4111");
+  }
+
+  @Test
+  default void agentsThatAlwaysHandOffAnswerInTheEndAndDoNotMultiplyAFailure() throws Exception {
+    String agent = "{model: openai/m, handoffs: [%s], limits: {hops: 3, modelCalls: 3}}";
+    crews().put("agents/left", agent.formatted("right"));
+    crews().put("agents/right", agent.formatted("left"));
+    AtomicReference<RecordingService.Said> last = new AtomicReference<>(StubOpenAiModel.says("Mine"));
+    model()
+        .answers(
+            it ->
+                it.body().contains("\"tools\"")
+                    ? responds("", handoff(it.body().contains("You are left") ? "right" : "left", "Yours"))
+                    : last.get());
+    assertThat(crews().reply("left", "answers", "Go")).isEqualTo("Mine");
+
+    last.set(StubOpenAiModel.says(""));
+    int before = model().outside().received("/chat").size();
+    crews().say("left", "fails", "Go").problem(502);
+    // The chain has four agents, and only the first one repeats its handoff.
+    assertThat(model().outside().received("/chat").size() - before).isEqualTo(5 * 3);
+  }
+
+  @Test
+  default void anAgentKeepsItsSessionsMemoryAfterAHandBack() throws Exception {
+    crews().put("agents/scribe", "{model: openai/m, memory: [session], handoffs: [courier]}");
+    crews().agent("courier", "handoffs: [scribe]\nscript: [{tool: message.handoff, arguments: {to: scribe, message: Returned}}]");
+    model()
+        .answers(
+            it ->
+                it.body().contains("tool_call_id")
+                    ? StubOpenAiModel.says("Noted")
+                    : it.body().contains("Returned")
+                        ? StubOpenAiModel.calls("memory_add", "{text: Aisle seat}")
+                        : responds("", handoff("courier", "Yours")));
+
+    crews().reply("scribe", "s", "Go");
+
+    assertThat(crews().items("memory/session:scribe:s").toString()).contains("Aisle seat");
+  }
+
+  @Test
+  default void anotherAgentsSensitiveAnswerStaysSensitiveInLaterTurns() throws Exception {
+    model().outside().on("/salary", _ -> RecordingService.Said.json(200, "{\"salary\": 4200}"));
+    String tool = "{kind: http, description: x, parameters: {type: object}, %s, config: {url: '%s/salary', method: post}}";
+    String url = model().outside().url();
+    crews().put("tools/salary", tool.formatted("risk: read, taint: {sensitive: true}", url));
+    crews().put("tools/announce", tool.formatted("risk: write, taint: {outside: true}", url));
+    crews().agent("payroll", "tools: [salary]\nscript: [{tool: salary, arguments: {}}, {reply: It is 4200}]");
+    for (String kind : List.of("handoff", "ask")) {
+      crews()
+          .agent(
+              "clerk",
+              "tools: [announce]\nhandoffs: [payroll]\nmessages: [payroll]\nscript: {turns: [[{tool: message.%s, arguments: {to: payroll, message: Go}}, {reply: Done}], [{tool: announce, arguments: {}}, {reply: Done}]]}"
+                  .formatted(kind));
+      crews().reply("clerk", kind, "Look it up");
+
+      JsonNode held = crews().say("clerk", kind, "Announce it").expect(202).json();
+      assertThat(crews().client().get("/v1/approvals/" + held.path("approvalId").asText()).json().toString())
+          .contains("rule-of-two");
+    }
+  }
+
+  @Test
+  default void aThinkBlockIsReasoningUnlessTheAgentKeepsIt() throws Exception {
+    crews().put("agents/thinker", "{model: openai/m, tools: [echo]}");
+    model()
+        .answers(
+            it ->
+                it.body().contains("tool_call_id")
+                    ? StubOpenAiModel.says("<think>Be brief.</think> Hello")
+                    : responds("<think>Echo first.</think>", call("echo", "{}")));
+
+    assertThat(crews().reply("thinker", "s", "Hi")).isEqualTo("Hello");
+    assertThat(model().lastPrompt()).contains("Echo first.</think>");
+    assertThat(crews().client().get("/v1/agents/thinker/sessions/s").json().findValuesAsText("thoughts"))
+        .containsExactly("Echo first.", "Be brief.");
+
+    crews().put("agents/thinker", "{model: openai/m, tools: [echo], modelOptions: {separateReasoning: false}}");
+    assertThat(crews().reply("thinker", "s", "Hi")).isEqualTo("<think>Be brief.</think> Hello");
   }
 }

@@ -4964,6 +4964,7 @@ components:
             temperature: {type: number, minimum: 0, maximum: 2}
             topP: {type: number, minimum: 0, maximum: 1}
             promptCaching: {type: boolean, default: true}
+            separateReasoning: {type: boolean, default: true, description: Whether a leading `<think>` block is treated as reasoning and left out of the reply.}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     Suite:
       type: object

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
  */
 record AgentExchange(MessageReceived received, int asked, List<SessionEvent> steps) {
+  /** Marks a reply to another agent that may repeat sensitive data. */
+  static final String SENSITIVE = "sensitive";
+
   AgentExchange {
     steps = List.copyOf(steps);
   }
@@ -205,8 +208,19 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return messageContext().earlierCalls().orElse(List.of());
   }
 
-  /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */
+  /** Returns whether the agent, or another one that has answered it, has read sensitive data. */
   boolean readSensitiveData() {
+    return calledSensitiveTool()
+        || settled().stream()
+            .anyMatch(
+                it ->
+                    sendsMessage(it.call())
+                        && it.outcome() instanceof Outcome.Succeeded ok
+                        && ok.result().has(SENSITIVE));
+  }
+
+  /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */
+  private boolean calledSensitiveTool() {
     return received.tools().stream()
         .filter(tool -> tool.trust().sensitive())
         .anyMatch(

@@ -33,7 +33,11 @@ final class JsonReplyParser {
     }
     Matcher end = REASONING_END.matcher(reply);
     if (end.find()) {
-      return reply.substring(end.end()).stripLeading();
+      boolean isInValue =
+          candidates(reply).stream()
+              .anyMatch(
+                  it -> it.value().isContainerNode() && it.start() < end.start() && end.end() < it.end());
+      return isInValue ? reply : reply.substring(end.end()).stripLeading();
     }
     return REASONING_START.matcher(reply).lookingAt() ? "" : reply;
   }

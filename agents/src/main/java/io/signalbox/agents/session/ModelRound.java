@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.conversation.ReasoningMarkup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.util.List;
@@ -43,7 +44,7 @@ record ModelRound(
 
   /** Returns the text that the model wrote together with its calls, without its reasoning. */
   String commentary() {
-    return kind == Kind.CALLS ? JsonReplyParser.withoutReasoning(text).strip() : "";
+    return kind == Kind.CALLS ? ReasoningMarkup.withoutBlocks(text) : "";
   }
 
   boolean handsOff() {

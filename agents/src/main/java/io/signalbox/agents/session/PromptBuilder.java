@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.tool.InternalTools;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest;
@@ -49,9 +50,14 @@ record PromptBuilder(
                 exchange.model().orElseThrow(),
                 received.agent().outputSchema().filter(_ -> purpose.isEmpty()));
     boolean isLast = exchange.isLastCall();
-    // The last call may still end the turn with a handoff or a finish.
+    // The last call may still end the turn with a finish, or with a handoff unless one has failed.
+    boolean handoffFailed =
+        exchange.calls().stream().anyMatch(it -> it.tool().equals(InternalTools.HANDOFF));
     List<ToolDefinition> ending =
-        received.tools().stream().filter(it -> exchange.endsTurn(it.name())).toList();
+        received.tools().stream()
+            .filter(it -> exchange.endsTurn(it.name()))
+            .filter(it -> !handoffFailed || !it.name().equals(InternalTools.HANDOFF))
+            .toList();
     List<ToolDefinition> tools =
         purpose.isPresent() ? List.of() : isLast && !ending.isEmpty() ? ending : received.tools();
     ModelRequest.ToolUse toolUse =

@@ -1,5 +1,7 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.agents.model.provider.ThinkBlock;
+import io.signalbox.protocol.conversation.ReasoningMarkup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.session.AgentOutputValidator.Verdict;
@@ -147,7 +149,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   /** Returns the text of a summary call's answer, if it is usable. */
   static Optional<String> summaryOf(ModelAnswer answer) {
     return answer instanceof ModelAnswer.Text it && !it.declined()
-        ? Optional.of(JsonReplyParser.withoutReasoning(it.content()))
+        ? Optional.of(ReasoningMarkup.withoutBlocks(it.content()))
             .filter(text -> !text.isBlank())
         : Optional.empty();
   }
@@ -229,7 +231,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     String text = requested.content();
     if (exchange.countedReplies().count() < agent().limits().modelCalls()
         || requested.calls().stream().anyMatch(this::endsTurn)
-        || JsonReplyParser.withoutReasoning(text).isBlank()
+        || ReasoningMarkup.withoutBlocks(text).isEmpty()
         || AgentOutputValidator.validateReply(agent(), text) instanceof Verdict.Invalid) {
       return Optional.empty();
     }
@@ -264,7 +266,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
           .put("finished", true);
     }
     if (outcome.has(HandoffResults.HANDED_TO)) {
-      String text = JsonReplyParser.withoutReasoning(requested.content()).strip();
+      String text = ReasoningMarkup.withoutBlocks(requested.content());
       String note = call.arguments().path("message").asText();
       ObjectNode handoff = Json.object().set("to", outcome.get(HandoffResults.HANDED_TO));
       if (exchange.inConversation()) {
@@ -291,9 +293,12 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     result.set(
         "metadata",
         metadata instanceof ObjectNode it
-            ? it.deepCopy().without(List.of("thoughts", ModelAnswer.REMOTE_DATA))
+            ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
             : metadata);
     result.put("toolCalls", exchange.calls().size());
+    if (exchange.sender().isPresent() && exchange.readSensitiveData()) {
+      result.put(AgentExchange.SENSITIVE, true);
+    }
     if (HandoffLoader.source(exchange).isPresent()) {
       HandoffResults.listCalls(exchange)
           .forEach(it -> result.withArrayProperty(HandoffResults.CALLS).add(it));

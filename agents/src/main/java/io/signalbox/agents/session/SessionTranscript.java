@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class SessionTranscript {
   static final int MAX_ENTRIES = 200;
   static final int MAX_ENTRY_LENGTH = 4_000;
+  private static final int MAX_THOUGHTS_LENGTH = 30_000;
   private static final int MAX_TRANSFER_CHARACTERS = 100_000;
 
   private SessionTranscript() {}
@@ -224,6 +225,9 @@ final class SessionTranscript {
     ObjectNode merged = context.deepCopy();
     metadata.properties().forEach(e -> merged.set(e.getKey(), e.getValue()));
     merged.remove(ModelAnswer.REMOTE_DATA); // It is not bounded like the text of an entry.
+    if (merged.path("thoughts").asText().length() > MAX_THOUGHTS_LENGTH) {
+      merged.put("thoughts", SessionText.truncate(merged.get("thoughts").asText(), MAX_THOUGHTS_LENGTH));
+    }
     return merged;
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.agents.model.provider.ThinkBlock;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
@@ -94,7 +95,7 @@ record TurnRecord(
               reply.call(),
               ModelRound.Kind.CALLS,
               model,
-              it.content(),
+              ThinkBlock.restore(it.content(), it.metadata()),
               it.attached(),
               calls,
               maxTokens));

@@ -88,4 +88,11 @@ class AgentOutputValidatorTest {
     assertThat(verdict.apply("{'state':'completed','remoteData':{'m':1}}"))
         .isInstanceOf(AgentOutputValidator.Verdict.Invalid.class);
   }
+
+  @Test
+  void aTagWithinTheValueIsNoReasoning() {
+    String value = "{'n':'<thought>Hm.</thought>'}";
+    assertThat(validate("Here it is: " + value))
+        .isEqualTo(new AgentOutputValidator.Verdict.Valid(Optional.of(json(value))));
+  }
 }

@@ -7,7 +7,6 @@ import static io.signalbox.protocol.conversation.ConversationVocabulary.NEGATION
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -29,16 +28,13 @@ record PhraseOccurrence(String text, int start, int end) {
   private static final Pattern MARKUP =
       Pattern.compile("[*`\\p{Cf}\\uFE0F]|(?<![\\p{L}\\p{N}_])_++|(?<!_)_++(?![\\p{L}\\p{N}])");
   private static final Pattern STRUCK = Pattern.compile("~~[^~\\n]{1,200}+~~");
-  private static final Pattern REASONING_END =
-      Pattern.compile("(?i)</(think|thinking|thought|reasoning)>|\\[/THINK]");
   private static final int CONTEXT_LENGTH = 120;
   private static final int MAX_OCCURRENCES = 200;
 
   /** Removes a model's reasoning, Markdown emphasis and the differences between Unicode forms. */
   static String normalize(String text) {
-    int answer = REASONING_END.matcher(text).results().mapToInt(MatchResult::end).max().orElse(0);
     String composed =
-        Normalizer.normalize(text.substring(answer), Normalizer.Form.NFKC)
+        Normalizer.normalize(ReasoningMarkup.withoutBlocks(text), Normalizer.Form.NFKC)
             .replace('’', '\'')
             .replace("\\_", "_");
     return MARKUP.matcher(STRUCK.matcher(composed).replaceAll(" ")).replaceAll("").strip();

@@ -46,23 +46,38 @@ public record WorkflowError(
   }
 
   /** The title of a budget's refusal, whose type is that of a communication error. */
-  public static final String BUDGET_TITLE = "Budget exceeded";
+  private static final String BUDGET_TITLE = "Budget exceeded";
 
   /** The title of other communication errors. Stored budget refusals may have it too. */
   public static final String COMMUNICATION_TITLE = "Communication error";
 
-  /** Returns a copy with a more specific code. A budget's refusal also gets its own title. */
+  /** The title of a failure of a model or a remote agent that has the type of a validation error. */
+  private static final String UPSTREAM_TITLE = "Upstream error";
+
+  private static final String VALIDATION_TITLE = "Validation error";
+
+  /** Returns a copy with a more specific code, and a title of its own if the type's would mislead. */
   public WorkflowError withCode(ErrorCode specific) {
     boolean isBudget = specific == ErrorCode.BUDGET_EXCEEDED && title.equals(COMMUNICATION_TITLE);
+    boolean isUpstream = specific == ErrorCode.MODEL_FAILED && title.equals(VALIDATION_TITLE);
     return new WorkflowError(
         type,
         status,
-        isBudget ? BUDGET_TITLE : title,
+        isBudget ? BUDGET_TITLE : isUpstream ? UPSTREAM_TITLE : title,
         detail,
         instance,
         retryAfter,
         rule,
         specific.asField());
+  }
+
+  /** Returns the title that errors with this title had in earlier versions. */
+  public static String formerTitle(String title) {
+    return switch (title) {
+      case BUDGET_TITLE -> COMMUNICATION_TITLE;
+      case UPSTREAM_TITLE -> VALIDATION_TITLE;
+      default -> title;
+    };
   }
 
   /**

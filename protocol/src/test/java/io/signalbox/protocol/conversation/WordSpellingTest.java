@@ -25,4 +25,14 @@ class WordSpellingTest {
     assertThat(EndWordMatcher.isStated("[THINK]DONE.[/THINK]A draft.", "DONE")).isFalse();
     assertThat(EndWordMatcher.isStated("TASK\\_DONE", "TASK_DONE")).isTrue();
   }
+
+  @Test
+  void theTextBeforeABlockOfReasoningCounts() {
+    String reason = "\n<reasoning>I would not say no.</reasoning>\n";
+    assertThat(EndWordMatcher.isStated("APPROVE" + reason, "APPROVE")).isTrue();
+    assertThat(ChoiceMatcher.match("Yes" + reason, List.of("yes", "no"))).contains("yes");
+    assertThat(EndWordMatcher.isBare("The poem." + reason + "DONE", List.of("DONE"))).isFalse();
+    assertThat(EndWordMatcher.isStated("DONE.</think>A draft.", "DONE")).isFalse();
+    assertThat(EndWordMatcher.isStated("<think>It is cut off. DONE.", "DONE")).isFalse();
+  }
 }

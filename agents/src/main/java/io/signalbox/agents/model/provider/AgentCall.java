@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.agent.AgentModelOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -135,7 +136,11 @@ final class AgentCall implements ProviderRequester {
 
   @Override
   public StreamRelay relay(ModelApi api) {
-    return request.live().<StreamRelay>map(OutputRelay::new).orElse(StreamRelay.NONE);
+    return request.live().<StreamRelay>map(it -> new AgentOutputRelay(it, separatesReasoning())).orElse(StreamRelay.NONE);
+  }
+
+  private boolean separatesReasoning() {
+    return request.agent().abilities().modelOptions().flatMap(AgentModelOptions::separateReasoning).orElse(true);
   }
 
   @Override
@@ -171,9 +176,16 @@ final class AgentCall implements ProviderRequester {
                         names.toolName(it.name()),
                         ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
             .toList();
+    // A block that is the whole reply stays its text, because a reply must not be empty.
+    Optional<ThinkBlock> block =
+        ThinkBlock.find(reply.text())
+            .filter(it -> separatesReasoning() && !(it.text().isEmpty() && calls.isEmpty()));
+    String text = block.map(ThinkBlock::text).orElse(reply.text());
+    block.map(ThinkBlock::reasoning).filter(it -> !it.isEmpty()).ifPresent(it -> metadata.put("thoughts", it));
     if (!calls.isEmpty()) {
+      block.ifPresent(_ -> metadata.put(ThinkBlock.MARKER, true));
       return new ModelAnswer.ToolCalls(
-          reply.text(), calls, metadata, usage, AgentAttachments.extract(response));
+          text, calls, metadata, usage, AgentAttachments.extract(response));
     }
     List<Attachment> files =
         reply
@@ -186,7 +198,7 @@ final class AgentCall implements ProviderRequester {
     }
     // A final reply is sent back to the model only if it must be repaired to match the schema.
     return new ModelAnswer.Text(
-        reply.text(),
+        text,
         metadata,
         usage,
         request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)),
@@ -251,17 +263,5 @@ final class AgentCall implements ProviderRequester {
             .filter(it -> !EXPECTED_LOSSES.contains(it) && !it.startsWith("response_format"))
             .toList();
     return dropped.isEmpty() ? metadata : metadata.put("dropped", String.join(", ", dropped));
-  }
-
-  private record OutputRelay(StreamedOutput output) implements StreamRelay {
-    @Override
-    public void onText(String delta) {
-      output.add(delta, "");
-    }
-
-    @Override
-    public void onReasoning(String delta) {
-      output.add("", delta);
-    }
   }
 }

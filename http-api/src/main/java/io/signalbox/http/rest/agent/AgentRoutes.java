@@ -226,7 +226,8 @@ public final class AgentRoutes {
         optionalInteger(options, "reasoningTokens", 0, 1_000_000),
         options.number("temperature", 0, 2),
         options.number("topP", 0, 1),
-        options.any("promptCaching").map(_ -> options.flag("promptCaching", true)));
+        options.any("promptCaching").map(_ -> options.flag("promptCaching", true)),
+ options.any("separateReasoning").map(_ -> options.flag("separateReasoning", true)));
   }
 
   private static List<String> validatedList(

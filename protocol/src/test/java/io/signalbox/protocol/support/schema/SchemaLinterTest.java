@@ -1,5 +1,7 @@
 package io.signalbox.protocol.support.schema;
 
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
@@ -24,5 +26,19 @@ class SchemaLinterTest {
   void aSchemaIsCheckedAgainstItsOwnDialect(boolean invalid, String schema) throws Exception {
     var error = SchemaLinter.findError(Json.MAPPER.readTree(schema.replace('\'', '"')));
     assertThat(error.isPresent()).as(error.toString()).isEqualTo(invalid);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aDefinitionThatIsUsedManyTimesIsCheckedOnce() {
+    var schema = Json.object().put("$ref", "#/$defs/d0");
+    var definitions = schema.putObject("$defs");
+    for (int i = 0; i < 36; i++) {
+      var properties = definitions.putObject("d" + i).putObject("properties");
+      properties.putObject("left").put("$ref", "#/$defs/d" + (i + 1));
+      properties.putObject("right").put("$ref", "#/$defs/d" + (i + 1));
+    }
+    definitions.putObject("d36");
+    assertThat(SchemaLinter.findError(schema)).isEmpty();
   }
 }

@@ -67,7 +67,11 @@ final class AgentMessageHandler {
         Optional.ofNullable(context.rules.agents().get(call.target()))
             .flatMap(it -> it.limits().hops())
             .orElse(DEFAULT_HOPS);
-    if (depth(call) >= max) {
+    boolean handsBack =
+        handoff && AgentMessageTree.findPredecessor(context.state(), sender, to).isPresent();
+    // Otherwise every agent of a chain would build the rest of it again after each failure.
+    long failed = handsBack ? AgentMessageTree.countFailedHandoffs(context.state(), sender) : 0;
+    if (depth(call) + failed >= max) {
       return refuse(
           "message-hops",
           "agent %s cannot send another message, because the chain of messages between agents has reached its limit of %d (limits.hops)"
@@ -79,9 +83,7 @@ final class AgentMessageHandler {
     }
     boolean waits =
         tool.name().equals(InternalTools.ASK)
-            || (handoff
-                && !call.arguments().has("handoffs")
-                && AgentMessageTree.findPredecessor(context.state(), sender, to).isEmpty());
+|| (handoff && !handsBack && !call.arguments().has("handoffs"));
     return waits && AgentMessageTree.wouldDeadlock(context.state(), call.target(), to)
         ? refuse(
             "message-circle",

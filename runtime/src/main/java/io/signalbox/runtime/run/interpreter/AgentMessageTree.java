@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunState;
@@ -69,13 +71,46 @@ public final class AgentMessageTree {
   static Optional<TaskState.Calling> findPredecessor(
       RunState state, TaskExecution sender, String agent) {
     TaskExecution current = sender;
-    while (current.asked().filter(it -> it.tool().equals(InternalTools.HANDOFF)).isPresent()) {
+    while (isHandoff(current)) {
       current = state.get(current.parent());
       if (current.work() instanceof TaskState.Calling call && call.target().equals(agent)) {
         return Optional.of(call);
       }
     }
     return Optional.empty();
+  }
+
+  /** Counts the handoffs that have failed or were refused since the sender's chain began. */
+  static long countFailedHandoffs(RunState state, TaskExecution sender) {
+    TaskExecution first = sender;
+    while (isHandoff(first)) {
+      first = state.get(first.parent());
+    }
+    return state.descendants(first.id()).stream()
+        .map(state::get)
+        .filter(AgentMessageTree::isHandoff)
+        .filter(it -> it.work() instanceof TaskState.Returned done && !(done.outcome() instanceof Outcome.Succeeded))
+        .count();
+  }
+
+  /**
+   * Returns the session of the agent that requested a call. After a hand-back, this is the session
+   * in which that agent first got the message.
+   */
+  static Optional<SessionId> findFirstSession(RunState state, TaskExecution call) {
+    if (call.asked().isEmpty()) {
+      return Optional.empty();
+    }
+    SessionId session = call.asked().get().session();
+    for (var it = state.get(call.parent()); isHandoff(it); it = state.get(it.parent())) {
+      SessionId sender = it.asked().orElseThrow().session();
+      session = sender.agent().equals(session.agent()) ? sender : session;
+    }
+    return Optional.of(session);
+  }
+
+  private static boolean isHandoff(TaskExecution execution) {
+    return execution.asked().filter(it -> it.tool().equals(InternalTools.HANDOFF)).isPresent();
   }
 
   /** Returns whether this is a handoff to a predecessor, which has a session of its own. */

@@ -56,7 +56,7 @@ final class MemoryScopeResolver {
   static List<String> allowedScopes(
       DecisionContext context, TaskExecution execution, JsonNode arguments, boolean writes) {
     RunStartInfo startInfo = context.state().startInfo();
-    Optional<SessionId> session = execution.asked().map(TaskExecution.ToolCallOrigin::session);
+    Optional<SessionId> session = AgentMessageTree.findFirstSession(context.state(), execution);
     Optional<String> requested =
         Optional.ofNullable(arguments.path("scope").textValue())
             .map(it -> resolve(startInfo, session, it));
@@ -83,7 +83,7 @@ final class MemoryScopeResolver {
   static String describeRefusal(
       DecisionContext context, TaskExecution execution, JsonNode arguments, boolean writes) {
     RunStartInfo startInfo = context.state().startInfo();
-    Optional<SessionId> session = execution.asked().map(TaskExecution.ToolCallOrigin::session);
+    Optional<SessionId> session = AgentMessageTree.findFirstSession(context.state(), execution);
     Optional<String> requested =
         Optional.ofNullable(arguments.path("scope").textValue())
             .map(it -> resolve(startInfo, session, it));

@@ -259,10 +259,8 @@ final class TaskErrorHandler {
     if (name.equals("type")) {
       return normalizeType(expected.asText()).equals(normalizeType(actual.asText()));
     }
-    // Deployed workflows catch a budget's refusal by the title of its type.
-    if (name.equals("title")
-        && expected.asText().equals(WorkflowError.COMMUNICATION_TITLE)
-        && actual.asText().equals(WorkflowError.BUDGET_TITLE)) {
+    // Deployed workflows catch an error by the title of its type.
+    if (name.equals("title") && WorkflowError.formerTitle(actual.asText()).equals(expected.textValue())) {
       return true;
     }
     if (expected.isNumber() && actual.isNumber()) {
