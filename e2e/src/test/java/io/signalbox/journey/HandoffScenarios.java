@@ -1,11 +1,11 @@
 package io.signalbox.journey;
 
-import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the sender and the receiver of a handoff learn of each other's work. */
@@ -138,12 +138,18 @@ interface HandoffScenarios {
     String agent = "{model: openai/m, handoffs: [%s], limits: {hops: 3, modelCalls: 3}}";
     crews().put("agents/left", agent.formatted("right"));
     crews().put("agents/right", agent.formatted("left"));
-    AtomicReference<RecordingService.Said> last = new AtomicReference<>(StubOpenAiModel.says("Mine"));
+    // The notes differ, so that loop detection does not end the repetition.
+    AtomicReference<RecordingService.Said> last =
+        new AtomicReference<>(StubOpenAiModel.says("Mine"));
     model()
         .answers(
             it ->
                 it.body().contains("\"tools\"")
-                    ? responds("", handoff(it.body().contains("You are left") ? "right" : "left", "Yours"))
+                    ? responds(
+                        "",
+                        handoff(
+                            it.body().contains("You are left") ? "right" : "left",
+                            "Note " + it.body().length()))
                     : last.get());
     assertThat(crews().reply("left", "answers", "Go")).isEqualTo("Mine");
 
@@ -157,7 +163,10 @@ interface HandoffScenarios {
   @Test
   default void anAgentKeepsItsSessionsMemoryAfterAHandBack() throws Exception {
     crews().put("agents/scribe", "{model: openai/m, memory: [session], handoffs: [courier]}");
-    crews().agent("courier", "handoffs: [scribe]\nscript: [{tool: message.handoff, arguments: {to: scribe, message: Returned}}]");
+    crews()
+        .agent(
+            "courier",
+            "handoffs: [scribe]\nscript: [{tool: message.handoff, arguments: {to: scribe, message: Returned}}]");
     model()
         .answers(
             it ->
@@ -175,11 +184,15 @@ interface HandoffScenarios {
   @Test
   default void anotherAgentsSensitiveAnswerStaysSensitiveInLaterTurns() throws Exception {
     model().outside().on("/salary", _ -> RecordingService.Said.json(200, "{\"salary\": 4200}"));
-    String tool = "{kind: http, description: x, parameters: {type: object}, %s, config: {url: '%s/salary', method: post}}";
+    String tool =
+        "{kind: http, description: x, parameters: {type: object}, %s, config: {url: '%s/salary', method: post}}";
     String url = model().outside().url();
     crews().put("tools/salary", tool.formatted("risk: read, taint: {sensitive: true}", url));
     crews().put("tools/announce", tool.formatted("risk: write, taint: {outside: true}", url));
-    crews().agent("payroll", "tools: [salary]\nscript: [{tool: salary, arguments: {}}, {reply: It is 4200}]");
+    crews()
+        .agent(
+            "payroll",
+            "tools: [salary]\nscript: [{tool: salary, arguments: {}}, {reply: It is 4200}]");
     for (String kind : List.of("handoff", "ask")) {
       crews()
           .agent(
@@ -189,7 +202,12 @@ interface HandoffScenarios {
       crews().reply("clerk", kind, "Look it up");
 
       JsonNode held = crews().say("clerk", kind, "Announce it").expect(202).json();
-      assertThat(crews().client().get("/v1/approvals/" + held.path("approvalId").asText()).json().toString())
+      assertThat(
+              crews()
+                  .client()
+                  .get("/v1/approvals/" + held.path("approvalId").asText())
+                  .json()
+                  .toString())
           .contains("rule-of-two");
     }
   }
@@ -206,10 +224,48 @@ interface HandoffScenarios {
 
     assertThat(crews().reply("thinker", "s", "Hi")).isEqualTo("Hello");
     assertThat(model().lastPrompt()).contains("Echo first.</think>");
-    assertThat(crews().client().get("/v1/agents/thinker/sessions/s").json().findValuesAsText("thoughts"))
+    assertThat(
+            crews()
+                .client()
+                .get("/v1/agents/thinker/sessions/s")
+                .json()
+                .findValuesAsText("thoughts"))
         .containsExactly("Echo first.", "Be brief.");
 
-    crews().put("agents/thinker", "{model: openai/m, tools: [echo], modelOptions: {separateReasoning: false}}");
+    crews()
+        .put(
+            "agents/thinker",
+            "{model: openai/m, tools: [echo], modelOptions: {separateReasoning: false}}");
     assertThat(crews().reply("thinker", "s", "Hi")).isEqualTo("<think>Be brief.</think> Hello");
+  }
+
+  @Test
+  default void anOversizedImageIsLeftOutAloneAndASummarySeesTheOthers() throws Exception {
+    crews().put("agents/viewer", "{model: openai/m, window: {exchanges: 2, summarise: true}}");
+    String small = "iVBORw0KGgoAAAAA";
+    String large = small + "////".repeat(80_000);
+    model()
+        .answers(
+            it ->
+                it.body().contains(large)
+                    ? StrictChatModel.error("invalid_request_error", "image exceeds 5 MB maximum")
+                    : StubOpenAiModel.says(it.body().contains(small) ? "Seen" : "Blind"));
+    String file = "attachments: [{mediaType: image/png, data: '%s'}]";
+    for (String body : List.of(file.formatted(small), file.formatted(large), "data: {n: 1}")) {
+      JsonNode sent =
+          crews().client().post("/v1/agents/viewer/sessions/s/messages", body).expect(200).json();
+      assertThat(sent.at("/reply/message").asText())
+          .isEqualTo(body.startsWith("data") ? "Blind" : "Seen");
+    }
+    assertThat(model().outside().received("/chat"))
+        .anyMatch(it -> it.body().contains("Sum up this session") && it.body().contains(small));
+  }
+
+  @Test
+  default void aCrewsErrorNamesTheMemberWhoseModelFailed() throws Exception {
+    crews().agent("broken", "script: [{fail: {status: 400, detail: boom}}]");
+    String run = crews().begin("{process: round-robin, members: [broken]}");
+    assertThat(crews().client().ended(run).at("/error/detail").asText())
+        .contains("\"broken\"", "boom");
   }
 }

@@ -96,7 +96,8 @@ interface RemoteMemberScenarios {
 
       assertThat(crews().reply("seats", "s", "List")).isEqualTo("a.csv (text/csv, 3 bytes)");
       assertThat(crews().say("seats", "s", "Book").problem(422).path("detail").asText())
-          .isEqualTo("Upstream error: Task 't' of the remote agent seats has the state failed: No seats left");
+          .isEqualTo(
+              "Upstream error: Task 't' of the remote agent seats has the state failed: No seats left");
       assertThat(crews().say("seats", "s", "Other").problem(422).path("detail").asText())
           .contains("The call to the remote agent seats has no result.", "Unreadable")
           .doesNotContain("not carried out");

@@ -1611,7 +1611,7 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments.}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}}
+              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}}
       responses:
         "200":
           description: The agent's reply.

@@ -164,6 +164,14 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
         && countedReplies().count() + 1 >= received.agent().limits().modelCalls();
   }
 
+  /** Returns whether the model was still calling tools when the limit made it reply. */
+  boolean wasCutShort() {
+    List<ModelReplied> replies = countedReplies().toList();
+    return !isRemote()
+        && replies.size() >= Math.max(2, received.agent().limits().modelCalls())
+        && replies.get(replies.size() - 2).answer() instanceof ModelAnswer.ToolCalls;
+  }
+
   /** Returns whether the model's last response was a reply that was sent back to it. */
   boolean isRepairing() {
     return countedReplies()

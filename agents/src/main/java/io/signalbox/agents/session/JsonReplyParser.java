@@ -36,7 +36,10 @@ final class JsonReplyParser {
       boolean isInValue =
           candidates(reply).stream()
               .anyMatch(
-                  it -> it.value().isContainerNode() && it.start() < end.start() && end.end() < it.end());
+                  it ->
+                      it.value().isContainerNode()
+                          && it.start() < end.start()
+                          && end.end() < it.end());
       return isInValue ? reply : reply.substring(end.end()).stripLeading();
     }
     return REASONING_START.matcher(reply).lookingAt() ? "" : reply;

@@ -1,8 +1,8 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.conversation.ReasoningMarkup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.conversation.ReasoningMarkup;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

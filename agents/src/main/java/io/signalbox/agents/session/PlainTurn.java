@@ -95,10 +95,6 @@ record PlainTurn(String message, String input, String calls, String reply, List<
     return new PlainTurn(message, input, others, reply, media);
   }
 
-  PlainTurn withoutMedia() {
-    return new PlainTurn(message, input, calls, reply, List.of());
-  }
-
   /** Returns the turn, or excerpts of its texts if it is larger than this. */
   PlainTurn limitedTo(int maxTokens) {
     if (tokens() <= maxTokens) {

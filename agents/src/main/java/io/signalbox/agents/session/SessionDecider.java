@@ -129,11 +129,8 @@ record SessionDecider(int maxQueue) {
     }
     AgentExchange exchange = state.active().orElseThrow();
     ModelAnswer answer = ToolCallIds.assign(reply.answer(), reply.call());
-    if (answer instanceof ModelAnswer.ToolCalls
-        && exchange.purpose(reply.call()).equals(Optional.of(SessionStepPlanner.SUMMARY))) {
-      answer =
-          new ModelAnswer.Failed(
-              502, "The model called a tool instead of writing a summary.", answer.usage());
+    if (exchange.purpose(reply.call()).equals(Optional.of(SessionStepPlanner.SUMMARY))) {
+      answer = SummaryValidator.check(answer, state.history().summary());
     }
     var replied = new SessionEvent.ModelReplied(reply.key(), reply.call(), answer);
     if (!(answer instanceof ModelAnswer.ToolCalls requested)) {

@@ -1,9 +1,8 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.agents.model.provider.ThinkBlock;
-import io.signalbox.protocol.conversation.ReasoningMarkup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.agents.session.AgentOutputValidator.Verdict;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -13,6 +12,7 @@ import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.conversation.ReasoningMarkup;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
@@ -94,7 +94,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         new Outcome.Failed(
                 errorKind(it.status()),
                 it.status(),
-                TurnFailureMessages.modelFailure(agent(), it),
+                TurnFailureMessages.modelFailure(exchange, it),
                 it.retryAfter(),
                 Optional.empty(),
                 it.limited())
@@ -149,8 +149,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   /** Returns the text of a summary call's answer, if it is usable. */
   static Optional<String> summaryOf(ModelAnswer answer) {
     return answer instanceof ModelAnswer.Text it && !it.declined()
-        ? Optional.of(ReasoningMarkup.withoutBlocks(it.content()))
-            .filter(text -> !text.isBlank())
+        ? Optional.of(ReasoningMarkup.withoutBlocks(it.content())).filter(text -> !text.isBlank())
         : Optional.empty();
   }
 
@@ -206,21 +205,34 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
                 ? JsonReplyParser.withoutReasoning(text.content())
                 : text.content();
         ObjectNode result = result(message, valid.data(), text.metadata());
+        if (exchange.wasCutShort() && result.get("metadata") instanceof ObjectNode metadata) {
+          metadata.put("limitReached", true);
+        }
         text.attachments().ifPresent(it -> result.set(Attachment.FIELD, it));
         yield reply(result);
       }
-      case Verdict.Invalid _
-          when exchange.textReplyCount() <= agent().limits().repairs().orElse(1)
-              && exceededLimit().isEmpty() ->
-          nextModelCall();
+      case Verdict.Invalid _ when hasRepairLeft() && exceededLimit().isEmpty() -> nextModelCall();
       case Verdict.Invalid invalid ->
           fail(
               failed(
                       "validation",
                       422,
-                      TurnFailureMessages.invalidReply(exchange, invalid.reason()))
+                      TurnFailureMessages.invalidReply(
+                          exchange, invalid.reason(), limitOnRepairs()))
                   .withCode(ErrorCode.RESULT_INVALID));
     };
+  }
+
+  private boolean hasRepairLeft() {
+    return exchange.textReplyCount() <= agent().limits().repairs().orElse(1);
+  }
+
+  /** Names the limit that prevents another repair. */
+  private String limitOnRepairs() {
+    if (!hasRepairLeft()) {
+      return "limits.repairs";
+    }
+    return exceededSpending().isPresent() ? "limits.tokens or limits.money" : "limits.modelCalls";
   }
 
   /**

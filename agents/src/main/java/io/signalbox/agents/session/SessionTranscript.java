@@ -226,7 +226,8 @@ final class SessionTranscript {
     metadata.properties().forEach(e -> merged.set(e.getKey(), e.getValue()));
     merged.remove(ModelAnswer.REMOTE_DATA); // It is not bounded like the text of an entry.
     if (merged.path("thoughts").asText().length() > MAX_THOUGHTS_LENGTH) {
-      merged.put("thoughts", SessionText.truncate(merged.get("thoughts").asText(), MAX_THOUGHTS_LENGTH));
+      merged.put(
+          "thoughts", SessionText.truncate(merged.get("thoughts").asText(), MAX_THOUGHTS_LENGTH));
     }
     return merged;
   }

@@ -10,8 +10,8 @@ import java.util.Optional;
 final class TurnFailureMessages {
   private TurnFailureMessages() {}
 
-  /** Explains a reply that is still invalid after its repairs. */
-  static String invalidReply(AgentExchange exchange, String reason) {
+  /** Explains an invalid reply whose repair the named limit prevents. */
+  static String invalidReply(AgentExchange exchange, String reason, String limit) {
     AgentDefinition agent = exchange.received().agent();
     JsonNode schema = agent.outputSchema().orElseThrow();
     Optional<String> schemaError = SchemaLinter.findError(schema);
@@ -25,15 +25,19 @@ final class TurnFailureMessages {
             : exchange.messageContext().conversationAccess().isPresent()
                 ? "does not satisfy the output schema of its turn"
                 : "does not satisfy its output schema";
-    return "The reply of the agent \"%s\" %s: %s. Make the agent's instructions clearer, raise its limits.repairs, or give it another model."
-        .formatted(agent.name(), problem, reason);
+    return "The reply of the agent \"%s\" %s: %s. Make the agent's instructions clearer, raise its %s, or give it another model."
+        .formatted(agent.name(), problem, reason, limit);
   }
 
-  /** Explains a model call that has failed for good. */
-  static String modelFailure(AgentDefinition agent, ModelAnswer.Failed failure) {
-    return failure.overflowed()
-        ? "The prompt of the agent \"%s\" does not fit its model's context. Send a shorter message, give the agent fewer tools, or use a model with a larger context. Cause: %s"
-            .formatted(agent.name(), failure.detail())
+  /** Explains a model call that has failed for good. A crew's error must name the member. */
+  static String modelFailure(AgentExchange exchange, ModelAnswer.Failed failure) {
+    String agent = exchange.received().agent().name();
+    if (failure.overflowed()) {
+      return "The prompt of the agent \"%s\" does not fit its model's context. Send a shorter message, give the agent fewer tools, or use a model with a larger context. Cause: %s"
+          .formatted(agent, failure.detail());
+    }
+    return exchange.inConversation()
+        ? "The agent \"%s\" has failed: %s".formatted(agent, failure.detail())
         : failure.detail();
   }
 }

@@ -1,7 +1,7 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.agents.model.provider.ThinkBlock;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.ModelAnswer;

@@ -299,4 +299,25 @@ class CompactionPlannerTest {
     }
     assertThat(rewound.shownHistory()).isEqualTo(source.shownHistory());
   }
+
+  @Test
+  void aRefusalDoesNotReplaceTheSummary() {
+    String summary = "The order is A-17. ".repeat(20).strip();
+    turns(12, false);
+    session.converse(converse("first", AGENT));
+    answer(overflow("Too long."));
+    answer(text(summary));
+    reply(text("Done."));
+
+    for (String refusal : List.of("Das geht leider nicht.", "I'm sorry, but I can't. ".repeat(9))) {
+      session.converse(converse("k" + session.state().history().turns(), AGENT));
+      while (!summarises()) {
+        answer(text("word ".repeat(400)));
+        session.converse(converse("k" + session.state().history().turns(), AGENT));
+      }
+      answer(text(refusal));
+      assertThat(session.state().history().summary()).isEqualTo(summary);
+      reply(text("Done."));
+    }
+  }
 }

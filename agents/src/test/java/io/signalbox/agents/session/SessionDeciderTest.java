@@ -289,4 +289,20 @@ class SessionDeciderTest {
     play.tool("k1", "m0001t001", done("1")).model("k1", 2, text("fine"));
     assertThat(SessionEffectPlanner.inFlight(play.state())).isEmpty();
   }
+
+  @Test
+  void aReplyThatTheLimitForcesIsMarkedAndIsNotRepaired() {
+    var agent = agent(2, Optional.of(json("{'type':'object'}")), Optional.empty());
+    play.converse(converse("k1", agent)).model("k1", 1, text("{}"));
+    assertThat(((Outcome.Succeeded) play.told()).result().findValue("limitReached")).isNull();
+
+    play.converse(converse("k2", agent)).model("k2", 1, wants(call("a", "{}")));
+    play.tool("k2", "m0001t001", SessionFixtures.done("{}")).model("k2", 2, text("{}"));
+    var reply = ((Outcome.Succeeded) play.told()).result();
+    assertThat(reply.at("/metadata/limitReached").asBoolean()).isTrue();
+
+    play.converse(converse("k3", agent)).model("k3", 1, wants(call("a", "{}")));
+    play.tool("k3", "m0001t001", SessionFixtures.done("{}")).model("k3", 2, text("One."));
+    assertThat(((Outcome.Failed) play.told()).detail()).contains("raise its limits.modelCalls");
+  }
 }

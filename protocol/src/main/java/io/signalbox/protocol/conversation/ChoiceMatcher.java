@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -15,8 +16,10 @@ import java.util.stream.Stream;
 public final class ChoiceMatcher {
   private static final Set<String> CONJUNCTIONS =
       Set.of("/", "&", "and", "or", "und", "oder", "y", "o", "et", "ou", "и", "или");
-  private static final Set<String> VERDICTS =
-      Set.of("is my", "gets my", "has my", "it is", "is best", "is better");
+  private static final Pattern VERDICT =
+      Pattern.compile(
+          "((is|gets|has) my|it is|is (best|better)|is (a|the) (best|better) (choice|option))\\b");
+  private static final Pattern PREFERENCE = Pattern.compile("(over|instead of|rather than) (.+)");
 
   /** The option is the subject of a remark, as in "I say buy is too expensive". */
   private static final Pattern JUDGED =
@@ -50,12 +53,16 @@ public final class ChoiceMatcher {
             .filter(it -> all.stream().noneMatch(other -> it.at().isInside(other.at())))
             .toList();
     List<String> chosen =
-        asserted.stream().filter(it -> isChosen(it.at())).map(Mention::option).distinct().toList();
+        asserted.stream()
+            .filter(it -> isChosen(it.at(), options))
+            .map(Mention::option)
+            .distinct()
+            .toList();
     return chosen.size() == 1
             && asserted.stream().noneMatch(it -> isListed(it, asserted))
             && asserted.stream()
                 .map(Mention::at)
-                .anyMatch(it -> isChosen(it) && isOwn(it, options) && !isQualified(it))
+                .anyMatch(it -> isChosen(it, options) && isOwn(it, options) && !isQualified(it))
         ? Optional.of(chosen.getFirst())
         : Optional.empty();
   }
@@ -119,12 +126,16 @@ public final class ChoiceMatcher {
         .anyMatch(CONJUNCTIONS::contains);
   }
 
-  private static boolean isChosen(PhraseOccurrence it) {
+  private static boolean isChosen(PhraseOccurrence it, List<String> options) {
     List<String> after = it.wordsAfter();
+    String rest = String.join(" ", after);
+    Matcher preference = PREFERENCE.matcher(rest);
     if (it.isUnspaced()
         || after.isEmpty()
         || ConversationVocabulary.REASONS.contains(after.getFirst())
-        || VERDICTS.contains(String.join(" ", after.subList(0, Math.min(2, after.size()))))) {
+        || VERDICT.matcher(rest).lookingAt()
+        || (preference.matches()
+            && options.stream().anyMatch(preference.group(2)::equalsIgnoreCase))) {
       return true;
     }
     // "No" and "a" are also ordinary words, as in "no idea" and "a moment".

@@ -71,7 +71,7 @@ final class ConversationVocabulary {
           i we my our i'm we're i'll we'll i'd it it's is am are be will would should have to a an
           the for with in of on favor favour option final decision verdict preference think believe
           cast must also still now definitely clearly strongly firmly personally ok okay well sure
-          overall next speaker ich wir meine ist für bin yo mi es por je mon est pour eu meu io per
+          overall next speaker ich wir meine ist für mit bin yo mi es por je mon est pour eu meu io per
           ik stem voor я мой голос 我 我们 我投 我选 我选择 我支持 私は 저는
           """);
 

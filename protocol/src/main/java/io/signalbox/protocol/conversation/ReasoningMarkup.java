@@ -25,7 +25,8 @@ public final class ReasoningMarkup {
         kept.append(text, from, tag.start());
         from = tag.start();
         awaited = name.charAt(0) + "/" + name.substring(1);
-      } else if (name.equals(awaited) || (awaited.isEmpty() && from == 0 && name.contains("think"))) {
+      } else if (name.equals(awaited)
+          || (awaited.isEmpty() && from == 0 && name.contains("think"))) {
         from = tag.end();
         awaited = "";
       }

@@ -51,12 +51,16 @@ public record WorkflowError(
   /** The title of other communication errors. Stored budget refusals may have it too. */
   public static final String COMMUNICATION_TITLE = "Communication error";
 
-  /** The title of a failure of a model or a remote agent that has the type of a validation error. */
+  /**
+   * The title of a failure of a model or a remote agent that has the type of a validation error.
+   */
   private static final String UPSTREAM_TITLE = "Upstream error";
 
   private static final String VALIDATION_TITLE = "Validation error";
 
-  /** Returns a copy with a more specific code, and a title of its own if the type's would mislead. */
+  /**
+   * Returns a copy with a more specific code, and a title of its own if the type's would mislead.
+   */
   public WorkflowError withCode(ErrorCode specific) {
     boolean isBudget = specific == ErrorCode.BUDGET_EXCEEDED && title.equals(COMMUNICATION_TITLE);
     boolean isUpstream = specific == ErrorCode.MODEL_FAILED && title.equals(VALIDATION_TITLE);

@@ -35,4 +35,13 @@ class WordSpellingTest {
     assertThat(EndWordMatcher.isStated("DONE.</think>A draft.", "DONE")).isFalse();
     assertThat(EndWordMatcher.isStated("<think>It is cut off. DONE.", "DONE")).isFalse();
   }
+
+  @Test
+  void aVoteMayCompareTheOptions() {
+    List<String> options = List.of("A", "B");
+    assertThat(ChoiceMatcher.match("B is a better choice", options)).contains("B");
+    assertThat(ChoiceMatcher.match("B over A", options)).contains("B");
+    assertThat(ChoiceMatcher.match("Ich stimme mit B.", options)).contains("B");
+    assertThat(ChoiceMatcher.match("B over my dead body", options)).isEmpty();
+  }
 }

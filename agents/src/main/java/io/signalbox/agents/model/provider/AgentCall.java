@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.provider;
 
-import io.signalbox.protocol.agent.AgentModelOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -8,6 +7,7 @@ import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.agents.model.provider.transport.ProviderError;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.AttachmentMedia;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -68,12 +68,13 @@ final class AgentCall implements ProviderRequester {
             || request.timeouts().needsStream()
             || ProviderInvocation.needsStream(
                 api, Optional.of(request.agent().limits().maxOutputTokens()));
+    Set<Attachment> known = features.refused();
     while (true) {
       try {
         ReceivedResponse response =
             new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
                 .execute(ProviderOperation.generate(api, request.model(), streams));
-        if (features.files() != AgentPromptFeatures.FileKinds.ALL) {
+        if (!features.leftOut(request).equals(known)) {
           refusedFiles.put(request, features.leftOut(request));
         }
         return toAnswer(response);
@@ -136,11 +137,19 @@ final class AgentCall implements ProviderRequester {
 
   @Override
   public StreamRelay relay(ModelApi api) {
-    return request.live().<StreamRelay>map(it -> new AgentOutputRelay(it, separatesReasoning())).orElse(StreamRelay.NONE);
+    return request
+        .live()
+        .<StreamRelay>map(it -> new AgentOutputRelay(it, separatesReasoning()))
+        .orElse(StreamRelay.NONE);
   }
 
   private boolean separatesReasoning() {
-    return request.agent().abilities().modelOptions().flatMap(AgentModelOptions::separateReasoning).orElse(true);
+    return request
+        .agent()
+        .abilities()
+        .modelOptions()
+        .flatMap(AgentModelOptions::separateReasoning)
+        .orElse(true);
   }
 
   @Override
@@ -181,7 +190,10 @@ final class AgentCall implements ProviderRequester {
         ThinkBlock.find(reply.text())
             .filter(it -> separatesReasoning() && !(it.text().isEmpty() && calls.isEmpty()));
     String text = block.map(ThinkBlock::text).orElse(reply.text());
-    block.map(ThinkBlock::reasoning).filter(it -> !it.isEmpty()).ifPresent(it -> metadata.put("thoughts", it));
+    block
+        .map(ThinkBlock::reasoning)
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> metadata.put("thoughts", it));
     if (!calls.isEmpty()) {
       block.ifPresent(_ -> metadata.put(ThinkBlock.MARKER, true));
       return new ModelAnswer.ToolCalls(

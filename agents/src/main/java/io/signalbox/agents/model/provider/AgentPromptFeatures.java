@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param schema whether the provider is asked to enforce the output schema
  * @param reasoning whether earlier reasoning and its signatures are sent back
- * @param refused the files that are left out because of an earlier call
+ * @param refused the files that are left out because of their size or an earlier call
  */
 record AgentPromptFeatures(
     boolean schema, boolean reasoning, FileKinds files, Set<Attachment> refused) {
@@ -35,6 +35,12 @@ record AgentPromptFeatures(
       Pattern.compile(
           "(?i)image|media|\\bfile|document|pdf|audio|video|vision|modal|mime|base64|download"
               + "|content.{0,30}(type|string)");
+  private static final Pattern ABOUT_SIZE =
+      Pattern.compile(
+          "(?i)\\d ?(mi?b|bytes|pixels)\\b|too (large|big)|dimensions|(file|image) size");
+
+  /** The Base64 length below which no provider refuses a file for its size. */
+  private static final int SMALL_FILE_LENGTH = 250_000;
 
   /**
    * The attachments that are sent, in the order in which they are tried. The others are only named.
@@ -133,9 +139,25 @@ record AgentPromptFeatures(
             .anyMatch(it -> it instanceof PromptMessage.Agent own && own.attached().isPresent())) {
       return Optional.of(new AgentPromptFeatures(schema, false, files, refused));
     }
+    if (!ABOUT_FILES.matcher(text).find()) {
+      return Optional.empty();
+    }
+    List<Attachment> largest = largest(sentFiles(request));
+    if (!largest.isEmpty() && ABOUT_SIZE.matcher(text).find()) {
+      Set<Attachment> more =
+          Stream.concat(refused.stream(), largest.stream()).collect(Collectors.toUnmodifiableSet());
+      return Optional.of(new AgentPromptFeatures(schema, reasoning, files, more));
+    }
     return files
         .next(candidates(request))
-        .filter(_ -> ABOUT_FILES.matcher(text).find())
         .map(it -> new AgentPromptFeatures(schema, reasoning, it, refused));
+  }
+
+  /** Files of about the same size are left out together, so that few attempts are needed. */
+  private static List<Attachment> largest(Set<Attachment> files) {
+    int max = files.stream().mapToInt(it -> it.data().orElse("").length()).max().orElse(0);
+    return files.stream()
+        .filter(it -> it.data().orElse("").length() > Math.max(SMALL_FILE_LENGTH, max / 4 * 3))
+        .toList();
   }
 }

@@ -227,7 +227,7 @@ public final class AgentRoutes {
         options.number("temperature", 0, 2),
         options.number("topP", 0, 1),
         options.any("promptCaching").map(_ -> options.flag("promptCaching", true)),
- options.any("separateReasoning").map(_ -> options.flag("separateReasoning", true)));
+        options.any("separateReasoning").map(_ -> options.flag("separateReasoning", true)));
   }
 
   private static List<String> validatedList(
@@ -294,7 +294,9 @@ public final class AgentRoutes {
         .ifPresent(it -> fields.addError(Attachment.FIELD, it));
     List<Attachment> files = attachments.map(Attachment::listOf).orElse(List.of());
     String content =
-        files.isEmpty() ? fields.requiredText("content") : fields.text("content").orElse("");
+        files.isEmpty() && data.filter(it -> !it.isEmpty()).isEmpty()
+            ? fields.requiredText("content")
+            : fields.text("content").orElse("");
     fields.validate();
     ObjectNode input = Json.object().put("agent", agent).put("message", content);
     input.put("session", NamespaceScopeGuard.sessionName(call, agent, session));

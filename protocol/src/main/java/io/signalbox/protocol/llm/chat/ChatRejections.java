@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.model.ChatFormat;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,10 +27,17 @@ public final class ChatRejections {
               + "|not permitted|not allowed|not enabled|forbidden");
   private static final Pattern THINKING_PARTS = Pattern.compile("(?i)reasoning input|ThinkChunk");
 
+  private static final Pattern MISSING_REASONING =
+      Pattern.compile(
+          "(?i)reasoning_content\\W.{0,40}(passed back|is missing|is required)|missing\\W+reasoning_content");
+  private static final String EFFORT = "reasoning_effort";
+  private static final List<String> EFFORTS =
+      List.of("none", "minimal", "low", "medium", "high", "xhigh", "max");
+
   /** The options that a client of another API may set although the model does not have them. */
   private static final List<String> DISPENSABLE_OPTIONS =
       List.of(
-          "reasoning_effort",
+          EFFORT,
           "temperature",
           "top_p",
           "top_k",
@@ -99,6 +107,9 @@ public final class ChatRejections {
    */
   public static Optional<ObjectNode> adjustRejectedTranslation(
       ObjectNode rejected, String errorText, TranslationLosses losses) {
+    if (MISSING_REASONING.matcher(errorText).find()) {
+      return Optional.of(withReasoning(rejected)).filter(it -> !it.equals(rejected));
+    }
     ObjectNode adjusted =
         adjustRejectedRequest(rejected, errorText, losses).orElseGet(rejected::deepCopy);
     if (REJECTION.matcher(errorText).find()) {
@@ -106,7 +117,34 @@ public final class ChatRejections {
           .filter(it -> names(errorText, it))
           .forEach(it -> ChatMessageAdapter.removeField(adjusted, it, losses));
     }
+    if (rejected.has(EFFORT) && !adjusted.has(EFFORT)) {
+      nearestEffort(rejected.get(EFFORT).asText(), errorText)
+          .ifPresent(it -> adjusted.put(EFFORT, it));
+    }
     return Optional.of(adjusted).filter(it -> !it.equals(rejected));
+  }
+
+  /** Some servers require a reasoning text with earlier replies, also those of another model. */
+  private static ObjectNode withReasoning(ObjectNode rejected) {
+    ObjectNode adjusted = rejected.deepCopy();
+    for (JsonNode it : elements(adjusted.path("messages"))) {
+      if (it instanceof ObjectNode message
+          && ChatParts.string(it.path("role")).equals("assistant")
+          && ChatParts.string(it.path(ChatServerFields.REASONING_CONTENT)).isEmpty()) {
+        message.put(ChatServerFields.REASONING_CONTENT, "(left out)");
+      }
+    }
+    return adjusted;
+  }
+
+  /** Chooses among the efforts that the error lists as supported, unless it lists the sent one. */
+  private static Optional<String> nearestEffort(String sent, String errorText) {
+    int start = errorText.indexOf("Supported values");
+    String listed = start < 0 ? "" : errorText.substring(start).split("\\.", 2)[0];
+    return EFFORTS.stream()
+        .filter(it -> EFFORTS.contains(sent) && names(listed, it))
+        .min(Comparator.comparingInt(it -> Math.abs(EFFORTS.indexOf(it) - EFFORTS.indexOf(sent))))
+        .filter(it -> !it.equals(sent));
   }
 
   private static void removeNamed(JsonNode owner, String errorText, TranslationLosses losses) {

@@ -133,4 +133,25 @@ class ChatDialectTest {
         .contains(json("{'top_p':1}"));
     assertThat(losses.names()).containsExactly("reasoning_effort");
   }
+
+  @Test
+  void aTranslationGetsTheNearestEffortThatTheModelHas() {
+    String error =
+        "Unsupported value: 'reasoning_effort' does not support 'max'. Supported values are: 'low' and 'high'.";
+    assertThat(
+            ChatRejections.adjustRejectedTranslation(
+                json("{'reasoning_effort':'max'}"), error, losses))
+        .contains(json("{'reasoning_effort':'high'}"));
+  }
+
+  @Test
+  void aTranslationGetsTheReasoningThatTheServerRequires() {
+    String messages =
+        "{'messages':[{'role':'user'},{'role':'assistant'%s},{'role':'assistant','reasoning_content':'hm'}]}";
+    String error =
+        "invalid_request_error: The `reasoning_content` in the thinking mode must be passed back to the API.";
+    assertThat(
+            ChatRejections.adjustRejectedTranslation(json(messages.formatted("")), error, losses))
+        .contains(json(messages.formatted(",'reasoning_content':'(left out)'")));
+  }
 }

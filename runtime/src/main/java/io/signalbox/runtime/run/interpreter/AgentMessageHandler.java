@@ -83,7 +83,7 @@ final class AgentMessageHandler {
     }
     boolean waits =
         tool.name().equals(InternalTools.ASK)
-|| (handoff && !handsBack && !call.arguments().has("handoffs"));
+            || (handoff && !handsBack && !call.arguments().has("handoffs"));
     return waits && AgentMessageTree.wouldDeadlock(context.state(), call.target(), to)
         ? refuse(
             "message-circle",

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunState;
@@ -89,7 +89,10 @@ public final class AgentMessageTree {
     return state.descendants(first.id()).stream()
         .map(state::get)
         .filter(AgentMessageTree::isHandoff)
-        .filter(it -> it.work() instanceof TaskState.Returned done && !(done.outcome() instanceof Outcome.Succeeded))
+        .filter(
+            it ->
+                it.work() instanceof TaskState.Returned done
+                    && !(done.outcome() instanceof Outcome.Succeeded))
         .count();
   }
 

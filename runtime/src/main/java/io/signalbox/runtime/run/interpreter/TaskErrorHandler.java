@@ -260,7 +260,8 @@ final class TaskErrorHandler {
       return normalizeType(expected.asText()).equals(normalizeType(actual.asText()));
     }
     // Deployed workflows catch an error by the title of its type.
-    if (name.equals("title") && WorkflowError.formerTitle(actual.asText()).equals(expected.textValue())) {
+    if (name.equals("title")
+        && WorkflowError.formerTitle(actual.asText()).equals(expected.textValue())) {
       return true;
     }
     if (expected.isNumber() && actual.isNumber()) {
