@@ -14,9 +14,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.conversation.ReasoningMarkup;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,6 +44,10 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   private AgentDefinition agent() {
     return exchange.received().agent();
+  }
+
+  private TurnLimits limits() {
+    return new TurnLimits(exchange);
   }
 
   private Optional<SessionEvent> next() {
@@ -85,7 +87,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     if (compaction.isPresent()) {
       return isInterrupted()
           ? new SessionEvent.Replied(exchange.key(), INTERRUPTED)
-          : exceededSpending().map(this::fail).orElseGet(() -> modelCall(compaction));
+          : limits().exceededSpending().map(this::fail).orElseGet(() -> modelCall(compaction));
     }
     if (it.limited().isEmpty() && exchange.model().isPresent()) {
       return nextModelCall();
@@ -114,7 +116,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     if (isInterrupted()) {
       return new SessionEvent.Replied(exchange.key(), INTERRUPTED);
     }
-    return exceededLimit()
+    return limits()
+        .exceededLimit()
         .map(this::fail)
         .orElseGet(() -> modelCall(new CompactionPlanner(state, exchange).beforeCall()));
   }
@@ -153,41 +156,6 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         : Optional.empty();
   }
 
-  /** Returns a failure if one of the agent's limits forbids another model call. */
-  private Optional<Outcome> exceededLimit() {
-    long calls = exchange.countedReplies().count();
-    return calls >= agent().limits().modelCalls()
-        ? Optional.of(limitFailure(calls + " model calls (limits.modelCalls)"))
-        : exceededSpending();
-  }
-
-  private Optional<Outcome> exceededSpending() {
-    AgentDefinition.Limits limits = agent().limits();
-    Usage used =
-        exchange.repliesSinceResume().stream()
-            .map(SessionEvent::consumedUsage)
-            .reduce(Usage.NONE, Usage::plus);
-    return limits
-        .tokens()
-        .filter(it -> used.inputTokens() + used.outputTokens() >= it)
-        .map(it -> it + " tokens (limits.tokens)")
-        .or(
-            () ->
-                limits
-                    .money()
-                    .filter(it -> BigDecimal.valueOf(used.costMicros(), 6).compareTo(it) >= 0)
-                    .map(it -> it + " dollars (limits.money)"))
-        .map(SessionStepPlanner::limitFailure);
-  }
-
-  private static Outcome limitFailure(String limit) {
-    return failed(
-            "runtime",
-            500,
-            "The agent gave no final reply within " + limit + ", which is its limit for a message.")
-        .withCode(ErrorCode.LIMIT_EXCEEDED);
-  }
-
   private SessionEvent conclude(ModelAnswer.Text text) {
     Optional<Outcome> withheld = SessionGuardrails.withheldOutcome(text);
     if (withheld.isPresent()) {
@@ -211,28 +179,17 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         text.attachments().ifPresent(it -> result.set(Attachment.FIELD, it));
         yield reply(result);
       }
-      case Verdict.Invalid _ when hasRepairLeft() && exceededLimit().isEmpty() -> nextModelCall();
+      case Verdict.Invalid _ when limits().hasRepairLeft() && limits().exceededLimit().isEmpty() ->
+          nextModelCall();
       case Verdict.Invalid invalid ->
           fail(
               failed(
                       "validation",
                       422,
                       TurnFailureMessages.invalidReply(
-                          exchange, invalid.reason(), limitOnRepairs()))
+                          exchange, invalid.reason(), limits().limitOnRepairs()))
                   .withCode(ErrorCode.RESULT_INVALID));
     };
-  }
-
-  private boolean hasRepairLeft() {
-    return exchange.textReplyCount() <= agent().limits().repairs().orElse(1);
-  }
-
-  /** Names the limit that prevents another repair. */
-  private String limitOnRepairs() {
-    if (!hasRepairLeft()) {
-      return "limits.repairs";
-    }
-    return exceededSpending().isPresent() ? "limits.tokens or limits.money" : "limits.modelCalls";
   }
 
   /**
