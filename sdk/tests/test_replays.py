@@ -130,11 +130,26 @@ def test_the_pytest_fixture_fails_the_cases_that_differ(run, admin, notes, tmp_p
         (tmp_path / "files" / file["path"]).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "files" / file["path"]).write_text(file["content"])
     (tmp_path / "test_agent.py").write_text("""
-import agent, pytest
+import agent, os, pytest
+
+@pytest.fixture
+def address():
+    return os.environ.get("OPENAI_BASE_URL")
+
+class Reply:
+    def model_dump(self, mode):
+        return {"text": "Noted."}
 
 @pytest.mark.signalbox_suite("files", repeats=2)
-def test_same(signalbox_case):
+def test_same(address, signalbox_case):
+    assert address == os.environ["OPENAI_BASE_URL"]
     agent.run(signalbox_case.task)
+    signalbox_case.result = [Reply()]
+
+@pytest.mark.signalbox_suite("notes")
+def test_odd_result(signalbox_case):
+    agent.run(signalbox_case.task)
+    signalbox_case.result = object()
 
 @pytest.mark.signalbox_suite("notes")
 def test_changed(signalbox_case):
@@ -145,7 +160,9 @@ def test_idle(signalbox_case):
     pass
 """)
     output = run(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider").stdout
-    assert "2 failed, 2 passed" in output, output
+    assert "3 failed, 2 passed" in output, output
+    assert "result must be a JSON value" in output
+    assert "ERROR" not in output
     assert "FAILED test_agent.py::test_changed[taped]" in output
     assert "FAILED test_agent.py::test_idle[taped]" in output
 

@@ -40,9 +40,19 @@ class Case(Replay):
     def finish(self, error: str | None = None) -> dict[str, Any]:
         """Ends the job and returns the judged trial. The plugin calls this after the test, unless the test has."""
         if self._judged is None:
-            body = {name: value for name, value in (("result", self.result), ("error", error)) if value is not None}
+            try:
+                result = json.loads(json.dumps(self.result, default=_as_json, allow_nan=False))
+            except (TypeError, ValueError) as refusal:
+                result, error = None, error or f"{_FIXTURE}.result must be a JSON value or a Pydantic model. {refusal}"
+            body = {name: value for name, value in (("result", result), ("error", error)) if value is not None}
             self._judged = self.client.request("POST", f"{self._path}/finish", body)
         return self._judged
+
+
+def _as_json(value: Any) -> Any:
+    if not hasattr(value, "model_dump"):
+        raise TypeError(f"It contains a value of the type {type(value).__name__}.")
+    return value.model_dump(mode="json")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -56,9 +66,14 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     marker = metafunc.definition.get_closest_marker(_MARKER)
     if marker is None:
         return
+    test = metafunc.definition.name
     if _FIXTURE not in metafunc.fixturenames:
-        pytest.fail(f"A test with the marker {_MARKER} must use the fixture {_FIXTURE}, or its agent would act for real.", pytrace=False)
-    source, options = _options(*marker.args, **marker.kwargs)
+        pytest.fail(f"{test} has the marker {_MARKER} and must use the fixture {_FIXTURE}, or its agent would act for real.", pytrace=False)
+    try:
+        source, options = _options(*marker.args, **marker.kwargs)
+    except (TypeError, ValueError) as mistake:
+        reason = str(mistake).replace("_options()", "It")
+        raise pytest.fail.Exception(f"The marker {_MARKER} of {test} is wrong. {reason}", pytrace=False) from None
     folder = _folder(source, metafunc.config)
     names = [it.stem for it in _case_files(folder)] if folder else list(_case_names(str(source)))
     if not names:
@@ -66,6 +81,13 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     repeats = options["repeats"]
     ids = [name if repeats == 1 else f"{name}-{repeat + 1}" for name in names for repeat in range(repeats)]
     metafunc.parametrize(_FIXTURE, [name for name in names for _ in range(repeats)], ids=ids, indirect=True)
+
+
+@pytest.fixture(autouse=True)
+def _signalbox_case_first(request: pytest.FixtureRequest) -> None:
+    """Opens the replay before the test's other fixtures, so that a client which they create gets its addresses."""
+    if request.node.get_closest_marker(_MARKER) is not None:
+        request.getfixturevalue(_FIXTURE)
 
 
 @pytest.fixture

@@ -28,7 +28,9 @@ final class CompiledClasses {
     return Everything.CLASSES;
   }
 
-  /** Imports one package of fixtures by its folder, because importing by name searches every jar. */
+  /**
+   * Imports one package of fixtures by its folder, because importing by name searches every jar.
+   */
   static JavaClasses fixture(String name) {
     Path classes = repository().resolve("e2e/target/test-classes");
     return new ClassFileImporter().importPath(classes.resolve((FIXTURES + name).replace('.', '/')));
