@@ -190,6 +190,24 @@ class HostedCasesJourney implements HostedCaseScenarios {
   }
 
   @Test
+  void aMembersSessionIsRefusedAsACaseAndNamesItsRun() throws Exception {
+    agent("member", "");
+    crews.put(
+        "crews/desk",
+        "{members: [member], tasks: [{name: a, member: member, description: Refund}]}");
+    String run = crews.start("desk", "ORD-1");
+    assertThat(admin.ended(run).path("status").asText()).isEqualTo("completed");
+
+    Eventually.get(
+        "the session is listed",
+        () -> admin.get("/v1/agents/member/sessions").expect(200).json().path("items"),
+        it -> !it.isEmpty());
+    var refusal = admin.post("/v1/suites/members/cases", "search: {agent: member}").expect(409);
+
+    assertThat(refusal.json().at("/skipped/0/detail").asText()).contains(run, "Save that run");
+  }
+
+  @Test
   void aSummaryIsRecordedAndCarriedInTheHistory() throws Exception {
     String window = ", window: {exchanges: 2, summarise: true}";
     agent("summary", window);

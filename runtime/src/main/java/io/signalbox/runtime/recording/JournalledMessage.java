@@ -18,6 +18,9 @@ final class JournalledMessage {
   final RunId run;
   final boolean isFromAgent;
 
+  /** Whether the model was also shown a conversation, which belongs to the run. */
+  final boolean isInConversation;
+
   /** The message after which this one was answered. A rewind makes it another than the last. */
   Optional<JournalledMessage> previous = Optional.empty();
 
@@ -40,6 +43,8 @@ final class JournalledMessage {
     this.key = received.key();
     this.run = received.run();
     this.isFromAgent = received.brief().flatMap(MessageContext::hop).isPresent();
+    this.isInConversation =
+        received.brief().flatMap(MessageContext::conversationAccess).isPresent();
   }
 
   /** Returns the id of the call with which the run sent the message. */

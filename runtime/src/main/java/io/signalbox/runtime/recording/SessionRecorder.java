@@ -49,6 +49,13 @@ record SessionRecorder(
           .withCode(ErrorCode.SESSION_NOT_FOUND);
     }
     List<JournalledMessage> messages = journal.current().filter(it -> it.hasReachedModel).toList();
+    for (JournalledMessage it : messages) {
+      if (it.isInConversation) {
+        throw RecordingBuilder.unavailable(
+            "This session took part in the conversation of run %s, and cannot be replayed without it. Save that run instead."
+                .formatted(it.run.id()));
+      }
+    }
     return record("session", session.agent() + "/" + session.session(), session, journal, messages);
   }
 
