@@ -154,11 +154,12 @@ class RunInterpreterTest {
   void anEndlessLoopEndsItsTurnAndCanBeCancelled() {
     RunSimulator play =
         RunSimulator.of(
-                """
+            """
                 - a: { set: { n: 1 } }
                 - b: { set: { n: 2 }, then: a }
-                """)
-            .start("{}");
+                """);
+    play.turnsPerInput = 3;
+    play.start("{}");
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     play.give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);

@@ -66,6 +66,7 @@ public final class RunSimulator {
   private final Map<String, ToolDefinition> tools = new HashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   TenantLimits limits = TenantLimits.NONE;
+  int turnsPerInput = 100;
   private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final Map<String, StandingGrant> grants = new HashMap<>();
   public final List<RunEventBatch> turns = new ArrayList<>();
@@ -276,7 +277,7 @@ public final class RunSimulator {
     TenantRules rules = rules();
     boolean unfinished = true;
     RunInput next = stimulus;
-    for (int i = 0; unfinished && i < 100; i++) {
+    for (int i = 0; unfinished && i < turnsPerInput; i++) {
       var decision = interpreter.decide(RUN, definition, rules, state, next, now);
       TransitionCoverage.EVER.decided(next, state, decision);
       refusal = decision.refusal();
