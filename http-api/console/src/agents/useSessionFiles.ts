@@ -1,6 +1,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
+import { resolveLargeValues } from '../api/largeValues'
 import type { Turn } from '../conversation/fromSession'
 import type { Attachment } from '../conversation/model'
 import { fileLabels, filesOfEvent, placeOfTurn, type SessionFiles } from '../conversation/sessionFiles'
@@ -31,19 +32,10 @@ export function useSessionFiles(agent: string, session: string, turns: Turn[]) {
       const files: SessionFiles = {}
       for await (const event of exportedEvents(agent, session, signal)) {
         const found = filesOfEvent(event)
-        if (found && places.has(found[0])) files[found[0]] = await resolve(found[1], signal) as Attachment[]
+        if (found && places.has(found[0])) files[found[0]] = await resolveLargeValues(found[1], signal) as Attachment[]
       }
       return files
     },
   })
   return { files: data, error, load: places.size > 0 && !isSmall && !isWanted ? () => setWanted(true) : undefined }
-}
-
-/** Replaces the links that stand for values which did not fit into the response. */
-async function resolve(value: unknown, signal: AbortSignal): Promise<unknown> {
-  if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return Promise.all(value.map((item) => resolve(item, signal)))
-  const digest = /\/v1\/blobs\/([0-9a-f]{64})$/.exec(String((value as { $large?: unknown }).$large))?.[1]
-  if (digest) return unwrap(gateway.GET('/v1/blobs/{digest}', { params: { path: { digest } }, signal }))
-  return Object.fromEntries(await Promise.all(Object.entries(value).map(async ([key, inner]) => [key, await resolve(inner, signal)])))
 }

@@ -30,6 +30,7 @@ import { pointer, describeStatus, type Run } from './describe'
 
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
+const CrewResult = lazy(() => import('../crews/Result'))
 const RunConversation = lazy(() => import('../conversation/RunConversation'))
 const ReplayActions = lazy(() => import('../replay/ReplayActions'))
 
@@ -113,6 +114,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       </Suspense>
       <div className={css.layout}>
         <div className={css.side}>
+          <Suspense>{isCrew && run.status === 'completed' && run.output !== undefined && <CrewResult run={run.id} output={run.output} />}</Suspense>
           <Suspense>{isCrew && spoken}</Suspense>
           {isCrew && <div><Button aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the crew’s workflow</Button></div>}
           {showsSteps && (
