@@ -15,11 +15,16 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -158,6 +163,30 @@ class A2aToolTest {
 
       assertThat(result.path("attachments").findValuesAsText("data"))
           .containsExactly(encoder.encodeToString(row.repeat(2).getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  @Test
+  void aSignatureWithinAnArchiveOrAnImageStartsNoFile() throws Exception {
+    var bytes = new ByteArrayOutputStream();
+    try (var archive = new ZipOutputStream(bytes)) {
+      archive.putNextEntry(new ZipEntry("a"));
+      archive.putNextEntry(new ZipEntry("b"));
+    }
+    for (String file :
+        List.of(
+            bytes.toString(StandardCharsets.ISO_8859_1), "<?xml ?><svg a=''><svg b=''/></svg>")) {
+      Function<String, String> encode =
+          it -> Base64.getEncoder().encodeToString(it.getBytes(StandardCharsets.ISO_8859_1));
+      List<String> parts =
+          Stream.of(file.repeat(2).split("(?=PK\3\4|<svg |<\\?xml)", -1))
+              .map(it -> "{'raw': '%s', 'filename': 'f'}".formatted(encode.apply(it)))
+              .toList();
+
+      JsonNode result = completedWith("'artifacts': [{'parts': %s}]".formatted(parts));
+
+      assertThat(result.path("attachments").findValuesAsText("data"))
+          .containsExactly(encode.apply(file), encode.apply(file));
     }
   }
 

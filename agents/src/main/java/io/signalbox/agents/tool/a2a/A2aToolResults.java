@@ -3,48 +3,25 @@ package io.signalbox.agents.tool.a2a;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.a2a.A2aLegacyTranslator;
 import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Flattens a remote agent's task or message into a tool result that a model can read easily. All
  * methods are pure.
  */
 final class A2aToolResults {
-  /** The first bytes of the formats whose files are damaged if they are concatenated. */
-  private static final List<Pattern> SIGNATURES =
-      Stream.of(
-              "\\x89PNG",
-              "\\xFF\\xD8\\xFF",
-              "GIF8[79]a",
-              "II\\*\\x00|MM\\x00\\*",
-              "RIFF....(WEBP|WAVE|AVI )",
-              "....ftyp",
-              "ID3[\\x02-\\x04]",
-              "fLaC",
-              "%PDF-",
-              "PK\\x03\\x04",
-              "<\\?xml |<svg ",
-              "(?i)<!doctype ")
-          .map(it -> Pattern.compile(it, Pattern.DOTALL))
-          .toList();
-
-  /** The number of Base64 characters that hold the longest signature. */
-  private static final int SIGNATURE_LENGTH = 16;
-
   private A2aToolResults() {}
 
   /** Converts a {@code SendMessageResponse}. */
@@ -106,7 +83,7 @@ final class A2aToolResults {
     List<JsonNode> joined = new ArrayList<>();
     int start = 0;
     for (int end = 1; end <= parts.size(); end++) {
-      if (end == parts.size() || !continues(parts.get(start), parts.get(end))) {
+      if (end == parts.size() || !continues(parts.subList(start, end), parts.get(end))) {
         joined.add(join(parts.subList(start, end)));
         start = end;
       }
@@ -114,34 +91,20 @@ final class A2aToolResults {
     return joined;
   }
 
-  private static boolean continues(JsonNode first, JsonNode part) {
+  private static boolean continues(List<JsonNode> chunks, JsonNode part) {
+    JsonNode first = chunks.getFirst();
     if (first.has("text") || part.has("text")) {
       return first.has("text") && part.has("text");
     }
     String name = part.path("filename").asText("");
     String type = part.path("mediaType").asText("");
     String firstName = first.path("filename").asText("");
-    String bytes = part.path("raw").asText();
-    String firstBytes = first.path("raw").asText();
     return first.hasNonNull("raw")
         && part.hasNonNull("raw")
         && (name.isEmpty() ? type.isEmpty() && !firstName.isEmpty() : name.equals(firstName))
         && (type.isEmpty() || type.equals(first.path("mediaType").asText()))
-        && !haveSameSignature(firstBytes, bytes);
-  }
-
-  /** Chunks of logs and tables often begin alike, so only a format's signature starts a file. */
-  private static boolean haveSameSignature(String first, String second) {
-    String one = firstBytes(first);
-    String other = firstBytes(second);
-    return SIGNATURES.stream()
-        .anyMatch(it -> it.matcher(one).lookingAt() && it.matcher(other).lookingAt());
-  }
-
-  private static String firstBytes(String base64) {
-    return A2aFiles.decode(base64.substring(0, Math.min(base64.length(), SIGNATURE_LENGTH)))
-        .map(it -> new String(it, StandardCharsets.ISO_8859_1))
-        .orElse("");
+        && !FileBoundary.liesBetween(
+            Lists.transform(chunks, it -> it.path("raw").asText()), part.path("raw").asText());
   }
 
   private static JsonNode join(List<JsonNode> chunks) {

@@ -14,6 +14,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,11 +50,8 @@ final class McpErrorMapper {
     return CallException.failed(
             "communication",
             503,
-            "MCP server '%s' cannot be reached: %s%s"
-                .formatted(
-                    connectionKey.server(),
-                    reason,
-                    processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
+            describeUnreachable(connectionKey, reason)
+                + (processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
         .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 
@@ -94,11 +94,7 @@ final class McpErrorMapper {
     }
     if (isUnsent(e)) {
       return new CallEnding.NotSent(
-          failed(
-              "communication",
-              503,
-              "MCP server '%s' cannot be reached: %s"
-                  .formatted(connectionKey.server(), describe(e))));
+          failed("communication", 503, describeUnreachable(connectionKey, describe(e))));
     }
     if (findCause(e, TimeoutException.class).isPresent()) {
       return new CallEnding.NoResponse(
@@ -112,6 +108,27 @@ final class McpErrorMapper {
             "communication",
             502,
             "The connection to '%s' was lost: %s".formatted(connectionKey.server(), describe(e))));
+  }
+
+  private static String describeUnreachable(McpConnectionKey connectionKey, String reason) {
+    String place =
+        connectionKey.reach() instanceof McpTransportConfig.Http http
+            ? describePlace(http.url())
+            : "";
+    return "MCP server '%s' cannot be reached%s: %s"
+        .formatted(connectionKey.server(), place, reason);
+  }
+
+  /** Names only the host and the port, because the rest of an address may hold a secret. */
+  private static String describePlace(String url) {
+    try {
+      URI uri = new URI(url);
+      return uri.getHost() == null
+          ? ""
+          : " at " + uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
+    } catch (URISyntaxException _) {
+      return "";
+    }
   }
 
   private static Failed toFailure(McpConnectionKey connectionKey, McpHttpException rejection) {
@@ -206,6 +223,10 @@ final class McpErrorMapper {
     Throwable root = e;
     for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
       root = root.getCause();
+    }
+    if (root instanceof ClosedChannelException
+        && findCause(e, ConnectException.class).isPresent()) {
+      return "it does not accept connections";
     }
     Throwable cause = root;
     return ErrorExcerpt.of(
