@@ -63,7 +63,8 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
                                   arguments.path("query").asText(),
                                   arguments.path("limit").asInt(5),
                                   arguments.path("recency").asDouble(),
-                                  arguments.path(InternalTools.IN_REPLAY).asBoolean()))));
+                                  arguments.path(InternalTools.IN_REPLAY).asBoolean(),
+                                  arguments.path(InternalTools.ANSWERS_FIRST).asBoolean()))));
       case InternalTools.ADD -> addMemory(scopes.getFirst(), call, arguments);
       default ->
           throw RefusalException.invalid(

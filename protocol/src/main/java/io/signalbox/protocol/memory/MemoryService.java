@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Stores and searches long-term memories. Every method blocks, so call it on a virtual thread, and
@@ -68,11 +69,12 @@ public interface MemoryService {
    *
    * @param recency the preference given to newer memories, from 0 to 1
    * @param replay whether a replay searches, whose spending sends no budget warning
+   * @param answersFirst whether statements and answers precede earlier questions
    */
-  record Query(String text, int limit, double recency, boolean replay) {
+  record Query(String text, int limit, double recency, boolean replay, boolean answersFirst) {
     /** Creates a query outside a replay. */
     public Query(String text, int limit, double recency) {
-      this(text, limit, recency, false);
+      this(text, limit, recency, false, false);
     }
   }
 
@@ -84,6 +86,9 @@ public interface MemoryService {
    * merged.
    */
   List<Memory> search(List<MemoryScope> scopes, Query query);
+
+  /** Returns the memories with these ids that have neither been deleted nor expired. */
+  List<Memory> find(MemoryScope scope, Set<Long> ids);
 
   /** Returns the memories with ids below {@code before}, newest first. */
   List<Memory> list(MemoryScope scope, long before, int limit);

@@ -36,6 +36,9 @@ public final class InternalTools {
   /** The argument with which a replay marks a live search. A caller cannot set it. */
   public static final String IN_REPLAY = "inReplay";
 
+  /** The argument that marks an agent's search, in which answers precede earlier questions. */
+  public static final String ANSWERS_FIRST = "answersFirst";
+
   public static final String SAY = "conversation.say";
   public static final String READ = "conversation.read";
 

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.memory;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Lists;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryService;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Ranks all memories of one scope by embedding similarity (cosine), by {@link KeywordScores}, by
@@ -58,6 +61,11 @@ final class MemorySearchIndex {
   /** The hash code of the first term of each author's name. */
   private int[] authors = new int[0];
 
+  private MemoryRole[] roles = new MemoryRole[0];
+
+  /** The source of the newest memory. A message and its reply are recorded with the same one. */
+  private JsonNode lastSource = MissingNode.getInstance();
+
   private boolean holdsPassages;
 
   /**
@@ -68,7 +76,14 @@ final class MemorySearchIndex {
    * @param next the memory after the first one in its episode, or the first one itself
    * @param newTerms the number of their terms that neither the query nor an earlier memory has
    */
-  record Hit(List<Long> ids, int count, long previous, long next, float score, int newTerms) {}
+  record Hit(
+      List<Long> ids,
+      int count,
+      long previous,
+      long next,
+      float score,
+      int newTerms,
+      MemoryRole role) {}
 
   private record Slot(long id, List<PostingList> terms) {}
 
@@ -122,6 +137,8 @@ final class MemorySearchIndex {
               .orElse("")
               .hashCode();
     }
+    roles[slot] = holdsPassages ? MemoryRole.STATEMENT : roleOf(slot, note);
+    lastSource = note.source();
     times[slot] = note.at().getEpochSecond();
     fingerprints[slot] = EqualMemories.fingerprint(note);
     trusted.set(slot, note.trust().equals(MemoryNote.TRUSTED));
@@ -138,7 +155,17 @@ final class MemorySearchIndex {
     return (answers ? ANSWER_WEIGHT : 0) - (asks ? ANSWER_WEIGHT : 0);
   }
 
+  private MemoryRole roleOf(int slot, MemoryNote note) {
+    int previous = layout.previous(slot);
+    return MemoryRole.of(
+        note.text(),
+        previous != slot
+            && roles[previous].asks()
+            && (!note.source().has("run") || note.source().equals(lastSource)));
+  }
+
   private void grow(int size) {
+    roles = Arrays.copyOf(roles, size);
     authors = Arrays.copyOf(authors, size);
     scales = Arrays.copyOf(scales, size);
     weights = Arrays.copyOf(weights, size);
@@ -193,7 +220,10 @@ final class MemorySearchIndex {
     return new PassageRescorer(MemoryTextAnalyzer.stems(query), shares, inflections);
   }
 
-  /** Returns the best hits in descending order of score. */
+  /**
+   * Returns the best hits in descending order of score. If answers come first, each role has its
+   * own ranking, so that no number of questions can hide a statement.
+   */
   List<Hit> search(MemoryService.Query query, byte[] vector, Instant now) {
     float context = holdsPassages ? PASSAGE_CONTEXT_SHARE : 1;
     int count = slots.size();
@@ -226,9 +256,22 @@ final class MemorySearchIndex {
       addNamedAuthors(asked, scores);
       QueryPeriod.find(query.text()).ifPresent(it -> addPeriod(it, scores));
     }
-    return EqualMemories.bestGroups(scores, fingerprints, query.limit()).stream()
+    Stream<float[]> rankings =
+        query.answersFirst() && !holdsPassages
+            ? Arrays.stream(MemoryRole.values()).map(it -> withRole(scores, it))
+            : Stream.of(scores);
+    return rankings
+        .flatMap(it -> EqualMemories.bestGroups(it, fingerprints, query.limit()).stream())
         .map(group -> toHit(group, scores[group.getFirst()], asked))
         .toList();
+  }
+
+  private float[] withRole(float[] scores, MemoryRole role) {
+    float[] kept = new float[scores.length];
+    for (int i = 0; i < scores.length; i++) {
+      kept[i] = roles[i] == role ? scores[i] : Float.NEGATIVE_INFINITY;
+    }
+    return kept;
   }
 
   private Hit toHit(List<Integer> group, float score, Set<String> asked) {
@@ -243,7 +286,8 @@ final class MemorySearchIndex {
         slots.get(layout.previous(named.getFirst())).id,
         slots.get(layout.next(named.getFirst())).id,
         score,
-        holdsPassages ? 0 : countNewTerms(Collections.min(group), asked));
+        holdsPassages ? 0 : countNewTerms(Collections.min(group), asked),
+        roles[named.getFirst()]);
   }
 
   private int countNewTerms(int slot, Set<String> asked) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.memory;
 
+import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -32,6 +33,7 @@ import java.util.function.BiConsumer;
  */
 public final class PostgresMemoryStore implements MemoryService {
   private static final int INDEX_OVERHEAD_BYTES = 8_192;
+  private static final int MIN_POOL_PER_ROLE = 20;
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
@@ -131,16 +133,22 @@ public final class PostgresMemoryStore implements MemoryService {
     }
     byte[] vector = embedder.embedQuery(scopes.getFirst(), query);
     int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
-    Query pool = new Query(query.text(), poolSize, query.recency());
+    Query pool =
+        new Query(
+            query.text(),
+            query.answersFirst() ? Math.max(poolSize, MIN_POOL_PER_ROLE) : poolSize,
+            query.recency(),
+            query.replay(),
+            query.answersFirst());
     boolean withNeighbours =
-        reranker.isPresent() || scopes.stream().anyMatch(MemoryScope::isKnowledge);
+        reranker.isPresent()
+            || query.answersFirst()
+            || scopes.stream().anyMatch(MemoryScope::isKnowledge);
     List<ScopeResult> found =
         scopes.stream().distinct().map(it -> search(it, pool, vector, withNeighbours)).toList();
     SearchRanking ranking =
         SearchRanking.of(
-            query.text(),
-            found.stream().flatMap(it -> it.candidates().stream()).toList(),
-            reranker);
+            query, found.stream().flatMap(it -> it.candidates().stream()).toList(), reranker);
     return new PassageExpander(
             settings.hitLength(),
             (name, first, last) ->
@@ -209,6 +217,11 @@ public final class PostgresMemoryStore implements MemoryService {
   @Override
   public List<Memory> list(MemoryScope scope, long before, int limit) {
     return read(scope, "id < ? order by id desc limit " + limit, before);
+  }
+
+  @Override
+  public List<Memory> find(MemoryScope scope, Set<Long> ids) {
+    return read(scope, "id = any (?::bigint[])", "{" + Joiner.on(',').join(ids) + "}");
   }
 
   private List<Memory> read(MemoryScope scope, String condition, Object value) {

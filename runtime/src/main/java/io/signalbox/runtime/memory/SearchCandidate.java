@@ -29,7 +29,8 @@ record SearchCandidate(
     double score,
     int newTerms,
     Optional<MemoryNote> previous,
-    Optional<MemoryNote> next) {
+    Optional<MemoryNote> next,
+    MemoryRole role) {
   /** The most equal memories that one hit names, including itself. */
   static final int MAX_COPIES = 6;
 
@@ -38,7 +39,7 @@ record SearchCandidate(
   }
 
   SearchCandidate withScore(double changed) {
-    return new SearchCandidate(copies, count, changed, newTerms, previous, next);
+    return new SearchCandidate(copies, count, changed, newTerms, previous, next, role);
   }
 
   /** Searches one scope. Passages are rescored, and a reranker reads them without a neighbour. */
@@ -83,7 +84,8 @@ record SearchCandidate(
                     hit.score(),
                     hit.newTerms(),
                     neighbour(stored, hit, hit.previous()).filter(_ -> withNeighbours),
-                    neighbour(stored, hit, hit.next()).filter(_ -> withNeighbours)))
+                    neighbour(stored, hit, hit.next()).filter(_ -> withNeighbours),
+                    hit.role()))
         .filter(it -> !it.copies.isEmpty())
         .toList();
   }
@@ -117,7 +119,8 @@ record SearchCandidate(
         score,
         first.newTerms,
         first.previous,
-        first.next);
+        first.next,
+        first.role);
   }
 
   Memory toHit(boolean provisional) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.memory;
 
+import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.memory.MemoryService.Memory;
 import java.util.List;
 import java.util.Optional;
@@ -7,14 +8,22 @@ import java.util.Optional;
 /** The candidates of all scopes of a search in their final order. */
 record SearchRanking(List<SearchCandidate> candidates, boolean rerankerFailed) {
   static SearchRanking of(
-      String query, List<SearchCandidate> found, Optional<CandidateReranker> reranker) {
-    // The quota applies before the reranker too, so that passages are among its candidates.
-    List<SearchCandidate> merged = PassageQuota.order(query, SearchCandidate.merge(found));
+      MemoryService.Query query,
+      List<SearchCandidate> found,
+      Optional<CandidateReranker> reranker) {
+    // The quotas apply before the reranker too, so that their hits are among its candidates.
+    List<SearchCandidate> merged = applyQuotas(query, SearchCandidate.merge(found));
     Optional<List<SearchCandidate>> reranked =
-        reranker.map(it -> it.rerank(query, merged)).orElse(Optional.of(merged));
+        reranker.map(it -> it.rerank(query.text(), merged)).orElse(Optional.of(merged));
     return new SearchRanking(
-        PassageQuota.withDescendingScores(PassageQuota.order(query, reranked.orElse(merged))),
+        PassageQuota.withDescendingScores(applyQuotas(query, reranked.orElse(merged))),
         reranked.isEmpty());
+  }
+
+  private static List<SearchCandidate> applyQuotas(
+      MemoryService.Query query, List<SearchCandidate> ranked) {
+    return PassageQuota.order(
+        query.text(), query.answersFirst() ? StatementQuota.order(query.text(), ranked) : ranked);
   }
 
   List<Memory> hits(boolean lacksVectors) {

@@ -85,7 +85,8 @@ class CandidateRerankerTest {
             1,
             0,
             Optional.of(note("Have you the key?", "a")),
-            Optional.of(note("Good.", "a"))));
+            Optional.of(note("Good.", "a")),
+            MemoryRole.ANSWER));
     order(QUERY, 2, false);
     assertThat(read)
         .containsExactly(
@@ -114,7 +115,14 @@ class CandidateRerankerTest {
     add("The key is under the blue pot.", "b");
     ranked.set(
         1,
-        new SearchCandidate(ranked.get(1).copies(), 1, 0.9, 3, Optional.empty(), Optional.empty()));
+        new SearchCandidate(
+            ranked.get(1).copies(),
+            1,
+            0.9,
+            3,
+            Optional.empty(),
+            Optional.empty(),
+            MemoryRole.STATEMENT));
     assertThat(order(QUERY, 2, true)).containsExactly(1L, 0L);
   }
 

@@ -42,6 +42,7 @@ final class MemoryExamples {
             Optional.empty(),
             Optional.empty(),
             false);
-    return new SearchCandidate(List.of(memory), 1, score, 0, Optional.empty(), Optional.empty());
+    return new SearchCandidate(
+        List.of(memory), 1, score, 0, Optional.empty(), Optional.empty(), MemoryRole.STATEMENT);
   }
 }

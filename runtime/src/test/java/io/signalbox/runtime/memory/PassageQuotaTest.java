@@ -59,7 +59,8 @@ class PassageQuotaTest {
             7,
             0,
             Optional.of(ranked.getFirst().shown().note()),
-            Optional.empty()));
+            Optional.empty(),
+            MemoryRole.ANSWER));
     add("Either side gives three months of notice.", DOCUMENT);
     assertThat(order()).containsExactly(3L, 0L, 1L, 2L);
   }

@@ -115,7 +115,7 @@ public final class RunEffectDeriver {
                           dispatched.kind(),
                           dispatched.kind() == CallKind.MODEL
                               ? ModelCallHandler.executorArguments(dispatched, after, rules)
-                              : dispatched.arguments(),
+                              : AgentSearchArguments.of(dispatched, after),
                           dispatched.kind() == CallKind.TOOL
                               ? Optional.ofNullable(after.tools().get(dispatched.target()))
                               : Optional.empty(),
