@@ -6,6 +6,7 @@ import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
 import java.util.List;
@@ -143,11 +144,19 @@ final class SessionEventApplier {
                 key,
                 received.run(),
                 received.attempt(),
-                outcome,
+                withUsage(outcome, exchange.get().usage()),
                 ReplaySessionGuard.replayOf(received.origin())));
     return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
         .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
         .orElse(closed);
+  }
+
+  /** A failure reports what was paid for, as a reply does. */
+  private static Outcome withUsage(Outcome outcome, Usage usage) {
+    return outcome instanceof Outcome.Failed it
+            && usage.inputTokens() + usage.outputTokens() + usage.costMicros() > 0
+        ? it.withUsage(usage)
+        : outcome;
   }
 
   private static SessionState steered(SessionState state, SessionEvent.Steered action) {

@@ -65,6 +65,7 @@ public sealed interface Outcome extends Sent {
    * @param limited the limit that stopped the call, if any
    * @param continuable whether the failed child run holds the work of agents, so that every retry
    *     continues it
+   * @param usage what an agent's model calls had consumed before its message failed
    */
   record Failed(
       String kind,
@@ -74,7 +75,8 @@ public sealed interface Outcome extends Sent {
       Optional<WorkflowError> error,
       Optional<LimitExceeded> limited,
       Optional<String> code,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable,
+      Optional<Usage> usage)
       implements Outcome {
     @JsonCreator
     public Failed {}
@@ -88,7 +90,7 @@ public sealed interface Outcome extends Sent {
         Optional<WorkflowError> error,
         Optional<LimitExceeded> limited,
         Optional<String> code) {
-      this(kind, status, detail, retryAfter, error, limited, code, false);
+      this(kind, status, detail, retryAfter, error, limited, code, false, Optional.empty());
     }
 
     /**
@@ -130,18 +132,32 @@ public sealed interface Outcome extends Sent {
     @Override
     public Failed mapMessages(UnaryOperator<String> mapper) {
       return new Failed(
-          kind, status, mapper.apply(detail), retryAfter, error, limited, code, continuable);
+          kind, status, mapper.apply(detail), retryAfter, error, limited, code, continuable, usage);
     }
 
     /** Returns a copy that every retry continues. */
     public Failed asContinuable() {
-      return new Failed(kind, status, detail, retryAfter, error, limited, code, true);
+      return new Failed(kind, status, detail, retryAfter, error, limited, code, true, usage);
+    }
+
+    /** Returns a copy that reports what was consumed before the failure. */
+    public Failed withUsage(Usage consumed) {
+      return new Failed(
+          kind,
+          status,
+          detail,
+          retryAfter,
+          error,
+          limited,
+          code,
+          continuable,
+          Optional.of(consumed));
     }
 
     /** Returns a copy with a more specific code. */
     public Failed withCode(ErrorCode specific) {
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, specific.asField(), continuable);
+          kind, status, detail, retryAfter, error, limited, specific.asField(), continuable, usage);
     }
 
     /**

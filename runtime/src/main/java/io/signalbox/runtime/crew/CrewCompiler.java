@@ -23,9 +23,12 @@ public final class CrewCompiler {
           "selector",
           "swarm",
           "debate");
-  private static final String SPENT_EXPRESSION =
+
+  /** The first templates have no part for this expression. */
+  private static final String FIRST_SPENT_EXPRESSION =
       "{tokens: ($context.tokens + .usage.inputTokens + .usage.outputTokens), money:"
           + " ($context.money + (.usage.costMicros // 0) / 1000000)}";
+
   private static final int DEFAULT_MAX_TURNS = 50;
   private static final int VOTE_ATTEMPTS = 5;
 
@@ -76,7 +79,7 @@ public final class CrewCompiler {
         .literal("roster", roster.describe())
         .put("agents", roster.names("agent"))
         .expression("results", "$context.work // []")
-        .expression("spent", SPENT_EXPRESSION)
+        .expression("spent", parts.path("spent").asText(FIRST_SPENT_EXPRESSION))
         .expression("asks", ".metadata.state | . == \"input-required\" or . == \"auth-required\"")
         .expression("next", Json.tree(roster.names()) + " | .[$turn % length]");
     fields.object("until").ifPresent(_ -> termination.addUntil(fields.nestedObject("until")));

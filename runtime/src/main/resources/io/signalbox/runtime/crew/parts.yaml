@@ -49,6 +49,13 @@ workflow:
             + ($context | {messages, tokens, money, tasks, vote, unanswered, attachments, omittedAttachments} | del(.[] | nulls))
             | reduce ($parts[] | select(.task)) as $it (.; .tasks[$it.task].message = $it.message) }
 
+# Adds the usage of a reply, and that of the messages which have failed since the last one.
+spent: >-
+  (($workflow.failedUsage | {tokens: (0 + .inputTokens + .outputTokens), costMicros: (0 + .costMicros)}) as $failed
+  | {tokens: ($context.tokens + .usage.inputTokens + .usage.outputTokens + ([$failed.tokens - ($context.failed.tokens // 0), 0] | max)),
+  money: ($context.money + ((.usage.costMicros // 0) + ([$failed.costMicros - ($context.failed.costMicros // 0), 0] | max)) / 1000000)}
+  + if $workflow.failedUsage then {failed: $failed} else {} end)
+
 # A turn takes {member, message, reply, hears, through, internal}. An internal turn, such as a plan or a vote, cannot say an end word.
 # The callers keep the positions of the replies that make up the result in $context.work, or by task in $context.outputs.
 agent:
@@ -406,7 +413,7 @@ debate:
           ${ (reduce ($context.ballots[] | select(.choice)) as $it ({}; .[$it.choice] += «weights»[$it.by])) as $votes
           | [$votes | to_entries[] | select(.value == ([$votes[]] | max)).key] as $best
           | [$context.ballots[] | select(.choice == null).by] as $uncounted
-          | $context + {vote: ({votes: $votes, winner: (if ($best | length) == 1 then $best[0] else null end)}
+          | $context + ({} | «spent») + {vote: ({votes: $votes, winner: (if ($best | length) == 1 then $best[0] else null end)}
           + if $uncounted == [] then {} else {uncounted: $uncounted} end)} }
   - only: judge
     judge:

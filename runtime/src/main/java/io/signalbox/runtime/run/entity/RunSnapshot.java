@@ -34,7 +34,8 @@ public record RunSnapshot(
     Optional<Map<String, ToolDefinition>> tools,
     String head,
     boolean claimed,
-    Optional<SagaState> saga) {
+    Optional<SagaState> saga,
+    Optional<Usage> failedUsage) {
   public RunSnapshot {
     if (live.isPresent() == replayLive.isPresent()) {
       throw new IllegalArgumentException("A snapshot must have one list of task executions.");
@@ -60,7 +61,8 @@ public record RunSnapshot(
         Optional.of(state.tools()),
         persisted.head(),
         persisted.claimed(),
-        Optional.of(state.saga()));
+        Optional.of(state.saga()),
+        Optional.of(state.failedUsage()).filter(it -> !it.equals(Usage.NONE)));
   }
 
   public RunEntity.PersistedRun toPersistedRun() {
@@ -80,6 +82,7 @@ public record RunSnapshot(
             HashTreePMap.from(byId),
             nextSeq,
             usage,
+            failedUsage.orElse(Usage.NONE),
             HashTreePMap.from(tools.orElse(Map.of())),
             saga.orElse(SagaState.EMPTY)),
         head,

@@ -151,6 +151,16 @@ public final class DecisionContext {
 
   /** Advances all scheduled executions as far as they can go without external input. */
   Decision runScheduled() {
+    Decision decision = advanceScheduled();
+    List<Long> failures = CrewFailureRules.waitingFailures(state);
+    if (decision.unfinished() || failures.isEmpty()) {
+      return decision;
+    }
+    failures.forEach(this::schedule);
+    return advanceScheduled();
+  }
+
+  private Decision advanceScheduled() {
     while (!scheduled.isEmpty() && state.phase() instanceof RunPhase.Running) {
       if (isBatchFull()) {
         return new Decision(events, Optional.empty(), true);
@@ -224,6 +234,8 @@ public final class DecisionContext {
       case TaskState.Consuming work -> listeners.advance(execution, work);
       case TaskState.Returned _ when execution.asked().isPresent() ->
           schedule(AgentMessageTree.rootTask(state, execution).id());
+      case TaskState.Returned(Outcome.Failed failure)
+          when faults.awaitsMembers(execution, failure) -> {}
       case TaskState.Returned work when execution.children().isEmpty() ->
           onCallReturned(execution, work.outcome(), true);
       case TaskState.Returned work ->
@@ -241,13 +253,7 @@ public final class DecisionContext {
       case Outcome.Succeeded ok ->
           complete(execution, ok.result(), alreadyStored, Optional.empty());
       case Outcome.Failed failure ->
-          faults.raise(
-              execution,
-              failure
-                  .error()
-                  .map(error -> ChildRunHandler.relocateError(error, execution.task()))
-                  .orElseGet(() -> error(execution, failure)),
-              failure.retryAfter());
+          faults.raise(execution, faults.errorOf(execution, failure), failure.retryAfter());
       case Outcome.Unknown unknown ->
           faults.raise(
               execution,

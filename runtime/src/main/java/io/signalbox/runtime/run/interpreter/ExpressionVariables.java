@@ -8,6 +8,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -34,7 +35,11 @@ public final class ExpressionVariables {
     bind(definition, state, execution, variables);
     variables.put("context", state.context());
     variables.put("runtime", RUNTIME);
-    variables.put("workflow", workflow(run, definition, state));
+    ObjectNode workflow = workflow(run, definition, state);
+    if (CrewFailureRules.isCrew(state) && !state.failedUsage().equals(Usage.NONE)) {
+      workflow.set("failedUsage", Json.tree(state.failedUsage()));
+    }
+    variables.put("workflow", workflow);
     SecretBindings.bind(variables, definition, SecretBindings.tag(state));
     return variables;
   }
@@ -192,7 +197,7 @@ public final class ExpressionVariables {
     }
   }
 
-  private static JsonNode workflow(RunId run, WorkflowDefinition definition, RunState state) {
+  private static ObjectNode workflow(RunId run, WorkflowDefinition definition, RunState state) {
     return state
         .begun()
         .map(it -> workflow(run, definition, it.input(), it.at()).put("startedBy", it.startedBy()))

@@ -6,11 +6,11 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.state.CallUsage;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Ends a task whose agents have messaged each other, which waits until every message is answered.
@@ -77,29 +77,9 @@ final class OpenMessageHandler {
     if (!(outcome instanceof Outcome.Succeeded ok) || !ok.result().has("usage")) {
       return Optional.of(outcome);
     }
-    Usage usage =
-        all.stream()
-            .flatMap(
-                it ->
-                    it.work() instanceof TaskState.Returned(Outcome.Succeeded done)
-                        ? Stream.of(usageOf(it, done))
-                        : Stream.empty())
-            .reduce(ok.usage(), Usage::plus);
+    Usage usage = all.stream().map(CallUsage::ofAnswer).reduce(ok.usage(), Usage::plus);
     return Optional.of(
         new Outcome.Succeeded(
             ok.result().<ObjectNode>deepCopy().set("usage", Json.tree(usage)), usage));
-  }
-
-  /** A crew is a separate run that reports its usage in its result. */
-  private static Usage usageOf(TaskExecution execution, Outcome.Succeeded done) {
-    return execution.asked().filter(it -> it.tool().startsWith(InternalTools.CREW)).isPresent()
-        ? done.usage()
-            .plus(
-                new Usage(
-                    0,
-                    done.result().path("tokens").asLong(),
-                    0,
-                    Math.round(done.result().path("money").asDouble() * 1e6)))
-        : done.usage();
   }
 }

@@ -202,13 +202,10 @@ public final class CallEventApplier {
         execution == null
             ? UnsettledCall.settled(state, event)
             : open.withTaskState(event.id(), new TaskState.Returned(event.outcome()));
-    Usage failed =
-        event.settledBy().equals(ChildRunEventApplier.SETTLED_BY_CHILD)
-            ? Usage.NONE
-            : new Usage(1, 0, 0, 0);
-    Usage usage = event.outcome() instanceof Outcome.Succeeded ok ? ok.usage() : failed;
     return ConversationProgress.after(
-        next.plusUsage(usage), Optional.ofNullable(execution).map(TaskExecution::work), event);
+        next.plusUsage(CallUsage.ofRun(event), CallUsage.unreported(state, event)),
+        Optional.ofNullable(execution).map(TaskExecution::work),
+        event);
   }
 
   static RunState returned(RunState state, long id, JsonNode result) {

@@ -25,6 +25,7 @@ import org.pcollections.PMap;
  * @param live the active task executions, by id; a faulted run keeps its composite tasks so that it
  *     can continue from the failed task
  * @param nextSeq the history number of the next event
+ * @param failedUsage the usage that no task's output reports, because its message has failed
  * @param tools the tools called so far, by name, as they were when last called
  * @param index an index derived from {@code live}
  */
@@ -35,6 +36,7 @@ public record RunState(
     PMap<Long, TaskExecution> live,
     long nextSeq,
     Usage usage,
+    Usage failedUsage,
     PMap<String, ToolDefinition> tools,
     SagaState saga,
     ExecutionIndex index) {
@@ -48,9 +50,20 @@ public record RunState(
       PMap<Long, TaskExecution> live,
       long nextSeq,
       Usage usage,
+      Usage failedUsage,
       PMap<String, ToolDefinition> tools,
       SagaState saga) {
-    this(phase, begun, context, live, nextSeq, usage, tools, saga, ExecutionIndex.of(live));
+    this(
+        phase,
+        begun,
+        context,
+        live,
+        nextSeq,
+        usage,
+        failedUsage,
+        tools,
+        saga,
+        ExecutionIndex.of(live));
   }
 
   public static final RunState UNSTARTED =
@@ -60,6 +73,7 @@ public record RunState(
           NullNode.getInstance(),
           HashTreePMap.empty(),
           1,
+          Usage.NONE,
           Usage.NONE,
           HashTreePMap.empty(),
           SagaState.EMPTY);
@@ -233,6 +247,7 @@ public record RunState(
         HashTreePMap.empty(),
         nextSeq,
         Usage.NONE,
+        Usage.NONE,
         HashTreePMap.empty(),
         SagaState.EMPTY);
   }
@@ -246,6 +261,7 @@ public record RunState(
         HashTreePMap.empty(),
         nextSeq,
         usage,
+        failedUsage,
         HashTreePMap.empty(),
         SagaState.EMPTY);
   }
@@ -253,7 +269,8 @@ public record RunState(
   // The run as a whole
 
   RunState withPhase(RunPhase next) {
-    return new RunState(next, begun, context, live, nextSeq, usage, tools, saga, index);
+    return new RunState(
+        next, begun, context, live, nextSeq, usage, failedUsage, tools, saga, index);
   }
 
   /** Ends the run. Only child runs that still have to be cancelled remain. */
@@ -266,6 +283,7 @@ public record RunState(
             HashTreePMap.empty(),
             nextSeq,
             usage,
+            failedUsage,
             tools,
             saga,
             ExecutionIndex.EMPTY);
@@ -277,25 +295,36 @@ public record RunState(
 
   /** Returns a copy with these executions and a rebuilt index. */
   RunState withExecutions(PMap<Long, TaskExecution> next) {
-    return new RunState(phase, begun, context, next, nextSeq, usage, tools, saga);
+    return new RunState(phase, begun, context, next, nextSeq, usage, failedUsage, tools, saga);
   }
 
   RunState with(JsonNode nextContext) {
-    return new RunState(phase, begun, nextContext, live, nextSeq, usage, tools, saga, index);
+    return new RunState(
+        phase, begun, nextContext, live, nextSeq, usage, failedUsage, tools, saga, index);
   }
 
   RunState withTool(ToolDefinition tool) {
     return new RunState(
-        phase, begun, context, live, nextSeq, usage, tools.plus(tool.name(), tool), saga, index);
+        phase,
+        begun,
+        context,
+        live,
+        nextSeq,
+        usage,
+        failedUsage,
+        tools.plus(tool.name(), tool),
+        saga,
+        index);
   }
 
   RunState with(RunStartInfo next) {
     return new RunState(
-        phase, Optional.of(next), context, live, nextSeq, usage, tools, saga, index);
+        phase, Optional.of(next), context, live, nextSeq, usage, failedUsage, tools, saga, index);
   }
 
   RunState with(SagaState next) {
-    return new RunState(phase, begun, context, live, nextSeq, usage, tools, next, index);
+    return new RunState(
+        phase, begun, context, live, nextSeq, usage, failedUsage, tools, next, index);
   }
 
   public RunStartInfo startInfo() {
@@ -307,13 +336,23 @@ public record RunState(
     return begun.flatMap(RunStartInfo::replay);
   }
 
-  RunState plusUsage(Usage consumed) {
+  RunState plusUsage(Usage consumed, Usage failed) {
     return new RunState(
-        phase, begun, context, live, nextSeq, usage.plus(consumed), tools, saga, index);
+        phase,
+        begun,
+        context,
+        live,
+        nextSeq,
+        usage.plus(consumed),
+        failedUsage.plus(failed),
+        tools,
+        saga,
+        index);
   }
 
   private RunState advanceSeq(int count) {
-    return new RunState(phase, begun, context, live, nextSeq + count, usage, tools, saga, index);
+    return new RunState(
+        phase, begun, context, live, nextSeq + count, usage, failedUsage, tools, saga, index);
   }
 
   // The tree of task executions
@@ -334,6 +373,7 @@ public record RunState(
         live.plus(execution.id(), execution),
         nextSeq,
         usage,
+        failedUsage,
         tools,
         saga,
         index.updated(live.get(execution.id()), execution));
@@ -381,6 +421,7 @@ public record RunState(
         live.minus(id),
         nextSeq,
         usage,
+        failedUsage,
         tools,
         saga,
         index.updated(live.get(id), null));

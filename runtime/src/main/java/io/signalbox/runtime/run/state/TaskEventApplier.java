@@ -48,6 +48,7 @@ public final class TaskEventApplier {
         state.live().plus(RunState.ROOT, root),
         state.nextSeq(),
         state.usage(),
+        state.failedUsage(),
         state.tools(),
         state.saga());
   }

@@ -46,7 +46,8 @@ class CrewFilesTest {
   }
 
   private JsonNode evaluate(String pointer, JsonNode input) {
-    return Expressions.evaluateTemplate(workflow.at(pointer), input, Map.of("context", context));
+    return Expressions.evaluateTemplate(
+        workflow.at(pointer), input, Map.of("context", context, "workflow", Json.object()));
   }
 
   @Test

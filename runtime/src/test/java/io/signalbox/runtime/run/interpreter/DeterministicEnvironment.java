@@ -129,6 +129,7 @@ final class DeterministicEnvironment {
         org.pcollections.HashTreePMap.singleton(a.id(), a),
         state.nextSeq(),
         state.usage(),
+        state.failedUsage(),
         state.tools(),
         state.saga());
   }

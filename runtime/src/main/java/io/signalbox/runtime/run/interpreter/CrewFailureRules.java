@@ -1,0 +1,58 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+
+/**
+ * Decides when a failed call may fault a crew. A fault cancels all turns in progress, which a retry
+ * would pay for again, so the failure waits for them. All methods are pure.
+ */
+final class CrewFailureRules {
+  private CrewFailureRules() {}
+
+  static boolean isCrew(RunState state) {
+    return state
+        .begun()
+        .filter(it -> it.workflow().namespace().equals(InternalTools.CREWS))
+        .isPresent();
+  }
+
+  /** Returns the tasks of a crew whose failure has not been raised yet. */
+  static List<Long> waitingFailures(RunState state) {
+    return isCrew(state)
+        ? state.index().runnable().stream()
+            .filter(it -> state.get(it).work() instanceof TaskState.Returned(Outcome.Failed _))
+            .sorted()
+            .toList()
+        : List.of();
+  }
+
+  /** Returns whether a member is at work on a turn that will end without a person. */
+  static boolean hasWorkingMember(RunState state) {
+    return isCrew(state)
+        && state.live().values().stream()
+            .filter(
+                it ->
+                    it.asked().isEmpty()
+                        && it.work() instanceof TaskState.Calling call
+                        && call.kind() == CallKind.AGENT)
+            .anyMatch(
+                it ->
+                    state.descendants(it.id()).stream()
+                        .map(state::get)
+                        .noneMatch(CrewFailureRules::mayWaitForPerson));
+  }
+
+  /** A child run may have an approval of its own. */
+  private static boolean mayWaitForPerson(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Approving
+        || execution.work() instanceof TaskState.Held
+        || (execution.work() instanceof TaskState.Calling call
+            && (call.kind() == CallKind.WORKFLOW || call.stage() == TaskState.Stage.ASKING));
+  }
+}
