@@ -90,6 +90,14 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  @Tag("long")
+  void aRecallBringsStatementsAndOnlyThoseThatStillExist() throws Exception {
+    MemoryRecallScenarios recall = new MemoryRecallScenarios(client, MODEL);
+    recall.earlierQuestionsDoNotDisplaceAStatement();
+    recall.aDeletedMemoryIsNotSentAgain();
+  }
+
+  @Test
   void imagesAndFilesReachTheModelAndTheCaller() throws Exception {
     new AgentConversationScenarios(client, MODEL).files();
   }

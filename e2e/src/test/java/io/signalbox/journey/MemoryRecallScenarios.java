@@ -70,6 +70,43 @@ record MemoryRecallScenarios(Client client, StubOpenAiModel model) {
     assertThat(crews().reply("warden", "w4", QUESTION)).contains("FACT-5");
   }
 
+  void earlierQuestionsDoNotDisplaceAStatement() throws Exception {
+    crews().put("agents/keeper", "{model: openai/m, memory: [agent], record: agent, recall: 1}");
+    model.answers(_ -> StubOpenAiModel.says("Sure."));
+    crews().reply("keeper", "fact", "My locker code is FACT-6.");
+    List<String> askings = List.of(QUESTION, "Remind me what my locker code is.", QUESTION);
+    for (int i = 0; i < askings.size(); i++) {
+      crews().reply("keeper", "k" + i, askings.get(i));
+      assertThat(model.lastPrompt()).contains("FACT-6");
+    }
+  }
+
+  void aDeletedMemoryIsNotSentAgain() throws Exception {
+    String scope = "/v1/memory/agent:doorman";
+    crews().put("agents/doorman", "{model: openai/m, memory: [agent], recall: 3}");
+    client
+        .post(
+            scope, "{items: [{text: Code FACT-7, about: code}, {text: Code FACT-8, about: code}]}")
+        .expect(201);
+    model.answers(
+        it ->
+            it.body().contains("tool_call_id")
+                ? StubOpenAiModel.says("Sure.")
+                : StubOpenAiModel.calls("memory_search", "{query: code}"));
+    crews().reply("doorman", "d", QUESTION);
+    assertThat(lastMessages().getLast().toString()).contains("tool_call_id", "FACT-7");
+
+    JsonNode older = crews().items("memory/agent:doorman").path(1);
+    client.send("DELETE", scope + "/" + older.path("id").asLong(), "");
+    crews().reply("doorman", "d", "Hello");
+    assertThat(model.lastPrompt()).contains("FACT-8").doesNotContain("FACT-7");
+
+    client.send("DELETE", scope, "");
+    client.post(scope, "{items: [{text: One}, {text: Two}, {text: Three}]}").expect(201);
+    crews().reply("doorman", "d", "Hello again");
+    assertThat(model.lastPrompt()).doesNotContain("FACT-");
+  }
+
   void controlsApply() throws Exception {
     crews().put("agents/usher", "{model: openai/m, memory: [agent], recall: 3}");
     client.post("/v1/memory/agent:usher", "text: The locker code is FACT-3.").expect(201);

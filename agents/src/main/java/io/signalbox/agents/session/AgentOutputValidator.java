@@ -46,7 +46,7 @@ final class AgentOutputValidator {
     /**
      * The output is invalid.
      *
-     * @param schemaErrors the errors for the model, which may quote the JSON parser
+     * @param schemaErrors the errors for the model
      * @param reason the explanation for the user
      */
     record Invalid(List<String> schemaErrors, String reason) implements Verdict {
@@ -107,12 +107,16 @@ final class AgentOutputValidator {
 
   private static Verdict notJson(JsonProcessingException e) {
     JsonLocation at = e.getLocation();
+    String place =
+        at == null || at.getLineNr() < 1
+            ? ""
+            : " (see line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr());
     return new Verdict.Invalid(
-        List.of("not one JSON value: " + e.getOriginalMessage()),
-        "it is not one JSON value"
-            + (at == null || at.getLineNr() < 1
-                ? ""
-                : " (see line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr())));
+        List.of(
+            "not one JSON value"
+                + place
+                + ". Write no other text, put names and texts in double quotes, use each name once, and close all brackets."),
+        "it is not one JSON value" + place);
   }
 
   private static Verdict check(ChoiceReplyReader choices, JsonNode written) {

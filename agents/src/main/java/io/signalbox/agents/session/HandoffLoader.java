@@ -20,7 +20,11 @@ import java.util.stream.Stream;
  * Loads the conversation that a handoff carries from the journals of the agents that handed it off.
  * It blocks, so call it on a virtual thread.
  */
-record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionReplayCache sessions) {
+record HandoffLoader(
+    SessionJournalReader journals,
+    BlobStore blobs,
+    SessionReplayCache sessions,
+    DeletedMemoryFilter deletedMemories) {
   private static final int MAX_CHAIN = 100;
 
   /** The number of newest turns for which the receiver is reminded of its own earlier calls. */
@@ -100,7 +104,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
       }
       RememberedTurn turn =
           crowded && age >= UNTRIMMED_TURNS ? wanted.get(i).trim() : wanted.get(i);
-      RememberedTurn loaded = Blocking.await(blobs.resolve(first.session().tenant(), turn));
+      RememberedTurn loaded = resolve(receiver, List.of(turn)).getFirst();
       PlainTurn plain =
           PlainTurn.of(first.filter().tools() ? loaded : MemoryRecall.removeFrom(loaded));
       boolean isOwnTurn = first.session().agent().equals(agent);
@@ -130,6 +134,11 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
         shown);
   }
 
+  private List<RememberedTurn> resolve(AgentExchange receiver, List<RememberedTurn> turns) {
+    return deletedMemories.apply(
+        receiver, Blocking.await(blobs.resolve(receiver.received().run().tenant(), turns)));
+  }
+
   private static <T> List<T> newest(List<T> all, int count) {
     return all.subList(Math.max(0, all.size() - count), all.size());
   }
@@ -150,8 +159,7 @@ record HandoffLoader(SessionJournalReader journals, BlobStore blobs, SessionRepl
     }
     String tenant = receiver.received().run().tenant();
     var session = new SessionId(tenant, agent, key.get().substring(0, key.get().lastIndexOf('-')));
-    List<RememberedTurn> own =
-        Blocking.await(blobs.resolve(tenant, sessions.load(journals, session).memory()));
+    List<RememberedTurn> own = resolve(receiver, sessions.load(journals, session).memory());
     own.forEach(it -> shown.addAll(ShownContents.ofCalls(it).toList()));
     return own.stream().map(it -> PlainTurn.of(it).calls()).collect(Collectors.joining("\n"));
   }

@@ -94,13 +94,16 @@ final class MemoryRecall {
     return Json.object().set("items", Json.MAPPER.createArrayNode());
   }
 
-  /** Returns the turn without its memories, for an agent that is not handed tool results. */
+  /**
+   * Returns the turn without its memories, for a summary or an agent that is not handed tool
+   * results.
+   */
   static RememberedTurn removeFrom(RememberedTurn turn) {
     return new RememberedTurn(
         turn.message(),
         turn.reply(),
         turn.vouched(),
         turn.calls(),
-        turn.work().map(TurnRecord::withoutMemories));
+        turn.work().map(it -> it.withMemories(Optional.empty())));
   }
 }

@@ -129,7 +129,7 @@ record PromptBuilder(
     state
         .shownHistory()
         .summarised(exchange.compaction(exchange.asked()))
-        .forEach(it -> prompt.add(PlainTurn.of(it).limitedTo(maxTokens)));
+        .forEach(it -> prompt.add(PlainTurn.of(MemoryRecall.removeFrom(it)).limitedTo(maxTokens)));
     int words =
         Math.min(
             Math.clamp(limit / 20, 150, 1_000),

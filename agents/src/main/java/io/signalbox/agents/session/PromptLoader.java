@@ -44,7 +44,10 @@ final class PromptLoader {
                     dependencies
                         .contextLoader()
                         .load(exchange, ContextWindow.contextTokens(state, exchange)));
-    SessionHistory history = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
+    SessionHistory stored = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
+    var history =
+        new SessionHistory(
+            dependencies.deletedMemories().apply(exchange, stored.turns()), stored.earlier());
     Optional<JsonNode> remoteReply = exchange.isRemote() ? findRemoteReply() : Optional.empty();
     return new PromptBuilder(state.withHistory(history), loaded, context, remoteReply)
         .request(live);

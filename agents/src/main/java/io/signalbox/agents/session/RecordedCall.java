@@ -53,15 +53,20 @@ record RecordedCall(
     }
     Outcome excerpt =
         outcome instanceof Outcome.Succeeded it
-            ? new Outcome.Succeeded(
-                PromptTokens.of(it.result()) <= TRIMMED_TOKENS || isAttribution(it.result())
-                    ? it.result()
-                    : TextNode.valueOf(
-                        "Trimmed to save space: " + excerpt(it.result(), TRIMMED_TOKENS)),
-                Usage.NONE)
+            ? new Outcome.Succeeded(trimResult(it.result()), Usage.NONE)
             : outcome.mapMessages(it -> PromptTokens.shorten(it, TRIMMED_TOKENS));
     return new RecordedCall(
         id, tool, trimArguments(arguments), edited.map(RecordedCall::trimArguments), excerpt, true);
+  }
+
+  /** A search keeps no excerpt, because a memory could not be deleted from it. */
+  private JsonNode trimResult(JsonNode result) {
+    if (tool.equals(InternalTools.SEARCH)) {
+      return TextNode.valueOf("Trimmed to save space. Search again if you need the results.");
+    }
+    return PromptTokens.of(result) <= TRIMMED_TOKENS || isAttribution(result)
+        ? result
+        : TextNode.valueOf("Trimmed to save space: " + excerpt(result, TRIMMED_TOKENS));
   }
 
   /** The remembered result of a handoff is bounded, and says whose reply ends the turn. */

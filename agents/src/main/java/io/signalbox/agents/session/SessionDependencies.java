@@ -32,7 +32,11 @@ public record SessionDependencies(
 
   ConversationContextLoader contextLoader() {
     return new ConversationContextLoader(
-        services, new HandoffLoader(services.journals(), blobs, sessions));
+        services, new HandoffLoader(services.journals(), blobs, sessions, deletedMemories()));
+  }
+
+  DeletedMemoryFilter deletedMemories() {
+    return new DeletedMemoryFilter(services);
   }
 
   RemoteReplyFinder remoteReplies() {

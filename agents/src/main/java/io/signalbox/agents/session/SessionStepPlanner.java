@@ -74,7 +74,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
                   .or(() -> concludeAtLimit(requested))
                   .orElseGet(this::nextModelCall);
           case ModelAnswer.Failed it -> afterFailure(it);
-          case ModelAnswer.Text text -> conclude(text);
+          case ModelAnswer.Text text -> concludeAtWrittenCall(text).orElseGet(() -> conclude(text));
         });
   }
 
@@ -209,6 +209,22 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     return Optional.of(
         conclude(
             new ModelAnswer.Text(text, metadata.put("limitReached", true), requested.usage())));
+  }
+
+  /** A call that a model writes as text in its last call counts like one that it requests. */
+  private Optional<SessionEvent> concludeAtWrittenCall(ModelAnswer.Text answer) {
+    String text = ToolCallMarkup.textBefore(answer.content());
+    if (text.equals(answer.content())
+        || !exchange.wasCutShort()
+        || answer.declined()
+        || (agent().outputSchema().isPresent()
+            && AgentOutputValidator.validateAnswer(agent(), answer) instanceof Verdict.Valid)
+        || SessionGuardrails.withheldOutcome(answer).isPresent()) {
+      return Optional.empty();
+    }
+    return concludeAtLimit(
+            new ModelAnswer.ToolCalls(text, List.of(), answer.metadata(), answer.usage()))
+        .or(() -> limits().exceededLimit().map(this::fail));
   }
 
   private boolean endsTurn(ModelAnswer.Call call) {

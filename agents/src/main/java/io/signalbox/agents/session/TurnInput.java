@@ -35,8 +35,8 @@ record TurnInput(
     return Math.min(maxTokens, MemoryRecall.MAX_TOKENS);
   }
 
-  TurnInput withoutMemories() {
-    return new TurnInput(sender, claimed, data, attachments, Optional.empty(), maxTokens);
+  TurnInput withMemories(Optional<JsonNode> others) {
+    return new TurnInput(sender, claimed, data, attachments, others, maxTokens);
   }
 
   boolean hasData() {

@@ -156,9 +156,9 @@ record TurnRecord(
     return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
   }
 
-  TurnRecord withoutMemories() {
+  TurnRecord withMemories(Optional<JsonNode> recalled) {
     return new TurnRecord(
-        key, input.withoutMemories(), rounds, omitted, sensitive, handedTo, replyFiles);
+        key, input.withMemories(recalled), rounds, omitted, sensitive, handedTo, replyFiles);
   }
 
   /** Returns what later turns see of a turn that has succeeded. */
@@ -191,7 +191,7 @@ record TurnRecord(
         rounds.stream().map(it -> it.mapCalls(RecordedCall::trim).withoutReasoning()));
   }
 
-  private TurnRecord withRounds(Stream<ModelRound> others) {
+  TurnRecord withRounds(Stream<ModelRound> others) {
     return new TurnRecord(key, input, others.toList(), omitted, sensitive, handedTo, replyFiles);
   }
 

@@ -18,6 +18,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -264,6 +265,10 @@ class SessionDeciderTest {
     assertThat(failed.detail())
         .contains(agent.name(), "not one JSON value", "line 1", "limits.repairs")
         .doesNotContain("token");
+    assertThat(failed.usage().orElseThrow().inputTokens()).isEqualTo(20);
+    var invalid =
+        (AgentOutputValidator.Verdict.Invalid) AgentOutputValidator.validateReply(agent, "boss");
+    assertThat(invalid.schemaErrors().getFirst()).contains("double quotes").doesNotContain("token");
   }
 
   @Test
@@ -304,5 +309,21 @@ class SessionDeciderTest {
     play.converse(converse("k3", agent)).model("k3", 1, wants(call("a", "{}")));
     play.tool("k3", "m0001t001", SessionFixtures.done("{}")).model("k3", 2, text("One."));
     assertThat(((Outcome.Failed) play.told()).detail()).contains("raise its limits.modelCalls");
+  }
+
+  @Test
+  void aToolCallThatIsWrittenAsTextAtTheLimitIsNoReply() {
+    var agent = agent(2, Optional.empty(), Optional.empty());
+    String markup = "<tool_call>{}</tool_call>";
+    List<Outcome> outcomes = new ArrayList<>();
+    for (String last : List.of(markup, "One so far. " + markup, "Write `<tool_call>` first.")) {
+      String key = "k" + outcomes.size();
+      play.converse(converse(key, agent)).model(key, 1, wants(call("a", "{}")));
+      outcomes.add(play.tool(key, "m0001t001", done("{}")).model(key, 2, text(last)).told());
+    }
+    assertThat(((Outcome.Failed) outcomes.getFirst()).detail()).contains("limits.modelCalls");
+    assertThat(outcomes.subList(1, 3))
+        .extracting(it -> ((Outcome.Succeeded) it).result().path("message").asText())
+        .containsExactly("One so far.", "Write `<tool_call>` first.");
   }
 }
