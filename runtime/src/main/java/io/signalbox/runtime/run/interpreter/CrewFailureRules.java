@@ -1,8 +1,11 @@
 package io.signalbox.runtime.run.interpreter;
 
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -32,8 +35,29 @@ final class CrewFailureRules {
         : List.of();
   }
 
+  /** Returns whether a failure that would fault a crew must wait for the turns in progress. */
+  static boolean awaitsMembers(
+      DecisionContext context, TaskExecution failed, Outcome.Failed failure) {
+    if (!hasWorkingMember(context.state())) {
+      return false;
+    }
+    WorkflowError error = context.errorOf(failed, failure);
+    try {
+      for (TaskExecution at = failed; at != null; at = context.state().live().get(at.parent())) {
+        if (at.work() instanceof TaskState.Trying
+            && context.step(at.task()).task() instanceof WorkflowTask.Try task
+            && context.faults.catches(task.caught(), error, at)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (ExpressionException | IllegalArgumentException _) {
+      return false; // Raising the error reports the fault of the catch clause.
+    }
+  }
+
   /** Returns whether a member is at work on a turn that will end without a person. */
-  static boolean hasWorkingMember(RunState state) {
+  private static boolean hasWorkingMember(RunState state) {
     return isCrew(state)
         && state.live().values().stream()
             .filter(

@@ -235,7 +235,7 @@ public final class DecisionContext {
       case TaskState.Returned _ when execution.asked().isPresent() ->
           schedule(AgentMessageTree.rootTask(state, execution).id());
       case TaskState.Returned(Outcome.Failed failure)
-          when faults.awaitsMembers(execution, failure) -> {}
+          when CrewFailureRules.awaitsMembers(this, execution, failure) -> {}
       case TaskState.Returned work when execution.children().isEmpty() ->
           onCallReturned(execution, work.outcome(), true);
       case TaskState.Returned work ->
@@ -253,7 +253,7 @@ public final class DecisionContext {
       case Outcome.Succeeded ok ->
           complete(execution, ok.result(), alreadyStored, Optional.empty());
       case Outcome.Failed failure ->
-          faults.raise(execution, faults.errorOf(execution, failure), failure.retryAfter());
+          faults.raise(execution, errorOf(execution, failure), failure.retryAfter());
       case Outcome.Unknown unknown ->
           faults.raise(
               execution,
@@ -272,6 +272,13 @@ public final class DecisionContext {
               faults.runtimeError("nothing was sent", execution.task()),
               Optional.empty());
     }
+  }
+
+  WorkflowError errorOf(TaskExecution failed, Outcome.Failed failure) {
+    return failure
+        .error()
+        .map(it -> ChildRunHandler.relocateError(it, failed.task()))
+        .orElseGet(() -> error(failed, failure));
   }
 
   WorkflowError error(TaskExecution execution, Outcome.Failed failure) {

@@ -6,7 +6,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CatchClause;
 import io.signalbox.protocol.definition.WorkflowRetryPolicy;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.expression.ExpressionException;
@@ -60,33 +59,6 @@ final class TaskErrorHandler {
       context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error));
     }
     propagate(failed.parent(), error, retryAfter);
-  }
-
-  WorkflowError errorOf(TaskExecution failed, Outcome.Failed failure) {
-    return failure
-        .error()
-        .map(error -> ChildRunHandler.relocateError(error, failed.task()))
-        .orElseGet(() -> context.error(failed, failure));
-  }
-
-  /** Returns whether a failure that would fault a crew must wait for the turns in progress. */
-  boolean awaitsMembers(TaskExecution failed, Outcome.Failed failure) {
-    if (!CrewFailureRules.hasWorkingMember(context.state())) {
-      return false;
-    }
-    WorkflowError error = errorOf(failed, failure);
-    try {
-      for (TaskExecution at = failed; at != null; at = findLive(at.parent())) {
-        if (at.work() instanceof TaskState.Trying
-            && context.step(at.task()).task() instanceof WorkflowTask.Try task
-            && catches(task.caught(), error, at)) {
-          return false;
-        }
-      }
-      return true;
-    } catch (ExpressionException | IllegalArgumentException _) {
-      return false; // Raising the error reports the fault of the catch clause.
-    }
   }
 
   /** Fails an attempt of a try's body that exceeded its timeout. */
@@ -266,7 +238,7 @@ final class TaskErrorHandler {
     }
   }
 
-  private boolean catches(CatchClause spec, WorkflowError error, TaskExecution execution) {
+  boolean catches(CatchClause spec, WorkflowError error, TaskExecution execution) {
     JsonNode tree = Json.tree(error);
     Map<String, JsonNode> variables = variables(execution, spec.as(), tree);
     JsonNode with = Expressions.evaluateTemplate(spec.with(), execution.input(), variables);
