@@ -51,6 +51,15 @@ def taped(admin):
 
 
 @pytest.fixture(scope="module")
+def pair(admin):
+    names = ["pair-a", "pair-b"]
+    for name in names:
+        with job(name, client=admin, task="Note the order.") as it:
+            it.call("shop.note", {"order": "paired"})
+    return names
+
+
+@pytest.fixture(scope="module")
 def notes(admin, taped):
     admin.add_suite_cases("notes", {"jobs": [taped]})
 
@@ -165,6 +174,41 @@ def test_idle(signalbox_case):
     assert "ERROR" not in output
     assert "FAILED test_agent.py::test_changed[taped]" in output
     assert "FAILED test_agent.py::test_idle[taped]" in output
+    assert "test_agent.py::test_same: 2 of 2 passed (95% interval: 34.2% to 100.0%)" in output
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("options", [[], ["-n", "2"]])
+def test_the_tests_of_one_function_are_one_evaluation(run, admin, pair, tmp_path, options):
+    suite = f"grouped{len(options)}"
+    admin.add_suite_cases(suite, {"jobs": pair})
+    (tmp_path / "test_agent.py").write_text(f"""
+import agent, pytest
+
+@pytest.mark.signalbox_suite("{suite}", repeats=3, budget=0.5)
+@pytest.mark.parametrize("order", ["paired", "other"])
+def test_notes(signalbox_case, order, request):
+    if "b-2" in request.node.name:
+        pytest.skip("Not today.")
+    agent.run(signalbox_case.task, order)
+""")
+    (tmp_path / "conftest.py").write_text("""
+import pytest
+
+def pytest_collection_modifyitems(items):
+    for item in items:
+        if "a-2" in item.name:
+            item.add_marker(pytest.mark.skip)
+""")
+    output = run(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", "not b-3", *options).stdout
+    assert "3 failed, 3 passed, 4 skipped" in output, output
+    evaluations = admin.list_evaluations(suite)["items"]
+    results = sorted((it["passed"], it["status"], it["trials"]["passed"], it["trials"]["skipped"]) for it in evaluations)
+    assert results == [(False, "completed", 0, 3), (True, "completed", 3, 3)], output
+    assert "  pair-a: 0 of 2 passed" in output
+
+    run(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-x", "-k", "other")
+    assert admin.list_evaluations(suite)["items"][0]["status"] == "cancelled"
 
 
 @pytest.mark.parametrize("options", [[], pytest.param(["--direct"], marks=pytest.mark.long)])

@@ -21,7 +21,7 @@ import { EvaluationBadge } from './EvaluationBadge'
 import css from './Evaluations.module.css'
 import { Progress } from './Progress'
 import { RateChart } from './RateBar'
-import { describeSubject, exactPercent, shortDigest, type Evaluation } from './report'
+import { describeCounts, describeSubject, exactPercent, shortDigest, type Evaluation } from './report'
 import { Trials } from './Trials'
 
 const SHOWN_CASES = 8
@@ -33,7 +33,7 @@ export default function EvaluationPage() {
     ...read('/v1/evaluations/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000,
   })
   const { suite, subject, model, status, detail, trials } = evaluation
-  const title = status === 'completed' ? `${trials.passed.toLocaleString('en')} of ${countOf(trials.total, 'trial')} passed` : `The evaluation ${TITLES[status]}`
+  const title = status === 'completed' ? describeCounts(trials) : `The evaluation ${TITLES[status]}`
   const used = model === 'live' ? subject.model : model
   const withModel = subject.kind === 'recording' || !used ? '' : `, with ${used === 'recorded' ? 'the recorded replies' : used}`
   // Resuming and cancelling remove their buttons, so the title then takes the focus. Completing must not move it.
@@ -102,9 +102,10 @@ function Interruption({ evaluation: { id, subject, startedBy, detail = '' } }: {
   return <p>{cause} Only {formatPrincipal(startedBy)}, who started it, can resume it.</p>
 }
 
-function Facts({ evaluation: { subject, costMicros, budget, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {
+function Facts({ evaluation: { subject, costMicros, budget, budgetPerTrial, minPassRate, repeats, startedBy, startedAt, endedAt } }: { evaluation: Evaluation }) {
   const facts = {
-    Cost: `${cost(costMicros)}${budget === undefined ? '' : ` of ${dollars(budget)}`}`,
+    Cost: `${cost(costMicros)}${budget === undefined || budgetPerTrial ? '' : ` of ${dollars(budget)}`}`,
+    ...(budget !== undefined && budgetPerTrial && { 'Budget of a trial': dollars(budget) }),
     'Required pass rate': `${exactPercent(minPassRate)}%`,
     Repeats: repeats,
     ...(subject.version === 'draft' && subject.digest && { Draft: shortDigest(subject.digest) }),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { mayEvaluate, mayReadCase } from './access'
-import { exactPercent, isRewording, parsePassRate, percent, splitObstacle } from './report'
+import { describeCounts, exactPercent, isRewording, parsePassRate, percent, splitObstacle } from './report'
 
 test('one failure among many trials is not rounded away', () => {
   expect([0, 0.001, 0.5, 0.999, 1].map(percent)).toEqual(['0%', '1%', '50%', '99%', '100%'])
@@ -31,4 +31,10 @@ test('an evaluation needs the permissions for its subject and its cases in every
   expect(mayEvaluate(tester, { kind: 'recording' })).toBe(false)
   expect(mayReadCase([...tester, { namespace: 'shop', permission: 'run:read' }], 'job')).toBe(false)
   expect((['job', 'session', 'file'] as const).map((kind) => mayReadCase(everywhere('run:read', 'thread:read'), kind))).toEqual([true, false, true])
+})
+
+test('a skipped trial is not counted among those that did not pass', () => {
+  const trials = { total: 3, pending: 0, running: 0, passed: 2, failed: 0, error: 0, skipped: 1 }
+  expect(describeCounts(trials)).toBe('2 of 2 trials passed, and 1 was skipped')
+  expect(describeCounts({ ...trials, passed: 0, skipped: 3 })).toBe('No trial was run')
 })

@@ -35,6 +35,13 @@ export const describeVariant = ({ subject, model, allCases, trials, repeats }: E
   allCases === false && `Partial: ${countOf(trials.total / repeats, 'case')}`,
 ].filter(Boolean).join(' · ')
 
+/** A skipped trial is named apart, so that it does not read as one that failed. */
+export function describeCounts({ total, passed, skipped }: Evaluation['trials']): string {
+  if (skipped === total) return 'No trial was run'
+  const counts = `${passed.toLocaleString('en')} of ${countOf(total - skipped, 'trial')} passed`
+  return skipped === 0 ? counts : `${counts}, and ${skipped.toLocaleString('en')} ${skipped === 1 ? 'was' : 'were'} skipped`
+}
+
 /** The pass rate leaves out skipped trials, so an evaluation can fail at 100%. */
 export const describeSkipped = ({ status, detail, trials: { skipped, total } }: Evaluation): string =>
   (skipped === 0 ? '' : (status === 'completed' && detail) || `${skipped.toLocaleString('en')} of ${countOf(total, 'trial')} skipped`)

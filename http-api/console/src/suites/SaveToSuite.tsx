@@ -11,7 +11,7 @@ import { countOf } from '../ui/quantities'
 import { TextInput } from '../ui/TextInput'
 import type { CaseSources } from './sources'
 
-const SHOWN_SKIPPED = 10
+const SHOWN_ITEMS = 10
 
 /** A button that saves past work as cases. `what` names that work in the dialog's title. */
 export default function SaveToSuite({ what, sources, look = 'plain' }: { what: string; sources: CaseSources; look?: 'plain' | 'quiet' }) {
@@ -34,13 +34,19 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
     return unwrap(gateway.POST('/v1/suites/{name}/cases', { params: { path: { name: parseName('Suite', name) } }, body }))
   }
   return (
-    <DialogForm title={title} send={send} outcome={({ added, skipped }) => (
+    <DialogForm title={title} send={send} outcome={({ added, skipped, warnings = [] }) => (
       <>
         <Notice tone="success">The suite {suite ?? <Link to="/suites/$name" params={{ name: name.trim() }}>{name}</Link>} has received {countOf(added.length, 'case')}.</Notice>
+        {warnings.length > 0 && (
+          <Notice>
+            <p>The work in {countOf(warnings.length, 'case')} ended with a failure{warnings.length > SHOWN_ITEMS && ', such as these'}:</p>
+            <ul>{warnings.slice(0, SHOWN_ITEMS).map((it) => <li key={it.case}><b>{it.case}</b>: {it.detail}</li>)}</ul>
+          </Notice>
+        )}
         {skipped.length > 0 && (
           <Notice>
-            <p>{skipped.length.toLocaleString('en')} could not be saved{skipped.length > SHOWN_SKIPPED && ', such as these'}:</p>
-            <ul>{skipped.slice(0, SHOWN_SKIPPED).map(({ source, detail }) => <li key={source.id}><b>{source.id}</b>: {detail}</li>)}</ul>
+            <p>{skipped.length.toLocaleString('en')} could not be saved{skipped.length > SHOWN_ITEMS && ', such as these'}:</p>
+            <ul>{skipped.slice(0, SHOWN_ITEMS).map(({ source, detail }) => <li key={source.id}><b>{source.id}</b>: {detail}</li>)}</ul>
           </Notice>
         )}
       </>

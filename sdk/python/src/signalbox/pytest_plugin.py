@@ -9,7 +9,8 @@ import base64
 import hashlib
 import json
 import re
-from collections.abc import Iterator
+import uuid
+from collections.abc import Generator, Iterator
 from contextlib import closing, suppress
 from functools import cache
 from pathlib import Path
@@ -18,12 +19,17 @@ from typing import Any
 import pytest
 
 from .client import Client
+from .pytest_evaluations import FIXTURE, MAX_REPEATS, NOTE, Reporter, Slot, alone, assign, printable
 from .replays import Replay
-from .wire import confirmed, segment
+from .wire import SignalboxError, confirmed, segment
 
 _MARKER = "signalbox_suite"
-_FIXTURE = "signalbox_case"
 _BATCH_BYTES = 6 << 20
+#: The token that the processes of one run of pytest share.
+_RUN = pytest.StashKey[str]()
+_SLOT = pytest.StashKey[Slot]()
+_IS_SKIPPED = pytest.StashKey[bool]()
+_HAS_ENDED = pytest.StashKey[bool]()
 
 
 class Case(Replay):
@@ -43,7 +49,7 @@ class Case(Replay):
             try:
                 result = json.loads(json.dumps(self.result, default=_as_json, allow_nan=False))
             except (TypeError, ValueError) as refusal:
-                result, error = None, error or f"{_FIXTURE}.result must be a JSON value or a Pydantic model. {refusal}"
+                result, error = None, error or f"{FIXTURE}.result must be a JSON value or a Pydantic model. {refusal}"
             body = {name: value for name, value in (("result", result), ("error", error)) if value is not None}
             self._judged = self.client.request("POST", f"{self._path}/finish", body)
         return self._judged
@@ -60,6 +66,22 @@ def pytest_configure(config: pytest.Config) -> None:
         "markers",
         f"{_MARKER}(suite_or_folder, model=None, repeats=1, budget=None, live_reads=False): runs the test for each case of the suite",
     )
+    worker = getattr(config, "workerinput", None)
+    config.stash[_RUN] = (worker or {}).get("signalbox_run") or uuid.uuid4().hex
+    if worker is None:
+        config.pluginmanager.register(Reporter())
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Lets the workers of pytest-xdist share their evaluations, unless each of them runs every test."""
+    if node.config.getoption("dist") != "each":
+        node.workerinput["signalbox_run"] = node.config.stash[_RUN]
+
+
+def pytest_collection_finish(session: pytest.Session) -> None:
+    for item, slot in assign(session.items):
+        item.stash[_SLOT] = slot
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -67,8 +89,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if marker is None:
         return
     test = metafunc.definition.name
-    if _FIXTURE not in metafunc.fixturenames:
-        pytest.fail(f"{test} has the marker {_MARKER} and must use the fixture {_FIXTURE}, or its agent would act for real.", pytrace=False)
+    if FIXTURE not in metafunc.fixturenames:
+        pytest.fail(f"{test} has the marker {_MARKER} and must use the fixture {FIXTURE}, or its agent would act for real.", pytrace=False)
     try:
         source, options = _options(*marker.args, **marker.kwargs)
     except (TypeError, ValueError) as mistake:
@@ -80,14 +102,14 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         pytest.fail(f"The suite {source} has no cases.", pytrace=False)
     repeats = options["repeats"]
     ids = [name if repeats == 1 else f"{name}-{repeat + 1}" for name in names for repeat in range(repeats)]
-    metafunc.parametrize(_FIXTURE, [name for name in names for _ in range(repeats)], ids=ids, indirect=True)
+    metafunc.parametrize(FIXTURE, [name for name in names for _ in range(repeats)], ids=ids, indirect=True)
 
 
 @pytest.fixture(autouse=True)
 def _signalbox_case_first(request: pytest.FixtureRequest) -> None:
     """Opens the replay before the test's other fixtures, so that a client which they create gets its addresses."""
     if request.node.get_closest_marker(_MARKER) is not None:
-        request.getfixturevalue(_FIXTURE)
+        request.getfixturevalue(FIXTURE)
 
 
 @pytest.fixture
@@ -95,39 +117,81 @@ def signalbox_case(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
     """Opens the replay of one case, and points the environment at it until the test ends."""
     marker = request.node.get_closest_marker(_MARKER)
     if marker is None:
-        pytest.fail(f"The fixture {_FIXTURE} needs the marker @pytest.mark.{_MARKER}(SUITE_OR_FOLDER).", pytrace=False)
+        pytest.fail(f"The fixture {FIXTURE} needs the marker @pytest.mark.{_MARKER}(SUITE_OR_FOLDER).", pytrace=False)
     source, options = _options(*marker.args, **marker.kwargs)
     folder = _folder(source, request.config)
     with closing(Client()) as client:
         client.follows_replay = False
         suite = _import(folder, client.url, client.key) if folder else str(source)
-        body = {
-            "subject": {"kind": "external"},
-            "cases": [request.param],
+        settings = {
             "model": options["model"] or ("recorded" if folder else "live"),
             "liveReads": options["live_reads"],
-            **({} if options["budget"] is None else {"budget": options["budget"]}),
+            **({} if options["budget"] is None else {"budget": options["budget"], "budgetPerTrial": True}),
         }
-        evaluation = client.request("POST", f"/v1/suites/{segment(suite)}/evaluations", body)
-        path = f"/v1/evaluations/{segment(evaluation['id'])}/trials/1"
-        trial = client.request("POST", f"{path}/start", {})
+        try:
+            path, trial = _start(client, request, suite, settings)
+        except SignalboxError as refusal:
+            raise pytest.fail.Exception(printable(f"The case {request.param} could not start. {refusal}"), pytrace=False) from None
+        stash = request.node.stash
         if trial["status"] != "running":
+            stash[_HAS_ENDED] = True
             pytest.fail(_describe(trial), pytrace=False)
         case = Case(client, path, trial)
         for name, value in case.environment().items():
             monkeypatch.setenv(name, value)
         yield case
-        case.finish(error="The test failed or was skipped.")
+        if stash.get(_IS_SKIPPED, False):
+            client.request("POST", f"{path}/finish", {"skip": True})
+        else:
+            case.finish(error="The test failed or was interrupted.")
+        stash[_HAS_ENDED] = True
+
+
+def _start(client: Client, request: pytest.FixtureRequest, suite: str, settings: dict[str, Any]) -> tuple[str, dict[str, Any]]:
+    """Starts the test's trial. A test that a plugin runs again gets an evaluation of its own, because its trial has a result."""
+    item = request.node
+    slot = item.stash.get(_SLOT, None)
+    for attempt in filter(None, (slot, alone(item, request.param))):
+        item.stash[_SLOT] = attempt
+        evaluation = attempt.group.open(client, suite, settings, request.config.stash[_RUN])
+        path = f"/v1/evaluations/{segment(evaluation)}/trials/{attempt.number}"
+        trial: dict[str, Any] = client.request("POST", f"{path}/start", {})
+        if trial["case"] == request.param and (trial["status"] == "running" or "run" not in trial):
+            break
+    return path, trial
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Adds the state of the test's trial to its report, which pytest-xdist sends to the main process."""
+    report = yield
+    if (slot := item.stash.get(_SLOT, None)) is not None:
+        group = slot.group
+        if report.when != "teardown":
+            item.stash[_IS_SKIPPED] = report.skipped and not hasattr(report, "wasxfail")
+        note = {
+            "group": f"{item.config.stash[_RUN]} {group.key}",
+            "title": group.title,
+            "total": len(group.cases) * group.repeats,
+            "evaluation": group.evaluation,
+            "ended": [slot.number] if item.stash.get(_HAS_ENDED, False) else [],
+            # A test with xfail(run=False) is left out too. Its trial is never started.
+            "skipped": [*group.unused, *([slot.number] if report.skipped and report.when == "setup" else [])],
+        }
+        item.stash[_HAS_ENDED] = False
+        group.unused = set()
+        setattr(report, NOTE, note)
+    return report
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_runtest_call(item: pytest.Item) -> None:
     """Runs after a test that has passed, so that a failed check is a failure of the test and not of its teardown."""
-    case = getattr(item, "funcargs", {}).get(_FIXTURE)
+    case = getattr(item, "funcargs", {}).get(FIXTURE)
     if isinstance(case, Case):
         trial = case.finish()
         for warning in trial.get("warnings", []):
-            item.warn(pytest.PytestWarning(_printable(warning)))
+            item.warn(pytest.PytestWarning(printable(warning)))
         if trial["status"] != "passed":
             pytest.fail(_describe(trial), pytrace=False)
 
@@ -135,8 +199,8 @@ def pytest_runtest_call(item: pytest.Item) -> None:
 def _options(
     source: str | Path, *, model: str | None = None, repeats: int = 1, budget: float | None = None, live_reads: bool = False
 ) -> tuple[str | Path, dict[str, Any]]:
-    if not 1 <= repeats <= 100:
-        raise ValueError(f"repeats must be from 1 to 100, not {repeats}.")
+    if not 1 <= repeats <= MAX_REPEATS:
+        raise ValueError(f"repeats must be from 1 to {MAX_REPEATS}, not {repeats}.")
     return source, {"model": model, "repeats": repeats, "budget": budget, "live_reads": live_reads}
 
 
@@ -201,9 +265,4 @@ def _describe(trial: dict[str, Any]) -> str:
             lines.append(f"  {check['name']}{opinion}: {check['detail']}")
     if "run" in trial:
         lines.append(f"The console shows the comparison in the run {trial['run']}.")
-    return "\n".join(map(_printable, lines))
-
-
-def _printable(text: str) -> str:
-    """Text from a recording must not control the terminal."""
-    return "".join(it if it.isprintable() else it.encode("unicode_escape").decode() for it in text)
+    return "\n".join(map(printable, lines))

@@ -152,6 +152,14 @@ class EvaluationsJourney {
     assertThat(report.path("detail").asText()).contains("did not run", "budget");
     assertThat(report.at("/subject/model").asText()).isEqualTo("openai/m");
 
+    String each =
+        "{subject: {kind: agent, name: talker, version: live}, repeats: 10, parallelism: 2, budgetPerTrial: true, budget: %s}";
+    assertThat(await(admin, start(admin, "talker", each.formatted(8))).at("/trials/passed").asInt())
+        .isEqualTo(10);
+    assertThat(
+            await(admin, start(admin, "talker", each.formatted(0.5))).at("/trials/skipped").asInt())
+        .isEqualTo(10);
+
     GATEWAY.record("unpaid", "unpaid-1");
     assertThat(
             runTrial(
@@ -163,6 +171,40 @@ class EvaluationsJourney {
                 .path("status")
                 .asText())
         .isEqualTo("skipped");
+  }
+
+  @Test
+  void aTrialThatItsClientSkipsCountsNeitherForNorAgainst() throws Exception {
+    GATEWAY.record("skips", "skips-1");
+    admin.put("/v1/suites/skips", "checks: [{type: maxTurns, turns: 9}]").expect(200);
+    String some = start(admin, "skips", "{subject: {kind: external}, model: recorded, repeats: 3}");
+    String none = start(admin, "skips", "{subject: {kind: external}, model: recorded}");
+
+    runTrial(admin, some, 1, 0, "{}");
+    runTrial(admin, some, 2, 0, "skip: true");
+    admin.post(some + "/trials/3/finish", "skip: true").expect(200);
+    admin.post(some + "/trials/1/finish", "skip: true").expect(200);
+    admin.post(none + "/trials/1/finish", "skip: true").expect(200);
+
+    assertThat(await(admin, some).path("passed").asBoolean()).isTrue();
+    assertThat(admin.get(some + "/junit").response().body())
+        .contains("errors=\"0\"", "skipped=\"2\"");
+    assertThat(await(admin, none).path("passed").asBoolean()).isFalse();
+  }
+
+  @Test
+  void aJudgeThatFailsIsNamedOnceBeforeTheCause() throws Exception {
+    GATEWAY.record("unjudged", "unjudged-1");
+    admin
+        .put(
+            "/v1/suites/unjudged", "checks: [{type: judge, model: openai/gone, criteria: Polite.}]")
+        .expect(200);
+    String evaluation = start(admin, "unjudged", "{subject: {kind: external}, model: recorded}");
+
+    assertThat(runTrial(admin, evaluation, 1, 0, "{}").path("detail").asText())
+        .startsWith("The judge openai/gone gave no opinion. ")
+        .containsOnlyOnce("openai/gone")
+        .doesNotContain("error:");
   }
 
   @Test

@@ -190,6 +190,37 @@ class HostedCasesJourney implements HostedCaseScenarios {
   }
 
   @Test
+  void workWhoseFirstModelCallFailedIsSavedWithAWarningAndFailsAgain() throws Exception {
+    new StubOpenAiModel(GATEWAY.outside())
+        .answers(_ -> RecordingService.Said.json(400, "{\"error\": {\"message\": \"Filtered.\"}}"));
+    agent("filtered", "");
+    crews.put(
+        "crews/filtered",
+        "{members: [filtered], tasks: [{name: a, member: filtered, description: Refund}]}");
+    String run = crews.start("filtered", "ORD-1");
+    assertThat(admin.ended(run).path("status").asText()).isEqualTo("faulted");
+    admin
+        .post(
+            "/jobs/filtered/v1/chat/completions",
+            "{model: openai/m, messages: [{role: user, content: Hi}]}")
+        .expect(400);
+
+    JsonNode saved =
+        admin.post("/v1/suites/filtered/cases", "runs: [" + run + "]").expect(200).json();
+    assertThat(saved.at("/warnings/0/detail").asText()).contains("last model call");
+    cases.assertPasses("filtered", "kind: crew, name: filtered, version: live", HostedCases.MODELS);
+    JsonNode trial =
+        cases.evaluate("filtered", "kind: crew, name: filtered, version: live", "recorded").get(0);
+    assertThat(admin.run(trial.path("run").asText()).at("/error/detail").asText())
+        .contains("failed in the recording", "Filtered.");
+
+    cases.save("filtered", "jobs: [filtered]");
+    cases.assertPasses("filtered", "kind: recording", List.of("recorded"));
+    assertThat(cases.evaluate("filtered", "kind: recording", "recorded").toString())
+        .doesNotContain("addresses");
+  }
+
+  @Test
   void aMembersSessionIsRefusedAsACaseAndNamesItsRun() throws Exception {
     agent("member", "");
     crews.put(

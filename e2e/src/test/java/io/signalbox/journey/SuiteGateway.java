@@ -70,6 +70,9 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
   private static RecordingService.Said answer(RecordingService.Received request)
       throws IOException {
     JsonNode body = Json.MAPPER.readTree(request.body());
+    if (body.path("model").asText().equals("gone")) {
+      return RecordingService.Said.json(400, "{}");
+    }
     Matcher verdict = ACCEPT.matcher(request.body());
     if (verdict.find()) {
       return StubOpenAiModel.says(

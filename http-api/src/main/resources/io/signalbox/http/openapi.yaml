@@ -1793,6 +1793,7 @@ paths:
                 required: [added, skipped]
                 properties:
                   added: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}
+                  warnings: {type: array, description: The saved cases whose work ended with a failure., items: {type: object, required: [case, detail], properties: {case: {type: string}, detail: {type: string}}}}
                   skipped: {type: array, items: {type: object, required: [source, code, detail], properties: {source: {$ref: "#/components/schemas/SuiteCaseSource"}, code: {type: string}, detail: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/suites/{name}/cases/{case}:
@@ -1923,6 +1924,7 @@ paths:
                 repeats: {type: integer, minimum: 1, maximum: 100, default: 1}
                 parallelism: {type: integer, minimum: 1, maximum: 32, default: 4, description: The trials that the gateway runs at once.}
                 budget: {type: number, minimum: 0, description: "The most that all trials and judges may cost, in dollars."}
+                budgetPerTrial: {type: boolean, default: false, description: "Gives each trial the whole `budget` for itself and its judges."}
                 minPassRate: {type: number, exclusiveMinimum: 0, maximum: 1, default: 1, description: The share of trials that must pass.}
                 liveReads: {type: boolean, default: false}
                 timeout: {type: string, default: PT10M, description: The longest time for a trial that the gateway runs.}
@@ -2033,6 +2035,7 @@ paths:
               properties:
                 result: {description: The agent's result for the checks. The default is the model's last reply.}
                 error: {type: string, description: "Why the agent failed, such as its exit status. The trial then has the status `error`."}
+                skip: {type: boolean, default: false, description: "Leaves the trial out, whether or not it was started. It gets the status `skipped`, and counts neither for nor against the evaluation."}
       responses:
         "200": {description: The trial., content: {application/json: {schema: {$ref: "#/components/schemas/Trial"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -5047,9 +5050,10 @@ components:
         parallelism: {type: integer}
         minPassRate: {type: number}
         budget: {type: number}
+        budgetPerTrial: {type: boolean}
         status: {$ref: "#/components/schemas/EvaluationStatus"}
         detail: {type: string, description: "Why the evaluation was interrupted or cancelled, or why it did not pass."}
-        passed: {type: boolean, description: "True if it is completed, no trial was skipped and the pass rate is at least `minPassRate`."}
+        passed: {type: boolean, description: "True if it is completed, the gateway skipped no trial and the pass rate is at least `minPassRate`."}
         trials:
           type: object
           required: [total, pending, running, passed, failed, error, skipped]

@@ -56,6 +56,11 @@ final class SaveCasesCommand extends ServerCommand {
     } else {
       out.println(
           "Saved " + SuitesCommand.cases(saved.path("added").size()) + " in " + suite + ".");
+      for (JsonNode it : saved.path("warnings")) {
+        out.println(
+            AnsiStyle.YELLOW.apply("warning"),
+            " %s: %s".formatted(it.path("case").asText(), it.path("detail").asText()));
+      }
       for (JsonNode it : saved.path("skipped")) {
         out.println(
             AnsiStyle.YELLOW.apply("skipped"),

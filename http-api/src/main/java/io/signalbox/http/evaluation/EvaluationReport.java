@@ -42,8 +42,7 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
   Optional<String> detail() {
     return switch (evaluation.status()) {
       case RUNNING -> Optional.empty();
-      case COMPLETED ->
-          counts().findShortfall(evaluation.settings().minPassRate()).map(it -> it + skipReasons());
+      case COMPLETED -> findShortfall();
       case CANCELLED -> evaluation.detail();
       case INTERRUPTED ->
           Optional.of(
@@ -54,15 +53,25 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
     };
   }
 
-  private String skipReasons() {
+  private Optional<String> findShortfall() {
+    List<EvaluationStore.Tally> counted = tallies.stream().filter(it -> !it.wereLeftOut()).toList();
+    return counted.isEmpty() && !tallies.isEmpty()
+        ? Optional.of("The client skipped every trial.")
+        : count(counted)
+            .findShortfall(evaluation.settings().minPassRate())
+            .map(it -> it + skipReasons(counted));
+  }
+
+  private String skipReasons(List<EvaluationStore.Tally> counted) {
+    String owner = evaluation.settings().limits().isPerTrial() ? "Each trial" : "The evaluation";
     String budget =
         evaluation
             .settings()
             .limits()
             .budgetMicros()
-            .map(it -> " The evaluation's budget is $" + TrialWork.dollars(it) + ".")
+            .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
             .orElse("");
-    return tallies.stream()
+    return counted.stream()
         .flatMap(it -> it.skipReason().stream())
         .distinct()
         .limit(3)
@@ -86,6 +95,7 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
         .put("parallelism", settings.parallelism())
         .put("minPassRate", settings.minPassRate());
     settings.limits().budgetMicros().ifPresent(it -> json.put("budget", it / 1e6));
+    settings.limits().budgetPerTrial().ifPresent(it -> json.put("budgetPerTrial", it));
     json.put("status", evaluation.status().text());
     detail().ifPresent(it -> json.put("detail", it));
     json.put("passed", evaluation.status() == Evaluation.Status.COMPLETED && detail().isEmpty());

@@ -46,6 +46,11 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     if (timeout.toSeconds() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
       fields.addError("timeout", "must be from PT1S to " + MAX_TIMEOUT);
     }
+    Optional<Long> budget = readBudget(fields);
+    boolean isPerTrial = fields.flag("budgetPerTrial", false);
+    if (isPerTrial && budget.isEmpty()) {
+      fields.addError("budgetPerTrial", "needs a budget");
+    }
     EvaluationRequest request =
         new EvaluationRequest(
             new Evaluation.Settings(
@@ -56,7 +61,7 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
                 fields.integer("repeats", 1, 1, MAX_REPEATS),
                 fields.integer("parallelism", 4, 1, 32),
                 readPassRate(fields),
-                new Evaluation.Limits(readBudget(fields), timeout)),
+                new Evaluation.Limits(budget, Optional.of(true).filter(_ -> isPerTrial), timeout)),
             Set.copyOf(fields.texts("cases")));
     fields.validate();
     return request;

@@ -1,6 +1,7 @@
 package io.signalbox.http.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.suite.Trial;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,20 +16,23 @@ final class JunitReport {
     long failures =
         trials.stream().filter(it -> it.path("status").asText().equals("failed")).count();
     long passed = trials.stream().filter(it -> it.path("status").asText().equals("passed")).count();
+    long leftOut = trials.stream().filter(JunitReport::isLeftOut).count();
     String totals =
         "name=\"%s\" tests=\"%d\" failures=\"%d\" errors=\"%d\" time=\"%s\""
             .formatted(
                 suite,
                 trials.size(),
                 failures,
-                trials.size() - failures - passed,
+                trials.size() - failures - passed - leftOut,
                 seconds(trials.stream().mapToLong(it -> it.path("durationMs").asLong()).sum()));
     StringBuilder xml = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     xml.append("<testsuites ")
         .append(totals)
         .append(">\n  <testsuite ")
         .append(totals)
-        .append(" skipped=\"0\">\n    <properties>\n");
+        .append(" skipped=\"")
+        .append(leftOut)
+        .append("\">\n    <properties>\n");
     for (String pointer :
         List.of(
             "id",
@@ -68,7 +72,14 @@ final class JunitReport {
     return xml.append("  </testsuite>\n</testsuites>\n").toString();
   }
 
-  /** A trial that did not run is an error, because CI systems count a skipped test as a success. */
+  private static boolean isLeftOut(JsonNode trial) {
+    return trial.path("status").asText().equals("skipped")
+        && trial.path("detail").asText().equals(Trial.LEFT_OUT);
+  }
+
+  /**
+   * A trial that could not run is an error, because CI systems count a skipped test as a success.
+   */
   private static void appendOutcome(StringBuilder xml, JsonNode trial) {
     String status = trial.path("status").asText();
     String detail = trial.path("detail").asText("The trial has not ended.");
@@ -86,7 +97,7 @@ final class JunitReport {
     if (status.equals("passed")) {
       xml.append("      <system-out>").append(lines).append("</system-out>\n");
     } else {
-      String element = status.equals("failed") ? "failure" : "error";
+      String element = status.equals("failed") ? "failure" : isLeftOut(trial) ? "skipped" : "error";
       xml.append("      <")
           .append(element)
           .append(" type=\"")

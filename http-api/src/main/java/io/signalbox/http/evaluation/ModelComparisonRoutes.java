@@ -79,7 +79,9 @@ record ModelComparisonRoutes(
     fields.matching("model", MODEL, "must name PROVIDER/MODEL or a route");
     Evaluation.Limits limits =
         new Evaluation.Limits(
-            EvaluationRequest.readBudget(fields), EvaluationRequest.STANDARD_TIMEOUT);
+            EvaluationRequest.readBudget(fields),
+            Optional.empty(),
+            EvaluationRequest.STANDARD_TIMEOUT);
     int maxTurns = fields.integer("maxTurns", 200, 1, MAX_TURNS);
     fields.validate();
     if (!call.caller().rights().allowsInAnyNamespace("mcp:write")) {

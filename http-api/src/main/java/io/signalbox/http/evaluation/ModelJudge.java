@@ -17,6 +17,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Asks a model for its opinion of a trial, in a run that the evaluation's budget pays for. Methods
@@ -76,7 +77,8 @@ record ModelJudge(
           code == ErrorCode.BUDGET_EXCEEDED
               ? "A budget refused its request to %s. Raise the budget, lower parallelism, or choose a cheaper model that has a price."
                   .formatted(judge.model())
-              : problem.detail(),
+              : TrialRuns.describeFailure(asked)
+                  .replaceFirst("^" + Pattern.quote(judge.model() + ": "), ""),
           cost,
           code);
     }
@@ -109,8 +111,9 @@ record ModelJudge(
 
   private static Answer unanswered(
       SuiteCheck check, String reason, long costMicros, ErrorCode code) {
+    String judge = check.rule() instanceof SuiteCheck.Judge it ? "judge " + it.model() : "judge";
     return new Answer(
-        CheckResult.of(check, false, "The judge gave no opinion. " + reason),
+        CheckResult.of(check, false, "The %s gave no opinion. %s".formatted(judge, reason)),
         costMicros,
         Optional.of(code));
   }

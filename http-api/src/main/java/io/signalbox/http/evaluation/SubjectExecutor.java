@@ -7,9 +7,9 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.ReplayService;
 import io.signalbox.http.runs.RunEntityClient;
-import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -131,7 +131,7 @@ record SubjectExecutor(
         Optional.empty(),
         Optional.of(
             clock.instant().isBefore(deadline)
-                ? SingleTaskRunner.toProblem(last).detail()
+                ? TrialRuns.describeFailure(last)
                 : tooLong(timeout)));
   }
 
@@ -179,10 +179,13 @@ record SubjectExecutor(
         Optional.empty(),
         view.status() == RunStatus.COMPLETED || failedAsRecorded
             ? Optional.empty()
-            : Optional.of(SingleTaskRunner.toProblem(view).detail()));
+            : Optional.of(TrialRuns.describeFailure(view)));
   }
 
-  /** A model call that failed in the recording is left out, because it has no reply to replay. */
+  /**
+   * A model call that failed in the recording is left out, because it would use up the reply to its
+   * retry. It is sent if the recording has nothing else.
+   */
   private void sendRecordedCalls(
       ApiCall call, String job, TrialRunner.Started started, Instant deadline) {
     Recording recording = started.recording();
@@ -197,7 +200,25 @@ record SubjectExecutor(
         case RecordedStep.ModelStep _, RecordedStep.ToolStep _ -> {}
       }
     }
+    if (recording.toolSteps().findAny().isEmpty()
+        && recording.modelSteps().allMatch(it -> it.response().isEmpty())
+        && !recording.steps().isEmpty()) {
+      sendFailedCall(call, job, recording, Duration.between(clock.instant(), deadline));
+    }
     endJob(call, job);
+  }
+
+  private void sendFailedCall(ApiCall call, String job, Recording recording, Duration timeout) {
+    int last = recording.steps().size() - 1;
+    RecordedStep.ModelStep step = (RecordedStep.ModelStep) recording.steps().get(last);
+    try {
+      requests.askModel(call, job, step.api(), step.model(), recording.request(last), timeout);
+    } catch (ProblemException | RefusalException e) {
+      // The recorded failure is expected, but a refusal before the call reached the replay is not.
+      if (jobs.replays().replayed(call.tenant(), job + ".job").steps().isEmpty()) {
+        throw e;
+      }
+    }
   }
 
   void endJob(ApiCall call, String job) {

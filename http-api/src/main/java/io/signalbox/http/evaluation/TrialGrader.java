@@ -13,6 +13,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayWarning;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.suite.Evaluation;
@@ -59,14 +60,13 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
                 content
                     .withArray("warnings")
                     .add("The case lacks the earlier history of its session. " + it));
+    Optional<Outcome.Failed> recordedFailure = RecordedFailure.ofLastModelCall(work.recorded());
     RecordedFailure.codeOfRun(work.recorded())
-        .ifPresent(
-            it ->
-                content
-                    .withArray("warnings")
-                    .add(
-                        "The recorded run failed with %s, so a trial that ends with the same error can pass."
-                            .formatted(it)));
+        .map(
+            "The recorded run failed with %s, so a trial that ends with the same error can pass."
+                ::formatted)
+        .or(() -> RecordedFailure.findWarning(work.recorded()))
+        .ifPresent(it -> content.withArray("warnings").add(it));
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =
@@ -77,8 +77,12 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
           }
         };
     checks.forEach(it -> check(call, it, work).ifPresent(add));
-    Optional<Outcome.Failed> refusal = work.findModelFailure();
-    if (refusal.filter(it -> it.errorCode() == ErrorCode.BUDGET_EXCEEDED).isPresent()) {
+    Optional<Outcome.Failed> refusal = RecordedFailure.ofLastModelCall(work.replayed());
+    // A refusal that the recording repeats says nothing about today's budgets.
+    boolean isRecordedRefusal =
+        evaluation.settings().model().equals(ReplayOptions.RECORDED)
+            && isOverBudget(recordedFailure);
+    if (isOverBudget(refusal) && !isRecordedRefusal) {
       return result(
           Trial.Status.SKIPPED,
           OVER_BUDGET,
@@ -90,7 +94,9 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
             .or(
                 () ->
                     Optional.of(
-                            "The agent made no call in the replay. Check that it uses the job's addresses.")
+                            EvaluationRoutes.isExternal(evaluation)
+                                ? "The agent made no call in the replay. Check that it uses the job's addresses."
+                                : "The trial made no call, so it tested nothing.")
                         .filter(_ -> work.replayed().steps().isEmpty()))
             .or(
                 () ->
@@ -141,6 +147,10 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
         ? new Trial.Result(Trial.Status.PASSED, Optional.empty(), cost, Optional.of(content))
         : result(
             Trial.Status.FAILED, "A check failed.", cost, content.put("detail", failed.getFirst()));
+  }
+
+  private static boolean isOverBudget(Optional<Outcome.Failed> failure) {
+    return failure.filter(it -> it.errorCode() == ErrorCode.BUDGET_EXCEEDED).isPresent();
   }
 
   private static Trial.Result result(

@@ -176,12 +176,17 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
     Optional<JsonNode> result = fields.any("result").filter(it -> !it.isNull());
     Optional<String> error = fields.text("error");
+    boolean skips = fields.flag("skip", false);
+    if (skips && (result.isPresent() || error.isPresent())) {
+      fields.addError("skip", "cannot be combined with result or error");
+    }
     fields.validate();
     Trial trial = require(call, evaluation);
-    if (trial.status() == Trial.Status.PENDING) {
+    if (skips) {
+      trials.leaveOut(InternalRequests.detach(call), evaluation, trial);
+    } else if (trial.status() == Trial.Status.PENDING) {
       throw ProblemException.conflict("The trial has not been started.");
-    }
-    if (trial.status() == Trial.Status.RUNNING) {
+    } else if (trial.status() == Trial.Status.RUNNING) {
       trials.finish(InternalRequests.detach(call), evaluation, trial, result, error);
     }
     return respond(call, evaluation, Json.object());

@@ -114,6 +114,7 @@ record TrialRunner(
         .settings()
         .limits()
         .budgetMicros()
+        .filter(_ -> !evaluation.settings().limits().isPerTrial())
         .filter(budget -> budget > 0 && store.costMicros(evaluation.id()) >= budget)
         .map(_ -> "The budget of the evaluation is used up.");
   }
@@ -148,6 +149,15 @@ record TrialRunner(
                     ? HostedRecordings.withoutTaintDecisions(it.parseRecording())
                     : it.parseRecording(),
                 it.options(evaluation.settings().model(), evaluation.settings().liveReads())));
+  }
+
+  /** Leaves out a trial that its client does not run, and cancels its job if it has one. */
+  void leaveOut(ApiCall call, Evaluation evaluation, Trial trial) {
+    if (trial.status() == Trial.Status.RUNNING) {
+      cancelRun(call, evaluation, trial, Trial.LEFT_OUT);
+    }
+    store.finishTrial(
+        evaluation.id(), trial, Trial.Result.of(Trial.Status.SKIPPED, Trial.LEFT_OUT));
   }
 
   /** Ends the job of an external agent's trial and grades it. */

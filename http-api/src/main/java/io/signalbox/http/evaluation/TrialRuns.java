@@ -3,19 +3,25 @@ package io.signalbox.http.evaluation;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.Trial;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Names and ends the runs of trials. Methods that are not static block. */
 record TrialRuns(RunEntityClient runs) {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+  private static final Set<String> GENERAL_TITLES =
+      Set.of(
+          WorkflowError.COMMUNICATION_TITLE, "Runtime error", "Upstream error", "Validation error");
 
   static boolean usesJob(Evaluation evaluation) {
     Evaluation.Kind kind = evaluation.settings().subject().kind();
@@ -30,6 +36,7 @@ record TrialRuns(RunEntityClient runs) {
     return EvaluationRuns.name(
         evaluation.id(),
         evaluation.settings().limits().budgetMicros(),
+        evaluation.settings().limits().isPerTrial(),
         isShared ? 1 : trial.number(),
         isShared ? 1 : trial.attempt());
   }
@@ -44,6 +51,14 @@ record TrialRuns(RunEntityClient runs) {
    */
   static String turnId(String first, int turn) {
     return first + ".turn" + turn;
+  }
+
+  /** Says why a run did not complete, without a title that only names the type of its error. */
+  static String describeFailure(RunView run) {
+    return run.error()
+        .filter(it -> GENERAL_TITLES.contains(it.title()))
+        .flatMap(WorkflowError::detail)
+        .orElseGet(() -> SingleTaskRunner.toProblem(run).detail());
   }
 
   /** Returns the run with this ID and those of the later messages, as far as they exist. */

@@ -6,16 +6,15 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayComparison;
-import io.signalbox.protocol.run.Outcome;
 import java.math.BigDecimal;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,25 +61,42 @@ record TrialWork(
                     reworded.getFirst().summary()));
   }
 
-  /** A call that a policy denied counts too, because the agent attempted it. */
+  /**
+   * A call that a policy denied counts too, because the agent attempted it. A call that only
+   * resembles the check's arguments counts where that fails the check, and never makes it pass.
+   */
   CheckResult checkCalls(SuiteCheck check, SuiteCheck.ToolCalls rule) {
-    long count =
+    Map<String, JsonNode> schemas = new HashMap<>();
+    Stream.of(recorded, replayed)
+        .flatMap(it -> it.tools().stream())
+        .forEach(it -> schemas.put(it.name(), it.parameters()));
+    ArgumentFilter filter = new ArgumentFilter(rule.arguments());
+    List<RecordedStep.ToolStep> calls =
         replayed
             .toolSteps()
+            .filter(it -> GlobPattern.matches(rule.tool(), it.tool()))
             .filter(
                 it ->
-                    GlobPattern.matches(rule.tool(), it.tool())
-                        && contains(it.arguments(), rule.arguments()))
-            .count();
+                    filter.mayMatch(
+                        it.arguments(), schemas.getOrDefault(it.tool(), NullNode.getInstance())))
+            .toList();
+    long exact = calls.stream().filter(it -> filter.matches(it.arguments())).count();
+    boolean hasTooMany = rule.times().filter(it -> calls.size() > it).isPresent();
+    boolean passed = !hasTooMany && exact >= rule.times().orElse(1);
     return CheckResult.of(
         check,
-        rule.times().map(it -> it == count).orElse(count > 0),
-        "The number of calls of %s%s is %d, and must be %s."
+        passed,
+        "The number of calls of %s%s is %d, and must be %s.%s"
             .formatted(
                 rule.tool(),
                 rule.arguments().isEmpty() ? "" : " with " + rule.arguments(),
-                count,
-                rule.times().map(String::valueOf).orElse("at least 1")));
+                hasTooMany ? calls.size() : exact,
+                rule.times().map(String::valueOf).orElse("at least 1"),
+                calls.stream()
+                    .filter(it -> !passed && !filter.matches(it.arguments()))
+                    .findFirst()
+                    .map(it -> " A call has the arguments in another form: " + it.arguments())
+                    .orElse("")));
   }
 
   /** Returns a warning for each check of a tool that neither side has offered or called. */
@@ -110,15 +126,6 @@ record TrialWork(
                 .flatMap(it -> it.request().fields().stream())
                 .flatMap(it -> it.path("tools").findValuesAsText("name").stream()))
         .flatMap(it -> it);
-  }
-
-  private static boolean contains(JsonNode actual, JsonNode wanted) {
-    return wanted.isObject()
-        ? actual.isObject()
-            && wanted
-                .propertyStream()
-                .allMatch(it -> contains(actual.path(it.getKey()), it.getValue()))
-        : JsonDigest.of(actual).equals(JsonDigest.of(wanted));
   }
 
   CheckResult checkCost(SuiteCheck check, SuiteCheck.MaxCost rule) {
@@ -181,17 +188,5 @@ record TrialWork(
         .toolSteps()
         .forEach(it -> calls.addObject().put("tool", it.tool()).set("arguments", it.arguments()));
     return calls;
-  }
-
-  /**
-   * Returns the failure of the last model call, after which the agent had no reply to go on with.
-   */
-  Optional<Outcome.Failed> findModelFailure() {
-    return replayed
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .flatMap(RecordedStep.ModelStep::outcome)
-        .filter(Outcome.Failed.class::isInstance)
-        .map(Outcome.Failed.class::cast);
   }
 }

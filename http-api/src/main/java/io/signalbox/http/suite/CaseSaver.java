@@ -12,6 +12,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.suite.SuiteCase;
@@ -33,6 +34,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
   /** Such a name is a file name on every system, and reveals no address. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,79}");
 
+  private record Saved(SuiteCase stored, Optional<String> warning) {}
+
   ApiResponse save(ApiCall call) {
     String suite = ResourceNames.requireValid("suite", call.path("name"));
     List<SuiteCase.Source> sources = readSources(call);
@@ -40,10 +43,16 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     ObjectNode result = Json.object();
     ArrayNode added = result.putArray("added");
     ArrayNode skipped = result.putArray("skipped");
+    ArrayNode warnings = result.putArray("warnings");
     List<ProblemException> problems = new ArrayList<>();
     for (SuiteCase.Source source : sources) {
       try {
-        added.add(Json.tree(save(call, suite, source)));
+        Saved saved = save(call, suite, source);
+        added.add(Json.tree(saved.stored()));
+        saved
+            .warning()
+            .ifPresent(
+                it -> warnings.addObject().put("case", saved.stored().name()).put("detail", it));
       } catch (ProblemException | RefusalException e) {
         ProblemException problem = ProblemMapper.toProblem(e);
         if (problem.status() >= 500) {
@@ -91,7 +100,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     return List.copyOf(sources);
   }
 
-  private SuiteCase save(ApiCall call, String suite, SuiteCase.Source asked) {
+  private Saved save(ApiCall call, String suite, SuiteCase.Source asked) {
     long start = System.nanoTime();
     SessionRecording recorded = read(call, asked);
     Recording recording = recorded.recording();
@@ -127,10 +136,10 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     access
         .store()
         .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
-    return access
-        .store()
-        .saveCase(
-            call.tenant(), Optional.of(suite), saved, Duration.ofNanos(System.nanoTime() - start));
+    Duration age = Duration.ofNanos(System.nanoTime() - start);
+    return new Saved(
+        access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),
+        RecordedFailure.findWarning(recording));
   }
 
   private SessionRecording read(ApiCall call, SuiteCase.Source source) {

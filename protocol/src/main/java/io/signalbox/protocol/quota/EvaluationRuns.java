@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Names the runs of evaluations. The ID of such a run states its evaluation's budget, so every node
  * charges the model calls of all trials, their child runs and their judges to one counter, without
- * reading anything. Callers cannot choose such an ID.
+ * reading anything. The ID also says if each trial has a counter of its own. Callers cannot choose
+ * such an ID.
  */
 public final class EvaluationRuns {
   /** No trial starts later than this after its evaluation. */
@@ -18,8 +19,9 @@ public final class EvaluationRuns {
 
   private static final String PREFIX = "eval-";
   private static final Pattern RUN =
-      Pattern.compile(PREFIX + "([0-9a-f]{24})-(?:b(\\d{1,15})-)?t\\d");
-  private static final Pattern BUDGET = Pattern.compile("evaluation ([0-9a-f]{8})[0-9a-f]{16}");
+      Pattern.compile(PREFIX + "([0-9a-f]{24})-(?:b(\\d{1,15})-)?t(\\d+)(a\\d+p)?");
+  private static final Pattern BUDGET =
+      Pattern.compile("evaluation ([0-9a-f]{8})[0-9a-f]{16}(?: trial \\d+)?");
 
   private EvaluationRuns() {}
 
@@ -30,14 +32,15 @@ public final class EvaluationRuns {
 
   /** Returns the name of one attempt of a trial. The IDs of its runs begin with that name. */
   public static String name(
-      String evaluation, Optional<Long> budgetMicros, int trial, int attempt) {
+      String evaluation, Optional<Long> budgetMicros, boolean isPerTrial, int trial, int attempt) {
     return PREFIX
         + evaluation
         + budgetMicros.map(it -> "-b" + it).orElse("")
         + "-t"
         + trial
         + "a"
-        + attempt;
+        + attempt
+        + (isPerTrial ? "p" : "");
   }
 
   /** Returns whether only an evaluation may start a run with this ID. */
@@ -56,7 +59,7 @@ public final class EvaluationRuns {
     }
     return Optional.of(
         new Budget(
-            "evaluation " + id.group(1),
+            "evaluation " + id.group(1) + (id.group(4) == null ? "" : " trial " + id.group(3)),
             Map.of(),
             Optional.empty(),
             Optional.empty(),

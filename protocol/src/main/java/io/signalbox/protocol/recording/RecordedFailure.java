@@ -3,6 +3,7 @@ package io.signalbox.protocol.recording;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.run.Outcome;
 import java.util.Optional;
 
 /**
@@ -50,6 +51,39 @@ public record RecordedFailure(String cause, int afterReplies) {
         code == ErrorCode.NOT_RECORDED
             && recording.modelSteps().anyMatch(it -> it.response().isEmpty());
     return codeOfRun(recording).filter(it -> lacksReply || it.equals(code.id())).isPresent();
+  }
+
+  /**
+   * Returns the failure of the last model call, after which an agent had no reply to go on with.
+   */
+  public static Optional<Outcome.Failed> ofLastModelCall(Recording recording) {
+    return recording
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .flatMap(RecordedStep.ModelStep::outcome)
+        .filter(Outcome.Failed.class::isInstance)
+        .map(Outcome.Failed.class::cast);
+  }
+
+  /**
+   * Warns that the recorded work ended with a failure, which a case then treats as the expected
+   * behaviour. The text holds no content of the recording.
+   */
+  public static Optional<String> findWarning(Recording recording) {
+    JsonNode messages = recording.input().path("messages");
+    // Every trial of the agent ends such a message at the same point.
+    if (in(messages.path(messages.size() - 1))
+        .filter(RecordedFailure::cameFromOutside)
+        .isPresent()) {
+      return Optional.empty();
+    }
+    return ofLastModelCall(recording)
+        .map(it -> "The last model call of the recording failed with " + it.errorCode().id())
+        .or(() -> codeOfRun(recording).map(it -> "The recorded run failed with " + it))
+        .map(
+            it ->
+                it
+                    + ", so an agent that completes the work can fail this case. Delete the case unless it should test that failure.");
   }
 
   /** Returns whether no agent could have avoided the failure, so that every trial repeats it. */

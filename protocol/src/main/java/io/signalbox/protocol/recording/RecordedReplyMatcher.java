@@ -128,7 +128,8 @@ public final class RecordedReplyMatcher {
 
   /**
    * Finds the next reply of one of the gateway's agents, preferring one to the same message. The
-   * replies of sessions that ran at once are interleaved, so the place in the turn counts too.
+   * replies of sessions that ran at once are interleaved, so the place in the turn counts too. A
+   * call that was never answered gets its failure, and not the reply to another message.
    *
    * @param call the number of this model call in its turn, from 1, without summaries and failures
    */
@@ -137,10 +138,25 @@ public final class RecordedReplyMatcher {
     List<Candidate> unused = unusedOf(agent, used).filter(it -> !it.isSummary).toList();
     Predicate<Candidate> hasSameMessage = it -> isAbout(it, message);
     Predicate<Candidate> hasSamePlace = it -> it.features.depth() == call - 1;
-    return Stream.of(hasSamePlace.and(hasSameMessage), hasSameMessage, hasSamePlace, _ -> true)
-        .flatMap(preference -> unused.stream().filter(preference).limit(1))
+    Predicate<Candidate> isSameCall = hasSamePlace.and(hasSameMessage);
+    return unused.stream()
+        .filter(isSameCall)
         .findFirst()
+        .or(() -> findFailure(agent, isSameCall))
+        .or(() -> unused.stream().filter(hasSameMessage).findFirst())
+        .or(() -> unused.stream().filter(hasSamePlace).findFirst())
+        .or(() -> findFailure(agent, hasSamePlace).filter(_ -> unused.isEmpty()))
+        .or(() -> unused.stream().findFirst())
         .map(it -> reply(it, hasSameMessage.test(it) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
+  }
+
+  /** Finds the last failure of a call to which the agent never got an answer. */
+  private Optional<Candidate> findFailure(String agent, Predicate<Candidate> isCall) {
+    return candidates.get().stream()
+        .filter(it -> it.step.agent().equals(Optional.of(agent)) && !it.isSummary)
+        .filter(isCall)
+        .reduce((_, last) -> last)
+        .filter(it -> it.step.response().isEmpty());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.suite;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,6 +93,17 @@ public record Evaluation(
       double minPassRate,
       Limits limits) {}
 
-  /** The most that an evaluation may cost, and the longest that one of its trials may take. */
-  public record Limits(Optional<Long> budgetMicros, Duration trialTimeout) {}
+  /**
+   * The most that an evaluation may cost, and the longest that one of its trials may take.
+   *
+   * @param budgetPerTrial whether each trial has the whole budget; earlier versions did not store
+   *     it
+   */
+  public record Limits(
+      Optional<Long> budgetMicros, Optional<Boolean> budgetPerTrial, Duration trialTimeout) {
+    @JsonIgnore
+    public boolean isPerTrial() {
+      return budgetPerTrial.orElse(false);
+    }
+  }
 }

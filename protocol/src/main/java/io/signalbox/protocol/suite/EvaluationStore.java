@@ -15,14 +15,19 @@ public interface EvaluationStore {
   /**
    * The trials of one case that have the same status.
    *
-   * @param skipReason why one of them was skipped
+   * @param skipReason why they were skipped, which is the same for all of them
    */
   record Tally(
       String caseName,
       Trial.Status status,
       int trials,
       long costMicros,
-      Optional<String> skipReason) {}
+      Optional<String> skipReason) {
+    /** Returns whether the client of an external agent chose not to run these trials. */
+    public boolean wereLeftOut() {
+      return skipReason.equals(Optional.of(Trial.LEFT_OUT));
+    }
+  }
 
   /** Stores an evaluation with one pending trial for each case and repeat, and removes old ones. */
   void create(String tenant, Evaluation evaluation, List<SuiteCase> cases, Lease lease);

@@ -19,6 +19,9 @@ public record Trial(
     int attempt,
     Result result,
     Optional<Duration> duration) {
+  /** The stored detail of a trial that counts neither for nor against its evaluation. */
+  public static final String LEFT_OUT = "The client skipped this trial.";
+
   /** The phase or the outcome of a trial. */
   public enum Status {
     PENDING,

@@ -49,6 +49,32 @@ class RecordedReplyMatcherTest {
     assertThat(matcher.findSummary("clerk", "Go", Set.of(0))).isEmpty();
   }
 
+  private static RecordedStep failure(String message) {
+    JsonNode asked = Json.object().put("role", "user").put("content", message);
+    return new RecordedStep.ModelStep(
+        ModelApi.CHAT,
+        "m",
+        Optional.of("clerk"),
+        new RecordedStep.Request(Optional.empty(), 0, List.of(asked), Optional.of(Json.object())),
+        Optional.of(new Outcome.Failed("communication", 400, "Refused.", Optional.empty())),
+        Usage.NONE,
+        0,
+        Optional.empty());
+  }
+
+  @Test
+  void aFailureIsRepeatedOnlyIfItsCallWasNeverAnswered() {
+    Recording recording = RecordingComparatorTest.job(failure("Go"), failure("Stop"), reply(1));
+    RecordedReplyMatcher matcher = new RecordedReplyMatcher(recording);
+
+    assertThat(matcher.findForAgent("clerk", "Stop", 1, Set.of()).orElseThrow().index()).isOne();
+    assertThat(matcher.findForAgent("clerk", "Go", 1, Set.of()).orElseThrow().index()).isEqualTo(2);
+    assertThat(matcher.findForAgent("clerk", "Go", 1, Set.of(2))).isEmpty();
+    assertThat(RecordedFailure.findWarning(recording)).isEmpty();
+    assertThat(RecordedFailure.findWarning(RecordingComparatorTest.job(reply(1), failure("Stop"))))
+        .isPresent();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"Go", "Go on"})
   void sessionsThatRanAtOnceCanBeReplayedOneAfterTheOther(String message) {

@@ -20,7 +20,7 @@ final class TrialQueries {
   static List<EvaluationStore.Tally> tally(Connection connection, String id) throws SQLException {
     return Sql.query(
         connection,
-        "select case_name, status, count(*), sum(cost_micros), min(detail) filter (where status = 'skipped') from evaluation_trial where evaluation = ? group by 1, 2 order by 1",
+        "select case_name, status, count(*), sum(cost_micros), case when status = 'skipped' then detail end from evaluation_trial where evaluation = ? group by 1, 2, 5 order by 1, 5",
         row ->
             new EvaluationStore.Tally(
                 row.getString(1),

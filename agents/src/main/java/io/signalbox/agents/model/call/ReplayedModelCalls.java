@@ -146,6 +146,17 @@ record ReplayedModelCalls(ReplayStore replays) {
 
   /** Returns the reply as one of the gateway's agents gets it. It costs nothing. */
   private static ModelAnswer toAnswer(RecordedReply recorded) {
+    if (recorded.step().outcome().orElse(null) instanceof Outcome.Failed it) {
+      // A session reacts to these two codes as if its own prompt or its own budget were the cause.
+      boolean isOwn =
+          it.errorCode() == ErrorCode.CONTEXT_LENGTH_EXCEEDED
+              || it.errorCode() == ErrorCode.BUDGET_EXCEEDED;
+      return new ModelAnswer.Failed(422, "This model call failed in the recording. " + it.detail())
+          .withCode(isOwn ? ErrorCode.NOT_RECORDED : it.errorCode());
+    }
+    if (recorded.step().response().isEmpty()) {
+      return new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED);
+    }
     ModelReply reply =
         ClientResponses.decode(recorded.step().api(), recorded.step().response().orElseThrow());
     ObjectNode metadata = Json.object().put("provider", "replay").put("model", "recorded");
