@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DocumentExtractor {
   /** Raise this when a change of the readers is worth reading all folders and URLs again. */
-  static final int VERSION = 4;
+  static final int VERSION = 5;
 
   /** The class is only named, because it cannot be loaded without the optional part. */
   private static final String READER_CLASS =

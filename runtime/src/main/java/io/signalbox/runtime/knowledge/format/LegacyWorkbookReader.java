@@ -93,14 +93,19 @@ final class LegacyWorkbookReader {
             grid.annotate(
                 it.getRow(),
                 it.getColumn(),
-                InlineMarkup.comment(it.getAuthor(), it.getString().getString()));
-        case HSSFTextbox it -> content.add(new Paragraph(it.getString().getString()));
+                InlineMarkup.comment(it.getAuthor(), textOf(it)));
+        case HSSFTextbox it -> content.add(new Paragraph(textOf(it)));
         case HSSFObjectData it -> skipped.addEmbeddedFile(String.valueOf(it.getOLE2ClassName()));
         case HSSFPicture _ -> skipped.addPicture();
         case HSSFShapeGroup it -> readShapes(it, grid, content, skipped);
         default -> {}
       }
     }
+  }
+
+  /** A box that was saved without text has no string. */
+  private static String textOf(HSSFTextbox box) {
+    return box.getString() == null ? "" : box.getString().getString();
   }
 
   private static String value(HSSFWorkbook book, Cell cell) {

@@ -30,6 +30,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
   private int unmapped;
   private int pictures;
   private double pictureArea;
+  private boolean widthsKnown;
 
   private PdfGlyphCollector(SkippedParts skipped) {
     this.skipped = skipped;
@@ -53,13 +54,16 @@ final class PdfGlyphCollector extends PDFTextStripper {
     unmapped = 0;
     pictures = 0;
     pictureArea = 0;
+    widthsKnown = true;
+    charactersByArticle.forEach(List::clear);
     try {
       rulings = new PdfRulings(page.getCropBox());
       super.processPage(page);
       report(name, page);
     } catch (IOException | RuntimeException _) {
       skipped.add(name, "The page is damaged. Its text is missing or incomplete.");
-      writePage();
+      // The search for tables may be what failed, so it is not repeated.
+      content = new PdfPageText(List.of(PdfFragment.join(glyphs())), List.of());
     }
     pages.add(content);
   }
@@ -90,7 +94,8 @@ final class PdfGlyphCollector extends PDFTextStripper {
       skipped.add(
           name,
           "The page has no text. It is empty or a scan; run OCR on the file to add its text.");
-    } else if (100 * (unmapped + unassigned) > Math.max(200, drawn)) {
+    } else if (100 * (unmapped + unassigned) > Math.max(200, drawn)
+        || content.fragments().stream().anyMatch(it -> PdfFonts.isGarbled(it.text()))) {
       skipped.add(
           "part of " + name,
           "A font does not say which characters it shows, so some may be missing or wrong.");
@@ -99,7 +104,20 @@ final class PdfGlyphCollector extends PDFTextStripper {
           "part of " + name,
           "Most of the page is a picture or a scan. Only the text beside it is read.");
     }
+    if (!widthsKnown) {
+      skipped.add(
+          "spaces on " + name,
+          "A font is not embedded and has no widths, so words may be joined or split. Save the"
+              + " file with its fonts embedded.");
+    }
     IntStream.range(0, text.isEmpty() ? 0 : pictures).forEach(_ -> skipped.addPicture());
+  }
+
+  @Override
+  protected void showText(byte[] string) throws IOException {
+    PDFont font = getGraphicsState().getTextState().getFont();
+    widthsKnown &= font == null || PdfFonts.supplyWidths(font);
+    super.showText(string);
   }
 
   @Override
@@ -128,14 +146,17 @@ final class PdfGlyphCollector extends PDFTextStripper {
 
   @Override
   protected void writePage() {
-    content =
-        PdfPageText.of(
-            charactersByArticle.stream()
-                .flatMap(List::stream)
-                .map(PdfGlyphCollector::toGlyph)
-                .filter(it -> !it.text().isEmpty())
-                .toList(),
-            rulings);
+    content = PdfPageText.of(glyphs(), rulings);
+  }
+
+  /** A glyph whose position overflows is not on the page. */
+  private List<PdfFragment> glyphs() {
+    return charactersByArticle.stream()
+        .flatMap(List::stream)
+        .map(PdfGlyphCollector::toGlyph)
+        .filter(it -> !it.text().isEmpty())
+        .filter(it -> Float.isFinite(it.left() + it.right() + it.y() + it.size()))
+        .toList();
   }
 
   private static PdfFragment toGlyph(TextPosition position) {
@@ -154,7 +175,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
       size = Math.max(8, 1.5 * (right - left));
     }
     return new PdfFragment(
-        position.getUnicode().replaceAll("[\\p{Cntrl}&&[^\\t]]", ""),
+        PdfFonts.text(position).replaceAll("[\\p{Cntrl}&&[^\\t]]", ""),
         Math.floorMod(Math.round(Math.toDegrees(angle) / 5) * 5, 360),
         (float) left,
         (float) Math.max(left, right),

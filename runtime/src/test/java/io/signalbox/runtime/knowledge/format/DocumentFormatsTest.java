@@ -23,6 +23,7 @@ import org.apache.pdfbox.pdmodel.PDPageContentStream;
 import org.apache.pdfbox.pdmodel.font.PDType1Font;
 import org.apache.pdfbox.pdmodel.font.Standard14Fonts;
 import org.apache.poi.hslf.usermodel.HSLFSlideShow;
+import org.apache.poi.hssf.usermodel.HSSFClientAnchor;
 import org.apache.poi.hssf.usermodel.HSSFWorkbook;
 import org.apache.poi.sl.usermodel.SlideShow;
 import org.apache.poi.ss.usermodel.Workbook;
@@ -141,6 +142,19 @@ class DocumentFormatsTest {
           .isEqualTo("Parts: | Code | Due |\n| 4006381333931 | 2024-01-02 |\n\nR&D list");
       assertThat(skipped(read)).containsExactly("sheet Spare");
     }
+  }
+
+  @Test
+  void anEmptyTextBoxLeavesALegacyWorkbookReadable() throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (HSSFWorkbook book = new HSSFWorkbook()) {
+      var sheet = book.createSheet("Parts");
+      sheet.createRow(0).createCell(0).setCellValue("Bolts");
+      sheet.createDrawingPatriarch().createTextbox(new HSSFClientAnchor());
+      book.write(file);
+    }
+
+    assertThat(text(read(file.toByteArray()))).isEqualTo("Parts: | Bolts |");
   }
 
   @Test

@@ -1,0 +1,102 @@
+package io.signalbox.runtime.knowledge.format;
+
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.fontbox.afm.FontMetrics;
+import org.apache.pdfbox.cos.COSArray;
+import org.apache.pdfbox.cos.COSFloat;
+import org.apache.pdfbox.cos.COSName;
+import org.apache.pdfbox.pdmodel.font.PDFont;
+import org.apache.pdfbox.pdmodel.font.PDSimpleFont;
+import org.apache.pdfbox.pdmodel.font.PDType1CFont;
+import org.apache.pdfbox.pdmodel.font.PDType1Font;
+import org.apache.pdfbox.pdmodel.font.Standard14Fonts;
+import org.apache.pdfbox.pdmodel.font.encoding.GlyphList;
+import org.apache.pdfbox.text.TextPosition;
+
+/** Corrects the widths and the characters of a PDF's fonts where the file has better evidence. */
+final class PdfFonts {
+  private static final Pattern ORNAMENTS = Pattern.compile("(?i)dingbats|wingdings|webdings");
+  private static final Pattern PUNCTUATION = Pattern.compile("[.,:;]");
+
+  /** An accented capital directly after a small letter, which no language writes repeatedly. */
+  private static final Pattern MISPLACED_CAPITAL = Pattern.compile("\\p{Ll}[À-ÖØ-Þ]");
+
+  private PdfFonts() {}
+
+  /**
+   * Gives a standard font its published widths, and returns whether the font's widths are known. If
+   * such a font has an encoding of its own, PDFBox would measure a substitute font instead.
+   */
+  static boolean supplyWidths(PDFont font) {
+    if (!(font instanceof PDSimpleFont simple)
+        || font.isEmbedded()
+        || font.isStandard14()
+        || font.getCOSObject().getCOSArray(COSName.WIDTHS) != null) {
+      return true;
+    }
+    FontMetrics metrics = font.getName() == null ? null : Standard14Fonts.getAFM(font.getName());
+    if (metrics == null || simple.getEncoding() == null) {
+      return false;
+    }
+    COSArray widths = new COSArray();
+    for (int code = 0; code < 256; code++) {
+      String name =
+          switch (simple.getEncoding().getName(code)) {
+            case "nbspace" -> "space";
+            case "sfthyphen" -> "hyphen";
+            case String other -> other;
+          };
+      float width = metrics.getCharacterWidth(name);
+      widths.add(new COSFloat(width > 0 ? width : metrics.getAverageCharacterWidth()));
+    }
+    font.getCOSObject().setInt(COSName.FIRST_CHAR, 0);
+    font.getCOSObject().setInt(COSName.LAST_CHAR, 255);
+    font.getCOSObject().setItem(COSName.WIDTHS, widths);
+    return true;
+  }
+
+  /**
+   * Returns the characters that a glyph shows. A Type 1 font selects its glyphs by name, so the
+   * name overrules a Unicode map that has only a part of a ligature, or a space for a full stop.
+   */
+  static String text(TextPosition glyph) {
+    String mapped = glyph.getUnicode();
+    PDFont font = glyph.getFont();
+    if (mapped.length() != 1) {
+      return mapped;
+    } else if (Character.isLetter(mapped.charAt(0))
+        && ORNAMENTS.matcher(String.valueOf(font.getName())).find()) {
+      return "•";
+    } else if ((font instanceof PDType1Font || font instanceof PDType1CFont)
+        && font instanceof PDSimpleFont simple
+        && simple.getEncoding() != null) {
+      String name = simple.getEncoding().getName(glyph.getCharacterCodes()[0]);
+      if (mapped.isBlank() || name.length() > 1) {
+        String named = spell(name);
+        if (mapped.isBlank()
+            ? PUNCTUATION.matcher(named).matches()
+            : named.contains(mapped) || font.toUnicode(glyph.getCharacterCodes()[0]) == null) {
+          return named.isEmpty() ? mapped : named;
+        }
+      }
+    }
+    return mapped;
+  }
+
+  /** Spells a glyph name such as {@code period}, {@code ffi} or {@code f_i.alt}. */
+  private static String spell(String name) {
+    return name.matches("f[fil]|ff[il]")
+        ? name
+        : Arrays.stream(name.replaceFirst("\\..*", "").split("_", 5))
+            .map(it -> Objects.toString(GlyphList.getAdobeGlyphList().toUnicode(it), ""))
+            .collect(Collectors.joining());
+  }
+
+  /** Returns whether a line looks like the output of a Unicode map that belongs to another font. */
+  static boolean isGarbled(String line) {
+    return MISPLACED_CAPITAL.matcher(line).results().count() >= Math.max(3, line.length() / 20);
+  }
+}
