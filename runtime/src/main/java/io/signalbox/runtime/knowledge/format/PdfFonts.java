@@ -1,9 +1,13 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.nio.charset.Charset;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.fontbox.afm.FontMetrics;
 import org.apache.pdfbox.cos.COSArray;
 import org.apache.pdfbox.cos.COSFloat;
@@ -18,7 +22,9 @@ import org.apache.pdfbox.text.TextPosition;
 
 /** Corrects the widths and the characters of a PDF's fonts where the file has better evidence. */
 final class PdfFonts {
-  private static final Pattern ORNAMENTS = Pattern.compile("(?i)dingbats|wingdings|webdings");
+  private static final Pattern ORNAMENTS = Pattern.compile("dingbats|wingdings|webdings");
+  private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
+  private static final Pattern UNKNOWN = Pattern.compile("[\\p{Co}\\x{FFFD}]?");
   private static final Pattern PUNCTUATION = Pattern.compile("[.,:;]");
 
   /** An accented capital directly after a small letter, which no language writes repeatedly. */
@@ -67,9 +73,21 @@ final class PdfFonts {
     PDFont font = glyph.getFont();
     if (mapped.length() != 1) {
       return mapped;
-    } else if (Character.isLetter(mapped.charAt(0))
-        && ORNAMENTS.matcher(String.valueOf(font.getName())).find()) {
+    }
+    char stored = mapped.charAt(0);
+    String family = String.valueOf(font.getName()).toLowerCase(Locale.ROOT).replaceFirst(".*\\+", "");
+    boolean isPrivate = stored >= 0xF020 && stored <= 0xF0FF;
+    if (family.matches("wingdings(-regular)?") && (isPrivate || Character.isLetter(stored))) {
+      return SymbolFonts.translate("wingdings", mapped);
+    } else if (family.matches("symbol(mt)?") && isPrivate) {
+      return SymbolFonts.translate("symbol", mapped);
+    } else if (ORNAMENTS.matcher(family).find() && Character.isLetter(stored)) {
       return "•";
+    } else if (family.contains("rupee") && stored == '`') {
+      return "₹";
+    } else if (stored >= 0x80 && stored < 0xA0) {
+      // No glyph shows a control character, so the map has the code of Windows-1252.
+      return new String(new byte[] {(byte) stored}, WINDOWS_1252);
     } else if ((font instanceof PDType1Font || font instanceof PDType1CFont)
         && font instanceof PDSimpleFont simple
         && simple.getEncoding() != null) {
@@ -93,6 +111,27 @@ final class PdfFonts {
         : Arrays.stream(name.replaceFirst("\\..*", "").split("_", 5))
             .map(it -> Objects.toString(GlyphList.getAdobeGlyphList().toUnicode(it), ""))
             .collect(Collectors.joining());
+  }
+
+  /** Returns whether a glyph of unknown meaning touches a letter or digit, as in "5 ?g". */
+  static boolean hasUnknownInWord(List<PdfFragment> glyphs) {
+    return IntStream.range(1, glyphs.size())
+        .anyMatch(
+            i -> {
+              PdfFragment first = glyphs.get(i - 1);
+              PdfFragment next = glyphs.get(i);
+              return ((isUnknown(first) && isWordPart(next)) || (isWordPart(first) && isUnknown(next)))
+                  && first.sharesLine(next)
+                  && Math.abs(next.left() - first.right()) < 0.1 * next.size();
+            });
+  }
+
+  private static boolean isUnknown(PdfFragment glyph) {
+    return glyph.right() > glyph.left() && UNKNOWN.matcher(glyph.text()).matches();
+  }
+
+  private static boolean isWordPart(PdfFragment glyph) {
+    return !glyph.text().isEmpty() && Character.isLetterOrDigit(glyph.text().charAt(0));
   }
 
   /** Returns whether a line looks like the output of a Unicode map that belongs to another font. */

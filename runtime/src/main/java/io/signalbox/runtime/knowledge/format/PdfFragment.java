@@ -5,6 +5,7 @@ import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
 import java.text.Bidi;
 import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,13 +16,35 @@ import java.util.stream.IntStream;
 /**
  * Text on one baseline without a wide gap. Coordinates follow the text's own direction, so that
  * sideways text is laid out like any other: x runs along the line, and y from line to line.
+ *
+ * @param parts the text between gaps that are wider than a space, or nothing if it has no such gap.
+ *     In a table, they can be the cells of columns that are close together.
  */
 record PdfFragment(
-    String text, int angle, float left, float right, float y, float size, boolean bold) {
+    String text, int angle, float left, float right, float y, float size, boolean bold, List<PdfFragment> parts) {
   private static final Pattern MARKER =
       Pattern.compile("[•●○◦▪■□·‣∙*\\p{Co}\\p{Sc}]|\\(?(?:\\d{1,2}|[a-z])\\)");
   private static final Pattern LIGATURE =
       Pattern.compile("[\\x{FB00}-\\x{FDFF}\\x{FE70}-\\x{FEFC}\\x{2E80}-\\x{2FDF}]");
+
+  PdfFragment(String text, int angle, float left, float right, float y, float size, boolean bold) {
+    this(text, angle, left, right, y, size, bold, List.of());
+  }
+
+  /** Returns the fragments, which run from left to right, as one line. */
+  static PdfFragment lineOf(List<PdfFragment> words) {
+    PdfFragment first = words.getFirst();
+    // A bullet or a footnote mark can be set unlike its text.
+    PdfFragment main = Collections.max(words, Comparator.comparingInt(it -> it.text.length()));
+    return new PdfFragment(
+        words.stream().map(PdfFragment::text).collect(Collectors.joining(" ")),
+        first.angle,
+        first.left,
+        words.getLast().right,
+        first.y,
+        first.text.length() > 2 ? first.size : main.size,
+        words.stream().allMatch(PdfFragment::bold));
+  }
 
   /** Joins glyphs, which are fragments of one character, in the order in which they are drawn. */
   static List<PdfFragment> join(List<PdfFragment> glyphs) {
@@ -50,14 +73,14 @@ record PdfFragment(
                 extent.bold && glyph.bold);
       } else {
         if (extent != null) {
-          fragments.add(extent.with(run));
+          fragments.add(extent.with(run, extent.partsOf(run)));
         }
         run = new ArrayList<>(List.of(glyph));
         extent = glyph;
       }
     }
     if (extent != null) {
-      fragments.add(extent.with(run));
+      fragments.add(extent.with(run, extent.partsOf(run)));
     }
     return fragments;
   }
@@ -93,7 +116,33 @@ record PdfFragment(
     return Bidi.requiresBidi(text.toCharArray(), 0, text.length());
   }
 
-  private PdfFragment with(List<PdfFragment> drawn) {
+  private List<PdfFragment> partsOf(List<PdfFragment> glyphs) {
+    List<PdfFragment> found = new ArrayList<>();
+    int start = 0;
+    int last = 0;
+    for (int i = 1; i < glyphs.size(); i++) {
+      if (glyphs.get(i).isSpace()) {
+        continue;
+      }
+      float space = last + 1 < i ? glyphs.get(i - 1).right - glyphs.get(i - 1).left : 0;
+      if (glyphs.get(i).left - glyphs.get(last).right > Math.max(0.4 * size, space + 0.15 * size)) {
+        found.add(partOf(glyphs.subList(start, last + 1)));
+        start = i;
+      }
+      last = i;
+    }
+    if (start > 0) {
+      found.add(partOf(glyphs.subList(start, last + 1)));
+    }
+    return found.stream().anyMatch(it -> isRightToLeft(it.text)) ? List.of() : List.copyOf(found);
+  }
+
+  private PdfFragment partOf(List<PdfFragment> glyphs) {
+    return new PdfFragment("", angle, glyphs.getFirst().left, glyphs.getLast().right, y, size, bold)
+        .with(glyphs, List.of());
+  }
+
+  private PdfFragment with(List<PdfFragment> drawn, List<PdfFragment> divided) {
     boolean mixed = drawn.stream().anyMatch(it -> isRightToLeft(it.text));
     List<PdfFragment> glyphs =
         mixed
@@ -134,7 +183,8 @@ record PdfFragment(
         right,
         y,
         size,
-        bold);
+        bold,
+        divided);
   }
 
   /** Returns the usual gap between letters, which is wide in spaced-out text. */

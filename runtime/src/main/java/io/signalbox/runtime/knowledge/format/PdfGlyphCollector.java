@@ -31,6 +31,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
   private int pictures;
   private double pictureArea;
   private boolean widthsKnown;
+  private boolean unknownInWord;
 
   private PdfGlyphCollector(SkippedParts skipped) {
     this.skipped = skipped;
@@ -55,6 +56,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
     pictures = 0;
     pictureArea = 0;
     widthsKnown = true;
+    unknownInWord = false;
     charactersByArticle.forEach(List::clear);
     try {
       rulings = new PdfRulings(page.getCropBox());
@@ -63,7 +65,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
     } catch (IOException | RuntimeException _) {
       skipped.add(name, "The page is damaged. Its text is missing or incomplete.");
       // The search for tables may be what failed, so it is not repeated.
-      content = new PdfPageText(List.of(PdfFragment.join(glyphs())), List.of());
+      content = new PdfPageText(List.of(PdfFragment.join(withText(glyphs()))), List.of());
     }
     pages.add(content);
   }
@@ -95,6 +97,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
           name,
           "The page has no text. It is empty or a scan; run OCR on the file to add its text.");
     } else if (100 * (unmapped + unassigned) > Math.max(200, drawn)
+        || unknownInWord
         || content.fragments().stream().anyMatch(it -> PdfFonts.isGarbled(it.text()))) {
       skipped.add(
           "part of " + name,
@@ -146,7 +149,13 @@ final class PdfGlyphCollector extends PDFTextStripper {
 
   @Override
   protected void writePage() {
-    content = PdfPageText.of(glyphs(), rulings);
+    List<PdfFragment> glyphs = glyphs();
+    unknownInWord = PdfFonts.hasUnknownInWord(glyphs);
+    content = PdfPageText.of(PdfPunctuation.restore(withText(glyphs)), rulings);
+  }
+
+  private static List<PdfFragment> withText(List<PdfFragment> glyphs) {
+    return glyphs.stream().filter(it -> !it.text().isEmpty()).toList();
   }
 
   /** A glyph whose position overflows is not on the page. */
@@ -154,7 +163,6 @@ final class PdfGlyphCollector extends PDFTextStripper {
     return charactersByArticle.stream()
         .flatMap(List::stream)
         .map(PdfGlyphCollector::toGlyph)
-        .filter(it -> !it.text().isEmpty())
         .filter(it -> Float.isFinite(it.left() + it.right() + it.y() + it.size()))
         .toList();
   }

@@ -52,8 +52,10 @@ final class PdfReader {
   private final float bodySize;
   private final PdfRunningLines running;
   private final PdfTableHeaders tables;
+  private final SkippedParts skipped;
 
   private PdfReader(List<List<PdfFragment>> pages, SkippedParts skipped) {
+    this.skipped = skipped;
     joiner = new PdfLineJoiner(pages.stream().flatMap(List::stream));
     tables = new PdfTableHeaders(joiner, skipped);
     bodySize = usualSize(pages.stream().flatMap(List::stream));
@@ -85,7 +87,7 @@ final class PdfReader {
         number++;
         reader.readPage(texts.hasNext() ? texts.next() : PdfPageText.EMPTY, number);
         try {
-          page.getAnnotations().forEach(it -> reader.readAnnotation(it, skipped));
+          page.getAnnotations().forEach(reader::readAnnotation);
         } catch (IOException _) {
           skipped.add("comments on page " + number, "The annotations are damaged.");
         }
@@ -129,7 +131,7 @@ final class PdfReader {
     }
   }
 
-  private void readAnnotation(PDAnnotation annotation, SkippedParts skipped) {
+  private void readAnnotation(PDAnnotation annotation) {
     String text = Strings.nullToEmpty(annotation.getContents());
     switch (annotation) {
       case PDAnnotationFileAttachment it ->
@@ -160,8 +162,7 @@ final class PdfReader {
     List<PdfFragment> fragments = page.fragments();
     blocks.add(new PageStart());
     float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
-    List<List<PdfBand>> texts =
-        page.texts().stream().map(it -> PdfBand.group(PdfReadingOrder.repair(it))).toList();
+    List<List<PdfBand>> texts = page.texts().stream().map(it -> toBands(it, number)).toList();
     // The bands of the whole page show whether a table begins or ends it.
     List<PdfBand> bands = new ArrayList<>(texts.getFirst());
     List<Integer> starts = new ArrayList<>();
@@ -178,6 +179,17 @@ final class PdfReader {
       next = starts.get(i) + table.rows().size();
     }
     readText(bands, next, bands.size(), number, usual);
+  }
+
+  private List<PdfBand> toBands(List<PdfFragment> drawn, int number) {
+    PdfLateText text = new PdfLateText(PdfReadingOrder.repair(drawn));
+    if (text.isScattered()) {
+      skipped.add(
+          "order of page " + number,
+          "The text of a table, form or diagram is stored in an irregular order, so its reading"
+              + " order is uncertain. Labels may be apart from their values.");
+    }
+    return PdfJustifiedLines.join(PdfBand.group(text.ordered()));
   }
 
   private void readText(List<PdfBand> bands, int from, int to, int number, float usual) {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
+import io.signalbox.runtime.knowledge.text.DocumentBlock;
+import io.signalbox.runtime.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Table;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
 import io.signalbox.runtime.knowledge.text.TableAssembler;
@@ -12,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Gives a table that continues on the next page the header that it had, and lists a table of
- * figures whose header was not found.
+ * Gives a table that continues on the next page the header that it had, and lists a table whose
+ * header or columns are uncertain.
  */
 final class PdfTableHeaders {
   private static final int MIN_REPORTED_ROWS = 4;
@@ -34,22 +36,48 @@ final class PdfTableHeaders {
     this.skipped = skipped;
   }
 
-  /** Returns the table that the bands from {@code start} to {@code end} of a page form. */
-  Table assemble(List<PdfBand> bands, int start, int end, int page) {
+  /**
+   * Returns the table that the bands from {@code start} to {@code end} of a page form. If they form
+   * no columns, they are returned as lines of text, so that no table is invented.
+   */
+  DocumentBlock assemble(List<PdfBand> bands, int start, int end, int page) {
     List<PdfBand> own = bands.subList(start, end);
-    Table table = PdfTableFinder.assemble(own, joiner);
-    if (open.page() == page - 1 && start <= 3 && continues(own, table, start)) {
+    PdfAlignedTable aligned = PdfAlignedTable.of(own, joiner);
+    if (open.page() == page - 1 && start <= 3 && continues(own, aligned.table(), start)) {
       own = concat(open.header(), own);
-      table = PdfTableFinder.assemble(own, joiner);
+      aligned = PdfAlignedTable.of(own, joiner);
     }
-    if (remember(table, own, end >= bands.size() - 3, page)) {
+    switch (aligned.fit()) {
+      case CLEAR -> {}
+      case AMBIGUOUS_HEADER ->
+          skipped.add(
+              "column names of a table on page " + page,
+              "The header has several lines, and it is uncertain which columns each name belongs"
+                  + " to. Add the table as CSV or as a spreadsheet.");
+      case SHARED_COLUMNS ->
+          skipped.add(
+              "columns of a table on page " + page,
+              "The columns are uncertain, so some cells may be joined or misplaced. Add the table"
+                  + " as CSV or as a spreadsheet.");
+      case NONE -> {
+        skipped.add(
+            "layout of page " + page,
+            "Texts stand side by side without clear columns, as in a form, diagram or formula."
+                + " They are indexed line by line, so labels may be apart from their values.");
+        return new Paragraph(
+            bands.subList(start, end).stream()
+                .map(it -> joiner.join(it.asLines()))
+                .collect(Collectors.joining("\n")));
+      }
+    }
+    if (remember(aligned.table(), own, end >= bands.size() - 3, page)) {
       ruled = Optional.empty();
     }
-    return table;
+    return aligned.table();
   }
 
   /** Returns a ruled table, whose rows are the bands of a page from {@code start}. */
-  Table assemble(PdfRuledTable drawn, List<PdfBand> bands, int start, int page) {
+  DocumentBlock assemble(PdfRuledTable drawn, List<PdfBand> bands, int start, int page) {
     int end = start + drawn.rows().size();
     List<PdfBand> own = bands.subList(start, end);
     List<List<String>> rows = drawn.texts(joiner);
@@ -115,12 +143,12 @@ final class PdfTableHeaders {
   /** A table continues if it has the open table's columns and no header of its own. */
   private boolean continues(List<PdfBand> own, Table table, int start) {
     List<PdfBand> before = concat(open.header(), open.rows());
-    int width = width(PdfTableFinder.assemble(before, joiner));
+    int width = width(PdfAlignedTable.of(before, joiner).table());
     return startsWithData(own, table, start)
         && (width(table) == width
             || (2 * width(table) > width
                 && width(table) < width
-                && width(PdfTableFinder.assemble(concat(before, own), joiner)) == width));
+                && width(PdfAlignedTable.of(concat(before, own), joiner).table()) == width));
   }
 
   private static boolean lacksHeader(TableSections.TableSection section) {
