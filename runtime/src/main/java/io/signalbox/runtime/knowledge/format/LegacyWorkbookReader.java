@@ -91,9 +91,7 @@ final class LegacyWorkbookReader {
       switch (shape) {
         case HSSFComment it ->
             grid.annotate(
-                it.getRow(),
-                it.getColumn(),
-                InlineMarkup.comment(it.getAuthor(), textOf(it)));
+                it.getRow(), it.getColumn(), InlineMarkup.comment(it.getAuthor(), textOf(it)));
         case HSSFTextbox it -> content.add(new Paragraph(textOf(it)));
         case HSSFObjectData it -> skipped.addEmbeddedFile(String.valueOf(it.getOLE2ClassName()));
         case HSSFPicture _ -> skipped.addPicture();

@@ -48,10 +48,18 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
   }
 
   static PdfAlignedTable of(List<PdfBand> drawn, PdfLineJoiner joiner) {
-    List<PdfColumn> rough = drawn.stream().anyMatch(PdfBand::hasData) ? findColumns(drawn) : List.of();
+    List<PdfColumn> rough =
+        drawn.stream().anyMatch(PdfBand::hasData) ? findColumns(drawn) : List.of();
     List<PdfBand> bands =
         drawn.stream()
-            .map(it -> it.cells().size() < 2 ? it : new PdfBand(it.cells().stream().flatMap(cell -> divide(cell, rough).stream()).toList()))
+            .map(
+                it ->
+                    it.cells().size() < 2
+                        ? it
+                        : new PdfBand(
+                            it.cells().stream()
+                                .flatMap(cell -> divide(cell, rough).stream())
+                                .toList()))
             .toList();
     List<PdfColumn> columns = findColumns(bands);
     List<List<String>> rows = new ArrayList<>();
@@ -90,7 +98,9 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
   /** Divides a line at the wide gaps that lie between the columns of other rows. */
   private static List<PdfCell> divide(PdfCell cell, List<PdfColumn> columns) {
     List<PdfFragment> parts = cell.lines().getFirst().parts();
-    if (cell.lines().size() > 1 || parts.isEmpty() || cell.lines().getFirst().text().length() > MAX_DIVIDED_LENGTH) {
+    if (cell.lines().size() > 1
+        || parts.isEmpty()
+        || cell.lines().getFirst().text().length() > MAX_DIVIDED_LENGTH) {
       return List.of(cell);
     }
     List<PdfCell> cells = new ArrayList<>();
@@ -104,11 +114,15 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
         start = i;
       }
     }
-    cells.add(start == 0 ? cell : new PdfCell(List.of(PdfFragment.lineOf(parts.subList(start, parts.size())))));
+    cells.add(
+        start == 0
+            ? cell
+            : new PdfCell(List.of(PdfFragment.lineOf(parts.subList(start, parts.size())))));
     return cells;
   }
 
-  private static List<String> place(PdfBand band, List<PdfColumn> columns, PdfLineJoiner joiner, boolean first) {
+  private static List<String> place(
+      PdfBand band, List<PdfColumn> columns, PdfLineJoiner joiner, boolean first) {
     List<String> row = new ArrayList<>(Collections.nCopies(columns.size(), ""));
     int column = 0;
     for (PdfCell cell : band.cells()) {
@@ -192,7 +206,8 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
   }
 
   /** A name above several columns belongs to each of them. */
-  private static void repeatGroupNames(List<String> row, PdfBand band, List<PdfColumn> columns, PdfLineJoiner joiner) {
+  private static void repeatGroupNames(
+      List<String> row, PdfBand band, List<PdfColumn> columns, PdfLineJoiner joiner) {
     for (PdfCell cell : band.cells().size() > 1 ? band.cells() : List.<PdfCell>of()) {
       IntStream.range(0, row.size())
           .filter(i -> row.get(i).isEmpty() && columns.get(i).overlap(cell) > 0)
@@ -203,7 +218,10 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
   /** A name above the gap between two columns belongs to both. */
   private static void shareGroupNames(List<String> row, List<List<String>> below) {
     for (int i = 1; i < row.size() - 1; i++) {
-      if (!row.get(i).isEmpty() && row.get(i - 1).isEmpty() && row.get(i + 1).isEmpty() && isEmpty(below, i)) {
+      if (!row.get(i).isEmpty()
+          && row.get(i - 1).isEmpty()
+          && row.get(i + 1).isEmpty()
+          && isEmpty(below, i)) {
         row.set(i - 1, row.get(i));
         row.set(i + 1, row.set(i, ""));
       }
@@ -218,7 +236,10 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
             groups ->
                 IntStream.range(1, names.size())
                     .filter(i -> groups.get(i).isEmpty() && !names.get(i).isEmpty())
-                    .anyMatch(i -> (i > 1 && !groups.get(i - 1).isEmpty()) || (i + 1 < names.size() && !groups.get(i + 1).isEmpty())));
+                    .anyMatch(
+                        i ->
+                            (i > 1 && !groups.get(i - 1).isEmpty())
+                                || (i + 1 < names.size() && !groups.get(i + 1).isEmpty())));
   }
 
   /** Returns whether the rows differ in their numbers of cells, and most are aligned with none. */
@@ -228,13 +249,15 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
     int cells = 0;
     for (int i = 0; i < rows.size(); i++) {
       PdfBand row = rows.get(i);
-      List<PdfBand> near = rows.subList(Math.max(0, i - NEAR_ROWS), Math.min(rows.size(), i + NEAR_ROWS));
+      List<PdfBand> near =
+          rows.subList(Math.max(0, i - NEAR_ROWS), Math.min(rows.size(), i + NEAR_ROWS));
       for (PdfCell cell : row.cells().subList(1, row.cells().size())) {
         cells++;
         aligned += near.stream().anyMatch(it -> !it.equals(row) && it.isAlignedWith(cell)) ? 1 : 0;
       }
     }
-    return 2 * aligned < cells && bands.stream().map(it -> it.cells().size()).distinct().count() > 1;
+    return 2 * aligned < cells
+        && bands.stream().map(it -> it.cells().size()).distinct().count() > 1;
   }
 
   private static boolean isEmpty(List<List<String>> rows, int column) {

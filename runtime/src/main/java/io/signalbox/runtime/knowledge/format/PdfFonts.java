@@ -75,12 +75,13 @@ final class PdfFonts {
       return mapped;
     }
     char stored = mapped.charAt(0);
-    String family = String.valueOf(font.getName()).toLowerCase(Locale.ROOT).replaceFirst(".*\\+", "");
+    String family =
+        String.valueOf(font.getName()).toLowerCase(Locale.ROOT).replaceFirst(".*\\+", "");
     boolean isPrivate = stored >= 0xF020 && stored <= 0xF0FF;
     if (family.matches("wingdings(-regular)?") && (isPrivate || Character.isLetter(stored))) {
       return SymbolFonts.translate("wingdings", mapped);
     } else if (family.matches("symbol(mt)?") && isPrivate) {
-      return SymbolFonts.translate("symbol", mapped);
+      return SymbolFonts.translate("symbol", mapped).replace('∙', '•');
     } else if (ORNAMENTS.matcher(family).find() && Character.isLetter(stored)) {
       return "•";
     } else if (family.contains("rupee") && stored == '`') {
@@ -120,7 +121,8 @@ final class PdfFonts {
             i -> {
               PdfFragment first = glyphs.get(i - 1);
               PdfFragment next = glyphs.get(i);
-              return ((isUnknown(first) && isWordPart(next)) || (isWordPart(first) && isUnknown(next)))
+              return ((isUnknown(first) && isWordPart(next))
+                      || (isWordPart(first) && isUnknown(next)))
                   && first.sharesLine(next)
                   && Math.abs(next.left() - first.right()) < 0.1 * next.size();
             });

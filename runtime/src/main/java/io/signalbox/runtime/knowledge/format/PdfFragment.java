@@ -21,7 +21,14 @@ import java.util.stream.IntStream;
  *     In a table, they can be the cells of columns that are close together.
  */
 record PdfFragment(
-    String text, int angle, float left, float right, float y, float size, boolean bold, List<PdfFragment> parts) {
+    String text,
+    int angle,
+    float left,
+    float right,
+    float y,
+    float size,
+    boolean bold,
+    List<PdfFragment> parts) {
   private static final Pattern MARKER =
       Pattern.compile("[•●○◦▪■□·‣∙*\\p{Co}\\p{Sc}]|\\(?(?:\\d{1,2}|[a-z])\\)");
   private static final Pattern LIGATURE =

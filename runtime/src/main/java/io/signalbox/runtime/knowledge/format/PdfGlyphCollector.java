@@ -4,7 +4,9 @@ import io.signalbox.runtime.knowledge.text.SkippedParts;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pdfbox.contentstream.operator.Operator;
@@ -22,6 +24,8 @@ import org.apache.pdfbox.util.Vector;
 
 /** Collects the text of a PDF page by page, with its positions, and notes what has no text. */
 final class PdfGlyphCollector extends PDFTextStripper {
+  private record FontGlyph(PDFont font, int code, String unicode) {}
+
   private final List<PdfPageText> pages = new ArrayList<>();
   private final SkippedParts skipped;
   private PdfPageText content = PdfPageText.EMPTY;
@@ -65,7 +69,8 @@ final class PdfGlyphCollector extends PDFTextStripper {
     } catch (IOException | RuntimeException _) {
       skipped.add(name, "The page is damaged. Its text is missing or incomplete.");
       // The search for tables may be what failed, so it is not repeated.
-      content = new PdfPageText(List.of(PdfFragment.join(withText(glyphs()))), List.of());
+      content =
+          new PdfPageText(List.of(PdfFragment.join(withText(glyphs()))), List.of(), List.of());
     }
     pages.add(content);
   }
@@ -160,14 +165,15 @@ final class PdfGlyphCollector extends PDFTextStripper {
 
   /** A glyph whose position overflows is not on the page. */
   private List<PdfFragment> glyphs() {
+    Map<FontGlyph, String> texts = new HashMap<>();
     return charactersByArticle.stream()
         .flatMap(List::stream)
-        .map(PdfGlyphCollector::toGlyph)
+        .map(it -> toGlyph(it, texts))
         .filter(it -> Float.isFinite(it.left() + it.right() + it.y() + it.size()))
         .toList();
   }
 
-  private static PdfFragment toGlyph(TextPosition position) {
+  private static PdfFragment toGlyph(TextPosition position, Map<FontGlyph, String> texts) {
     Matrix matrix = position.getTextMatrix();
     PDFont font = position.getFont();
     double angle =
@@ -183,7 +189,9 @@ final class PdfGlyphCollector extends PDFTextStripper {
       size = Math.max(8, 1.5 * (right - left));
     }
     return new PdfFragment(
-        PdfFonts.text(position).replaceAll("[\\p{Cntrl}&&[^\\t]]", ""),
+        texts.computeIfAbsent(
+            new FontGlyph(font, position.getCharacterCodes()[0], position.getUnicode()),
+            _ -> PdfFonts.text(position).replaceAll("[\\p{Cntrl}&&[^\\t]]", "")),
         Math.floorMod(Math.round(Math.toDegrees(angle) / 5) * 5, 360),
         (float) left,
         (float) Math.max(left, right),

@@ -20,13 +20,15 @@ final class PdfJustifiedLines {
     List<PdfBand> joined = new ArrayList<>();
     for (int i = 0; i < bands.size(); i++) {
       PdfBand band = bands.get(i);
-      List<PdfBand> near = new ArrayList<>(bands.subList(Math.max(0, i - 2), Math.min(bands.size(), i + 3)));
+      List<PdfBand> near =
+          new ArrayList<>(bands.subList(Math.max(0, i - 2), Math.min(bands.size(), i + 3)));
       near.remove(band);
       boolean stretched =
           band.cells().size() > 1
               && mayBeText(band)
               && !band.isItem()
-              && near.stream().anyMatch(it -> mayBeText(it) && Math.abs(it.right() - band.right()) < 1)
+              && near.stream()
+                  .anyMatch(it -> mayBeText(it) && Math.abs(it.right() - band.right()) < 1)
               && near.stream().noneMatch(it -> sharesColumns(band, it));
       joined.add(stretched ? PdfBand.of(band.asLines().getFirst()) : band);
     }
@@ -40,7 +42,10 @@ final class PdfJustifiedLines {
         && band.bottom() - band.top() < 0.5 * band.first().size()
         && !band.hasData()
         && IntStream.range(1, cells.size())
-            .allMatch(i -> cells.get(i).left() - cells.get(i - 1).right() < MAX_SPACE * band.first().size());
+            .allMatch(
+                i ->
+                    cells.get(i).left() - cells.get(i - 1).right()
+                        < MAX_SPACE * band.first().size());
   }
 
   /** The outer edges of justified lines are always aligned, so only the inner ones count. */
@@ -49,15 +54,25 @@ final class PdfJustifiedLines {
     List<PdfCell> others = other.cells().subList(0, Math.min(MAX_WORDS, other.cells().size()));
     long shared =
         IntStream.range(1, cells.size())
-            .filter(i -> IntStream.range(1, others.size())
-                .anyMatch(j -> isSameGap(cells.get(i - 1), cells.get(i), others.get(j - 1), others.get(j))))
+            .filter(
+                i ->
+                    IntStream.range(1, others.size())
+                        .anyMatch(
+                            j ->
+                                isSameGap(
+                                    cells.get(i - 1),
+                                    cells.get(i),
+                                    others.get(j - 1),
+                                    others.get(j))))
             .count();
     return 2 * shared >= cells.size() - 1;
   }
 
-  private static boolean isSameGap(PdfCell before, PdfCell after, PdfCell otherBefore, PdfCell otherAfter) {
+  private static boolean isSameGap(
+      PdfCell before, PdfCell after, PdfCell otherBefore, PdfCell otherAfter) {
     return Math.abs(after.left() - otherAfter.left()) < TOLERANCE
         || Math.abs(before.right() - otherBefore.right()) < TOLERANCE
-        || Math.abs(after.left() + after.right() - otherAfter.left() - otherAfter.right()) < 2 * TOLERANCE;
+        || Math.abs(after.left() + after.right() - otherAfter.left() - otherAfter.right())
+            < 2 * TOLERANCE;
   }
 }

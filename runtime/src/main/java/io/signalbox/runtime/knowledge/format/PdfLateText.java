@@ -38,13 +38,10 @@ final class PdfLateText {
     slots = IntStream.range(0, drawn.size()).map(i -> 2 * i).toArray();
     ranks = new int[drawn.size()];
     boolean[] prose = findProse();
-    List<PdfFragment> running =
-        IntStream.range(0, drawn.size()).filter(i -> prose[i]).mapToObj(drawn::get).filter(PdfLateText::isWide).toList();
-    hasColumns =
-        running.stream().mapToDouble(PdfFragment::right).min().orElse(0)
-            < running.stream().mapToDouble(PdfFragment::left).max().orElse(0);
+    List<List<Integer>> lines = lines();
+    hasColumns = hasColumns(lines, prose);
     List<List<Integer>> zone = new ArrayList<>();
-    for (List<Integer> line : lines()) {
+    for (List<Integer> line : lines) {
       boolean excluded = line.size() > MAX_LINE_FRAGMENTS || line.stream().anyMatch(i -> prose[i]);
       if (excluded || (!zone.isEmpty() && !isNear(zone.getLast(), line, MAX_ROW_STEP))) {
         repair(zone);
@@ -77,7 +74,8 @@ final class PdfLateText {
     for (int i = 0; i < drawn.size(); i++) {
       PdfFragment it = drawn.get(i);
       PdfFragment above = drawn.get(Math.max(0, i - 1));
-      boolean follows = it.y() > above.y() && it.y() - above.y() < 2 * it.size() && overlaps(it, above);
+      boolean follows =
+          it.y() > above.y() && it.y() - above.y() < 2 * it.size() && overlaps(it, above);
       prose[i] = follows && wide >= NEAR_LINES;
       wide = !isWide(it) ? 0 : follows ? wide + 1 : 1;
       for (int back = 0; wide == NEAR_LINES && back < wide; back++) {
@@ -85,6 +83,29 @@ final class PdfLateText {
       }
     }
     return prose;
+  }
+
+  /** Running text is in a column if other running text, or a figure, stands beside it. */
+  private boolean hasColumns(List<List<Integer>> lines, boolean[] prose) {
+    List<PdfFragment> running =
+        IntStream.range(0, drawn.size())
+            .filter(i -> prose[i])
+            .mapToObj(drawn::get)
+            .filter(PdfLateText::isWide)
+            .toList();
+    var lefts = running.stream().mapToDouble(PdfFragment::left).summaryStatistics();
+    var rights = running.stream().mapToDouble(PdfFragment::right).summaryStatistics();
+    long beside =
+        lines.stream()
+            .filter(line -> line.stream().anyMatch(i -> prose[i]))
+            .flatMap(List::stream)
+            .map(drawn::get)
+            .filter(
+                it ->
+                    it.text().length() > 3
+                        && (it.left() > rights.getMax() || it.right() < lefts.getMin()))
+            .count();
+    return rights.getMin() < lefts.getMax() || beside >= NEAR_LINES;
   }
 
   private static boolean isWide(PdfFragment line) {
@@ -96,7 +117,10 @@ final class PdfLateText {
     List<List<Integer>> lines = new ArrayList<>();
     IntStream.range(0, drawn.size())
         .boxed()
-        .sorted(Comparator.comparing(drawn::get, Comparator.comparingInt(PdfFragment::angle).thenComparingDouble(PdfFragment::y)))
+        .sorted(
+            Comparator.comparing(
+                drawn::get,
+                Comparator.comparingInt(PdfFragment::angle).thenComparingDouble(PdfFragment::y)))
         .forEach(
             i -> {
               if (lines.isEmpty() || !isNear(lines.getLast(), List.of(i), 0.4f)) {
@@ -111,11 +135,13 @@ final class PdfLateText {
   private boolean isNear(List<Integer> line, List<Integer> below, float ems) {
     PdfFragment upper = drawn.get(line.getFirst());
     PdfFragment lower = drawn.get(below.getFirst());
-    return upper.angle() == lower.angle() && lower.y() - upper.y() < ems * Math.max(upper.size(), lower.size());
+    return upper.angle() == lower.angle()
+        && lower.y() - upper.y() < ems * Math.max(upper.size(), lower.size());
   }
 
   private static boolean overlaps(PdfFragment one, PdfFragment other) {
-    return Math.min(one.right(), other.right()) - Math.max(one.left(), other.left()) > -0.5 * one.size();
+    return Math.min(one.right(), other.right()) - Math.max(one.left(), other.left())
+        > -0.5 * one.size();
   }
 
   /** Repairs lines that follow each other without a gap or running text between them. */
@@ -145,18 +171,26 @@ final class PdfLateText {
 
   private boolean isLate(List<List<Integer>> zone, int line) {
     return IntStream.range(line + 1, Math.min(zone.size(), line + 1 + NEAR_LINES))
-        .mapToObj(zone::get)
-        .filter(row -> row.size() > 1)
-        .flatMap(List::stream)
-        .anyMatch(below -> isDrawnAfter(zone.get(line), below))
+            .mapToObj(zone::get)
+            .filter(row -> row.size() > 1)
+            .flatMap(List::stream)
+            .anyMatch(below -> isDrawnAfter(zone.get(line), below))
         && !(line > 0 && overprints(zone.get(line - 1), zone.get(line)))
         && !overprints(zone.get(line), zone.get(line + 1));
   }
 
   /** Text that is printed over a table is no part of it. */
   private boolean overprints(List<Integer> line, List<Integer> below) {
-    return line.stream().map(drawn::get).anyMatch(upper -> below.stream().map(drawn::get).anyMatch(
-       it -> it.y() - upper.y() < 0.7 * Math.min(it.size(), upper.size()) && overlaps(upper, it)));
+    return line.stream()
+        .map(drawn::get)
+        .anyMatch(
+            upper ->
+                below.stream()
+                    .map(drawn::get)
+                    .anyMatch(
+                        it ->
+                            it.y() - upper.y() < 0.7 * Math.min(it.size(), upper.size())
+                                && overlaps(upper, it)));
   }
 
   /** Cells that are drawn one by one also go up, but only to the right. */
@@ -171,7 +205,8 @@ final class PdfLateText {
     for (int line = end; line < Math.min(zone.size(), end + NEAR_LINES); line++) {
       end = isLate(zone, line) ? line + 1 : end;
     }
-    int first = zone.subList(start, end).stream().flatMap(List::stream).mapToInt(i -> i).min().orElse(0);
+    int first =
+        zone.subList(start, end).stream().flatMap(List::stream).mapToInt(i -> i).min().orElse(0);
     int limit = Math.min(zone.size(), end + MAX_INTERLEAVED_LINES);
     while (end < limit && isInterleaved(zone.get(end), zone.get(end - 1), first)) {
       end++;
@@ -194,7 +229,10 @@ final class PdfLateText {
     List<PdfFragment> order = fragments.stream().sorted().map(drawn::get).toList();
     scattered |=
         IntStream.range(1, order.size())
-                .filter(i -> order.get(i).y() < order.get(i - 1).y() - order.get(i).size() && order.get(i).left() < order.get(i - 1).left())
+                .filter(
+                    i ->
+                        order.get(i).y() < order.get(i - 1).y() - order.get(i).size()
+                            && order.get(i).left() < order.get(i - 1).left())
                 .count()
             >= MIN_SCATTERED_JUMPS;
   }

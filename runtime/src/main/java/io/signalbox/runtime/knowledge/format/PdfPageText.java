@@ -1,5 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.awt.geom.Point2D;
+import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,9 +16,11 @@ import java.util.stream.Stream;
  * The text of a page, divided at its ruled tables. Each glyph is in one table or in one text.
  *
  * @param texts the fragments before each table, and then those after the last
+ * @param connectors the middles of the slanted lines and curves
  */
-record PdfPageText(List<List<PdfFragment>> texts, List<PdfRuledTable> tables) {
-  static final PdfPageText EMPTY = new PdfPageText(List.of(List.of()), List.of());
+record PdfPageText(
+    List<List<PdfFragment>> texts, List<PdfRuledTable> tables, List<Point2D.Float> connectors) {
+  static final PdfPageText EMPTY = new PdfPageText(List.of(List.of()), List.of(), List.of());
 
   static PdfPageText of(List<PdfFragment> glyphs, PdfRulings rulings) {
     int angle =
@@ -62,12 +66,15 @@ record PdfPageText(List<List<PdfFragment>> texts, List<PdfRuledTable> tables) {
             table);
       }
     }
-    return divide(glyphs, taken, starts);
+    return divide(glyphs, taken, starts, rulings.findConnectors(angle));
   }
 
   /** A table stands where its first glyph is drawn. */
   private static PdfPageText divide(
-      List<PdfFragment> glyphs, boolean[] taken, Map<Integer, PdfRuledTable> starts) {
+      List<PdfFragment> glyphs,
+      boolean[] taken,
+      Map<Integer, PdfRuledTable> starts,
+      List<Point2D.Float> connectors) {
     List<List<PdfFragment>> texts = new ArrayList<>();
     List<PdfRuledTable> tables = new ArrayList<>();
     List<PdfFragment> text = new ArrayList<>();
@@ -89,7 +96,7 @@ record PdfPageText(List<List<PdfFragment>> texts, List<PdfRuledTable> tables) {
       last.removeIf(above);
     }
     texts.add(last);
-    return new PdfPageText(texts, tables);
+    return new PdfPageText(texts, tables, connectors);
   }
 
   private static boolean touches(PdfFragment glyph, PdfFragment next) {
@@ -106,6 +113,23 @@ record PdfPageText(List<List<PdfFragment>> texts, List<PdfRuledTable> tables) {
     double y = glyph.y() - 0.3 * glyph.size();
     return grid.cellAt(
         x * Math.cos(turn) + y * Math.sin(turn), y * Math.cos(turn) - x * Math.sin(turn));
+  }
+
+  /** Returns whether the bands are words with slanted lines or curves between them. */
+  boolean isDiagram(List<PdfBand> bands) {
+    if (connectors.size() < 2 || bands.stream().filter(PdfBand::hasData).count() > 1) {
+      return false;
+    }
+    Rectangle2D area =
+        bands.stream()
+            .flatMap(PdfBand::fragments)
+            .<Rectangle2D>map(
+                it ->
+                    new Rectangle2D.Float(
+                        it.left(), it.y() - it.size(), it.right() - it.left(), it.size()))
+            .reduce(Rectangle2D::createUnion)
+            .orElseThrow();
+    return connectors.stream().filter(area::contains).count() > 1;
   }
 
   /** Returns all the text of the page. */

@@ -33,7 +33,10 @@ final class PdfPunctuation {
     for (int i = 0; i < glyphs.size(); i++) {
       PdfFragment glyph = glyphs.get(i);
       TreeMap<Float, Integer> marks = detached.get(baseline(glyph));
-      var next = marks == null ? null : marks.higherEntry(glyph.left());
+      if (marks == null) {
+        continue;
+      }
+      var next = marks.higherEntry(glyph.left());
       if (next != null
           && !glyph.text().isBlank()
           && !MARK.matcher(glyph.text()).matches()

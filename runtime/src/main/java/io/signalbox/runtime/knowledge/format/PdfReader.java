@@ -174,11 +174,11 @@ final class PdfReader {
     int next = 0;
     for (int i = 0; i < starts.size(); i++) {
       PdfRuledTable table = page.tables().get(i);
-      readText(bands, next, starts.get(i), number, usual);
+      readText(page, bands, next, starts.get(i), number, usual);
       blocks.add(tables.assemble(table, bands, starts.get(i), number));
       next = starts.get(i) + table.rows().size();
     }
-    readText(bands, next, bands.size(), number, usual);
+    readText(page, bands, next, bands.size(), number, usual);
   }
 
   private List<PdfBand> toBands(List<PdfFragment> drawn, int number) {
@@ -192,7 +192,8 @@ final class PdfReader {
     return PdfJustifiedLines.join(PdfBand.group(text.ordered()));
   }
 
-  private void readText(List<PdfBand> bands, int from, int to, int number, float usual) {
+  private void readText(
+      PdfPageText page, List<PdfBand> bands, int from, int to, int number, float usual) {
     int next = from;
     while (next < to) {
       int end = PdfTableFinder.findEnd(bands.subList(0, to), next);
@@ -200,7 +201,11 @@ final class PdfReader {
         bands.get(next++).asLines().forEach(it -> addLine(it, usual));
       } else {
         endParagraph(usual);
-        blocks.add(tables.assemble(bands, next, end, number));
+        List<PdfBand> rows = bands.subList(next, end);
+        blocks.add(
+            page.isDiagram(rows)
+                ? tables.asText(rows, number)
+                : tables.assemble(bands, next, end, number));
         next = end;
       }
     }

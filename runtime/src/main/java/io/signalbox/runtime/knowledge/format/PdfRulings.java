@@ -5,6 +5,7 @@ import java.awt.geom.Point2D;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pdfbox.cos.COSBase;
 import org.apache.pdfbox.cos.COSNumber;
 import org.apache.pdfbox.pdmodel.common.PDRectangle;
@@ -21,6 +22,9 @@ final class PdfRulings {
   private static final int MAX_SEGMENTS = 20_000;
   private static final int MAX_RULINGS = 400;
 
+  /** The strokes of a check mark or a cross are shorter. */
+  private static final int MIN_CONNECTOR_LENGTH = 15;
+
   /** A line at {@code position} on one axis that runs along the other. */
   record Ruling(float position, float from, float to) {
     boolean covers(float point) {
@@ -35,6 +39,11 @@ final class PdfRulings {
   private final PDRectangle page;
   private final List<Line2D> painted = new ArrayList<>();
   private final List<List<Point2D>> path = new ArrayList<>();
+
+  /** The chords of the stroked curves, and of the curves in the current path. */
+  private final List<Line2D> curves = new ArrayList<>();
+
+  private final List<Line2D> pathCurves = new ArrayList<>();
   private int points;
 
   PdfRulings(PDRectangle page) {
@@ -59,6 +68,7 @@ final class PdfRulings {
       case "n" -> {
         points -= path.stream().mapToInt(List::size).sum();
         path.clear();
+        pathCurves.clear();
       }
       default -> {}
     }
@@ -72,11 +82,14 @@ final class PdfRulings {
     if (first < 0) {
       return;
     }
+    float x = values.get(first);
+    float y = values.get(first + 1);
+    if ("cvy".contains(operator) && !path.isEmpty()) {
+      pathCurves.add(new Line2D.Float(path.getLast().getLast(), matrix.transformPoint(x, y)));
+    }
     if (!operator.equals("l") || path.isEmpty()) {
       path.add(new ArrayList<>());
     }
-    float x = values.get(first);
-    float y = values.get(first + 1);
     add(matrix.transformPoint(x, y));
     if (rectangle) {
       add(matrix.transformPoint(x + values.get(first + 2), y));
@@ -107,7 +120,11 @@ final class PdfRulings {
         }
       }
     }
+    if (stroked) {
+      curves.addAll(pathCurves);
+    }
     path.clear();
+    pathCurves.clear();
   }
 
   /** Returns the lines along or across text of this angle, in the coordinates of that text. */
@@ -125,6 +142,28 @@ final class PdfRulings {
     }
     List<Ruling> rulings = join(pieces);
     return rulings.size() > MAX_RULINGS ? List.of() : rulings;
+  }
+
+  /**
+   * Returns the middles of the slanted lines and curves, which connect or enclose the parts of a
+   * diagram.
+   */
+  List<Point2D.Float> findConnectors(int angle) {
+    return Stream.concat(painted.stream(), curves.stream())
+        .filter(
+            it ->
+                Math.abs(it.getX1() - it.getX2()) > TOLERANCE
+                    && Math.abs(it.getY1() - it.getY2()) > TOLERANCE)
+        .filter(it -> it.getP1().distance(it.getP2()) > MIN_CONNECTOR_LENGTH)
+        .limit(MAX_RULINGS)
+        .map(
+            it ->
+                turn(
+                    new Point2D.Double(
+                        (it.getX1() + it.getX2()) / 2, (it.getY1() + it.getY2()) / 2),
+                    angle,
+                    true))
+        .toList();
   }
 
   private Point2D.Float turn(Point2D point, int angle, boolean along) {

@@ -46,7 +46,9 @@ final class PdfTableFinder {
   private static boolean mayBeFirstRow(PdfBand band) {
     DoubleSummaryStatistics sizes =
         band.cells().stream().mapToDouble(it -> it.lines().getFirst().size()).summaryStatistics();
-    return band.cells().size() > 1 && !band.isItem() && (band.cells().size() > 3 || sizes.getMax() < MAX_SIZE_RATIO * sizes.getMin());
+    return band.cells().size() > 1
+        && !band.isItem()
+        && (band.cells().size() > 3 || sizes.getMax() < MAX_SIZE_RATIO * sizes.getMin());
   }
 
   /** A numbered text is a row only if it stands in a column of the row above. */

@@ -60,20 +60,23 @@ final class PdfTableHeaders {
               "The columns are uncertain, so some cells may be joined or misplaced. Add the table"
                   + " as CSV or as a spreadsheet.");
       case NONE -> {
-        skipped.add(
-            "layout of page " + page,
-            "Texts stand side by side without clear columns, as in a form, diagram or formula."
-                + " They are indexed line by line, so labels may be apart from their values.");
-        return new Paragraph(
-            bands.subList(start, end).stream()
-                .map(it -> joiner.join(it.asLines()))
-                .collect(Collectors.joining("\n")));
+        return asText(bands.subList(start, end), page);
       }
     }
     if (remember(aligned.table(), own, end >= bands.size() - 3, page)) {
       ruled = Optional.empty();
     }
     return aligned.table();
+  }
+
+  /** Returns bands that are no table as lines of text, and lists their page. */
+  Paragraph asText(List<PdfBand> bands, int page) {
+    skipped.add(
+        "layout of page " + page,
+        "Texts stand side by side without clear columns, as in a form, diagram or formula."
+            + " They are indexed line by line, so labels may be apart from their values.");
+    return new Paragraph(
+        bands.stream().map(it -> joiner.join(it.asLines())).collect(Collectors.joining("\n")));
   }
 
   /** Returns a ruled table, whose rows are the bands of a page from {@code start}. */

@@ -57,7 +57,8 @@ class PdfFontsTest {
 
   @Test
   void symbolsThatAreStoredAsOtherCharactersAreTranslated() throws IOException {
-    for (String sample : List.of("SymbolMT F06D μ", "Wingdings F0FE ☑", "ITFRupee 0060 ₹", "Arial 0080 €")) {
+    for (String sample :
+        List.of("SymbolMT F06D μ", "Wingdings F0FE ☑", "ITFRupee 0060 ₹", "Arial 0080 €")) {
       String[] parts = sample.split(" ", 3);
       COSDictionary font = font(parts[0]);
       map(font, "<6D> <" + parts[1] + ">");
@@ -71,14 +72,17 @@ class PdfFontsTest {
   void aSingleUnknownGlyphInAWordIsListed() throws IOException {
     COSDictionary font = withNames("Helvetica", "g17");
 
-    assertThat(GeneratedPdf.read(folder, font, draw("100 500 Take 5 \1g"), draw("100 500 \1 Take 5 g")).skipped())
+    assertThat(
+            GeneratedPdf.read(folder, font, draw("100 500 Take 5 \1g"), draw("100 500 \1 Take 5 g"))
+                .skipped())
         .containsExactly("part of page 1");
   }
 
   @Test
   void aPageWithAGarbledLineIsListed() throws IOException {
     assertThat(
-            GeneratedPdf.read(folder, draw("100 500 tÜx aÇb wÉá"), draw("100 500 ÉTÉ à Évry, Århus"))
+            GeneratedPdf.read(
+                    folder, draw("100 500 tÜx aÇb wÉá"), draw("100 500 ÉTÉ à Évry, Århus"))
                 .skipped())
         .containsExactly("part of page 1");
   }

@@ -36,17 +36,20 @@ class PdfLayoutTest {
 
   @Test
   void aFormInAnIrregularOrderIsReadFromTheTopAndListed() throws IOException {
-    List<String> fields = List.of("Name: Ada", "Town: Oslo", "Post: Clerk", "Term: Open", "Desk: East", "Pay: None");
+    List<String> fields =
+        List.of("Name: Ada", "Town: Oslo", "Post: Clerk", "Term: Open", "Desk: East", "Pay: None");
     StringBuilder page = new StringBuilder();
     for (int i = fields.size() - 1; i >= 0; i--) {
-      String[] field = fields.get(i).split(" ");
+      String[] field = fields.get(i).split(" ", 2);
       int y = 500 - 14 * i;
       page.append(draw("%d %d %s".formatted(100 + i, y, field[0]), "200 " + y + " " + field[1]));
     }
 
     GeneratedPdf pdf = read(page.toString());
 
-    assertThat(pdf.text()).startsWith("| Name: | Ada |\n| Town: | Oslo |").endsWith("| Desk: | East |\n| Pay: | None |");
+    assertThat(pdf.text())
+        .startsWith("| Name: | Ada |\n| Town: | Oslo |")
+        .endsWith("| Desk: | East |\n| Pay: | None |");
     assertThat(pdf.skipped()).containsExactly("order of page 1");
   }
 
@@ -54,7 +57,10 @@ class PdfLayoutTest {
   void onAPageWithColumnsOfTextALateHeaderIsListedAndNothingIsInterleaved() throws IOException {
     StringBuilder page = new StringBuilder();
     for (int i = 0; i < 6; i++) {
-      page.append(draw("%d %d Line %d of a column of running text".formatted(100 + i / 3 * 250, 650 - i % 3 * 12, i)));
+      page.append(
+          draw(
+              "%d %d Line %d of a column of running text"
+                  .formatted(100 + i / 3 * 250, 650 - i % 3 * 12, i)));
     }
 
     GeneratedPdf pdf = read(page + BODY + HEADER);
@@ -65,7 +71,8 @@ class PdfLayoutTest {
 
   @Test
   void aNameAboveSeveralColumnsIsRepeatedAndOneOfUncertainReachIsListed() throws IOException {
-    String names = draw("100 500 City", "200 500 Day", "240 500 Night", "300 500 Day", "340 500 Night");
+    String names =
+        draw("100 500 City", "200 500 Day", "240 500 Night", "300 500 Day", "340 500 Night");
     String rows = draw("100 486 Oslo", "200 486 1", "240 486 2", "300 486 3", "340 486 4");
 
     assertClear(
@@ -87,7 +94,8 @@ class PdfLayoutTest {
   @Test
   void aLabelAroundTheLineOfItsFiguresStaysInItsRow() throws IOException {
     assertClear(
-        HEADER + draw("100 484 Greater", "200 478 11", "300 478 12", "100 472 London")
+        HEADER
+            + draw("100 484 Greater", "200 478 11", "300 478 12", "100 472 London")
             + draw("100 456 Bern", "200 456 21", "300 456 22"),
         "| City | Day | Night |\n| Greater London | 11 | 12 |\n| Bern | 21 | 22 |");
   }
@@ -99,7 +107,8 @@ class PdfLayoutTest {
 
   @Test
   void aLetterheadIsNoHeaderAndAHeadingEndsATable() throws IOException {
-    String letterhead = draw("100 530 Harbour Office").replace("10 Tf", "20 Tf") + draw("300 530 Page one");
+    String letterhead =
+        draw("100 530 Harbour Office").replace("10 Tf", "20 Tf") + draw("300 530 Page one");
     String next =
         draw("100 438 Staff").replace("10 Tf", "13 Tf")
             + draw("100 424 Name", "160 424 Post", "100 410 Ada", "160 410 Clerk");
@@ -118,19 +127,23 @@ class PdfLayoutTest {
             + draw("100 444 Tax:", "170 444 None", "300 500 Hall:", "370 500 East")
             + draw("300 486 Town:", "370 486 Oslo");
 
-    assertThat(read(page).text()).contains("| Order: | A-1 |", "| Hall: | East |\n| Town: | Oslo |");
+    assertThat(read(page).text())
+        .contains("| Order: | A-1 |", "| Hall: | East |\n| Town: | Oslo |");
   }
 
   @Test
   void listsAndNumberedHeadingsAreNoTables() throws IOException {
-    String headings = draw("100 600 2", "130 600 Design", "100 580 2.1", "130 580 Welding").replace("/F", "/B");
+    String headings =
+        draw("100 600 2", "130 600 Design", "100 580 2.1", "130 580 Welding").replace("/F", "/B");
     String items =
         draw("100 560 !", "130 560 Clean the seam", "130 548 and let it dry.")
             + draw("100 520 !", "130 520 Weld it.", "130 490 Checked by:", "230 490 Ada");
 
     GeneratedPdf pdf = read(headings + items);
 
-    assertThat(pdf.text()).doesNotContain("|").contains("! Clean the seam\nand let it dry.", "! Weld it.");
+    assertThat(pdf.text())
+        .doesNotContain("|")
+        .contains("! Clean the seam\nand let it dry.", "! Weld it.");
     assertThat(pdf.headings()).containsExactly("2 Design > 2.1 Welding");
   }
 
@@ -138,7 +151,11 @@ class PdfLayoutTest {
   void justifiedLinesWithWideSpacesAreRunningText() throws IOException {
     // Each letter of Courier is 6 points wide, so both lines end at 304.
     String page =
-        draw("100 500 The pump has stopped.", "244 500 Close both", "100 488 valves at once.", "208 488 Then call for us");
+        draw(
+            "100 500 The pump has stopped.",
+            "244 500 Close both",
+            "100 488 valves at once.",
+            "208 488 Then call for us");
 
     assertThat(GeneratedPdf.read(folder, GeneratedPdf.font("Courier"), page).text())
         .isEqualTo("The pump has stopped. Close both valves at once. Then call for us");
@@ -147,10 +164,23 @@ class PdfLayoutTest {
   @Test
   void textsWithoutColumnsStayLinesAndAreListed() throws IOException {
     GeneratedPdf pdf =
-        read(draw("100 500 Pump", "230 500 Tank", "120 480 Valve", "180 480 Pipe", "330 480 Drain"));
+        read(
+            draw("100 500 Pump", "230 500 Tank", "120 480 Valve", "180 480 Pipe", "330 480 Drain"));
 
     assertThat(pdf.text()).isEqualTo("Pump Tank\nValve Pipe Drain");
     assertThat(pdf.skipped()).containsExactly("layout of page 1");
+  }
+
+  @Test
+  void wordsWithSlantedLinesBetweenThemAreADiagramButFiguresStayATable() throws IOException {
+    String lines = "130 495 m 195 465 l S 130 465 m 150 465 195 480 195 495 c S ";
+
+    GeneratedPdf pdf =
+        read(lines + draw("100 500 Pump", "200 500 Tank", "100 460 Valve", "200 460 Pipe"));
+
+    assertThat(pdf.text()).isEqualTo("Pump Tank\nValve Pipe");
+    assertThat(pdf.skipped()).containsExactly("layout of page 1");
+    assertClear(lines + HEADER + BODY, TABLE);
   }
 
   @Test
@@ -182,7 +212,11 @@ class PdfLayoutTest {
 
     List<PdfBand> items = PdfBand.group(list);
 
-    assertThat(IntStream.range(0, items.size()).filter(i -> PdfTableFinder.findEnd(items, i) == i).count()).isEqualTo(100_000);
+    assertThat(
+            IntStream.range(0, items.size())
+                .filter(i -> PdfTableFinder.findEnd(items, i) == i)
+                .count())
+        .isEqualTo(100_000);
     assertThat(PdfBand.group(cell)).hasSize(1);
   }
 
