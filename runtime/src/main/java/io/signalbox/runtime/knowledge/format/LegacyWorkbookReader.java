@@ -101,9 +101,13 @@ final class LegacyWorkbookReader {
     }
   }
 
-  /** A box that was saved without text has no string. */
+  /** An empty box can lack its text record. POI then throws, and offers no way to check first. */
   private static String textOf(HSSFTextbox box) {
-    return box.getString() == null ? "" : box.getString().getString();
+    try {
+      return box.getString().getString();
+    } catch (NullPointerException _) {
+      return "";
+    }
   }
 
   private static String value(HSSFWorkbook book, Cell cell) {

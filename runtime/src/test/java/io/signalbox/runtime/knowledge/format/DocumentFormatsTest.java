@@ -22,6 +22,7 @@ import org.apache.pdfbox.pdmodel.PDPage;
 import org.apache.pdfbox.pdmodel.PDPageContentStream;
 import org.apache.pdfbox.pdmodel.font.PDType1Font;
 import org.apache.pdfbox.pdmodel.font.Standard14Fonts;
+import org.apache.poi.ddf.EscherTextboxRecord;
 import org.apache.poi.hslf.usermodel.HSLFSlideShow;
 import org.apache.poi.hssf.usermodel.HSSFClientAnchor;
 import org.apache.poi.hssf.usermodel.HSSFWorkbook;
@@ -151,6 +152,13 @@ class DocumentFormatsTest {
       var sheet = book.createSheet("Parts");
       sheet.createRow(0).createCell(0).setCellValue("Bolts");
       sheet.createDrawingPatriarch().createTextbox(new HSSFClientAnchor());
+      // POI always writes a record for the text, which other programs omit.
+      var records = sheet.getDrawingPatriarch().getBoundAggregate();
+      var drawing = records.getEscherContainer();
+      var shape = drawing.getChildContainers().getFirst().getChildContainers().getLast();
+      EscherTextboxRecord box = shape.getChildById(EscherTextboxRecord.RECORD_ID);
+      records.removeShapeToObjRecord(box);
+      shape.removeChildRecord(box);
       book.write(file);
     }
 
