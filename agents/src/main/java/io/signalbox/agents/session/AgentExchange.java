@@ -136,13 +136,9 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /** Returns the model that gets the call with this number. */
   Optional<String> modelOf(int call) {
-    return Stream.concat(
-            Stream.of(received.agent().model()), received.agent().abilities().fallbacks().stream())
-        .skip(
-            countedReplies()
-                .filter(it -> it.call() < call && it.answer() instanceof ModelAnswer.Failed)
-                .count())
-        .findFirst();
+    return ModelFallbacks.after(
+        received.agent(),
+        countedReplies().filter(it -> it.call() < call).map(ModelReplied::answer).toList());
   }
 
   /**

@@ -103,6 +103,12 @@ record PromptBuilder(
       prompt.addPlanRequest();
     } else if (isLast) {
       prompt.addLastCallNotice();
+    } else if (exchange
+        .countedReplies()
+        .reduce((_, last) -> last)
+        .filter(it -> ModelFallbacks.isMalformedCall(it.answer()))
+        .isPresent()) {
+      prompt.addMalformedCallNotice();
     }
     return prompt.messages();
   }

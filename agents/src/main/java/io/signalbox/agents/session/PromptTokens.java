@@ -85,7 +85,7 @@ final class PromptTokens {
       tokens +=
           switch (message) {
             case PromptMessage.User it -> of(it.text());
-            case PromptMessage.Tool it -> of(it.text());
+            case PromptMessage.Tool it -> of(it.textWithNotice());
             case PromptMessage.Agent it ->
                 of(it.text())
                     + it.calls().stream().mapToInt(call -> OVERHEAD + of(call.arguments())).sum()

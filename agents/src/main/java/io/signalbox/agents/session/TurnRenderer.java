@@ -164,14 +164,26 @@ final class TurnRenderer {
 
   /** Tells a model that has just read results that it must answer now. */
   void addLastCallNotice() {
-    if (messages.getLast() instanceof PromptMessage.Tool it) {
-      String notice =
-          "\nYou have reached your limit of steps. Give your final reply now, with what you have, and say what remains undone.";
-      messages.set(
-          messages.size() - 1,
-          new PromptMessage.Tool(
-              it.callId(), it.tool(), it.text() + notice, it.failed(), it.attachments()));
+    if (messages.getLast() instanceof PromptMessage.Tool) {
+      addNotice(
+          "You have reached your limit of steps. Give your final reply now, with what you have, and say what remains undone.");
     }
+  }
+
+  void addMalformedCallNotice() {
+    addNotice(
+        "Your last tool call was malformed, so it was not executed. Call one of your tools with a JSON object as its arguments, or reply.");
+  }
+
+  /** Some servers refuse two user messages in a row, and others one after a tool's result. */
+  private void addNotice(String notice) {
+    messages.addAll(
+        switch (messages.removeLast()) {
+          case PromptMessage.Tool it -> List.of(it.withNotice(notice));
+          case PromptMessage.User it ->
+              List.of(new PromptMessage.User(it.text() + "\n\n" + notice, it.attachments()));
+          case PromptMessage.Agent it -> List.of(it, new PromptMessage.User(notice));
+        });
   }
 
   private String repairPrompt(String reply) {

@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -90,5 +92,17 @@ class PromptBuilderTest {
     play.converse(converse("k2", agent()));
     assertThat(prompt().messages().subList(0, 2))
         .containsExactly(first, new PromptMessage.Agent("seven is risky", List.of()));
+  }
+
+  @Test
+  void aMalformedCallIsAskedForAgainTwice() {
+    var malformed = new ModelAnswer.Failed(502, "Malformed.", Usage.NONE).asMalformedCall();
+    play.converse(converse("k1", agent())).model("k1", 1, malformed).model("k1", 2, malformed);
+    assertThat(prompt().messages())
+        .singleElement()
+        .satisfies(it -> assertThat(it.toString()).containsOnlyOnce("tool call was malformed"));
+
+    var failure = (Outcome.Failed) play.model("k1", 3, malformed).told();
+    assertThat(failure.code()).contains("model_failed");
   }
 }

@@ -130,6 +130,9 @@ public sealed interface ModelAnswer extends Sent {
       Optional<String> code,
       Optional<Integer> promptTokens)
       implements ModelAnswer {
+    /** This code is only stored. Callers see the general code of the status. */
+    private static final Optional<String> MALFORMED_CALL = Optional.of("malformed_tool_call");
+
     @JsonCreator
     public Failed {}
 
@@ -146,6 +149,16 @@ public sealed interface ModelAnswer extends Sent {
     /** Returns whether an agent's prompt did not fit the model's context. */
     public boolean overflowed() {
       return code.equals(ErrorCode.CONTEXT_LENGTH_EXCEEDED.asField());
+    }
+
+    /** Returns whether the provider could not parse a tool call that the model wrote. */
+    public boolean wroteMalformedCall() {
+      return code.equals(MALFORMED_CALL);
+    }
+
+    /** Returns a copy that is marked as a tool call which the provider could not parse. */
+    public Failed asMalformedCall() {
+      return new Failed(status, detail, retryAfter, limited, drew, MALFORMED_CALL);
     }
 
     /** Returns a copy that states the size of the prompt. */

@@ -72,7 +72,7 @@ public record TokenEstimateSettings(
                 bytes(it.text())
                     + bytes(it.calls().toString())
                     + it.attached().map(attached -> bytes(attached.toString())).orElse(0L);
-            case PromptMessage.Tool it -> bytes(it.text());
+            case PromptMessage.Tool it -> bytes(it.textWithNotice());
           };
     }
     bytes += request.attachments().mapToLong(PromptProfile::bytesOf).sum();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -33,12 +34,19 @@ final class AgentCall implements ProviderRequester {
   /** What an API cannot carry of a session's history, which an agent's author cannot change. */
   private static final Set<String> EXPECTED_LOSSES =
       Set.of(
+          "cache_control",
           "filename",
           "input.reasoning",
           "is_error",
           "reasoning",
           "reasoning.signature",
           "tool_choice.none");
+
+  /** How Gemini, Bedrock and Groq report a tool call that they could not parse. */
+  private static final Pattern MALFORMED_CALL =
+      Pattern.compile(
+          "(?i)malformed_(function_call|tool_use)|unexpected_tool_call|tool_use_failed"
+              + "|invalid sequence as part of ToolUse");
 
   private final ProviderEndpoint provider;
   private final ModelRequest request;
@@ -87,6 +95,9 @@ final class AgentCall implements ProviderRequester {
             e.isBrokenOff()
                 ? e.failure()
                 : provider.toResult(request.model(), e, Map.of()).failure();
+        if (MALFORMED_CALL.matcher(e.errorText()).find()) {
+          return failure.asMalformedCall();
+        }
         if (ContextOverflow.matches(e)) {
           return overflow(failure.status(), failure.detail(), failure.drew());
         }
@@ -174,7 +185,9 @@ final class AgentCall implements ProviderRequester {
     }
     Optional<ModelAnswer.Failed> incomplete = incomplete(reply.finish(), usage);
     if (incomplete.isPresent()) {
-      return incomplete.get();
+      return MALFORMED_CALL.matcher(reply.finish().providerReason()).find()
+          ? incomplete.get().asMalformedCall()
+          : incomplete.get();
     }
     List<ModelAnswer.Call> calls =
         reply.toolCalls().stream()

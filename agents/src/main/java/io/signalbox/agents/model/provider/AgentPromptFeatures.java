@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param schema whether the provider is asked to enforce the output schema
  * @param reasoning whether earlier reasoning and its signatures are sent back
- * @param refused the files that are left out because of their size or an earlier call
+ * @param refused the files that are left out because of their size, their number or an earlier call
  */
 record AgentPromptFeatures(
     boolean schema, boolean reasoning, FileKinds files, Set<Attachment> refused) {
@@ -142,10 +142,14 @@ record AgentPromptFeatures(
     if (!ABOUT_FILES.matcher(text).find()) {
       return Optional.empty();
     }
-    List<Attachment> largest = largest(sentFiles(request));
-    if (!largest.isEmpty() && ABOUT_SIZE.matcher(text).find()) {
+    Set<Attachment> sent = sentFiles(request);
+    List<Attachment> excess =
+        ABOUT_SIZE.matcher(text).find()
+            ? largest(sent)
+            : FileCountLimit.excess(text, request.attachments().filter(sent::contains).toList());
+    if (!excess.isEmpty()) {
       Set<Attachment> more =
-          Stream.concat(refused.stream(), largest.stream()).collect(Collectors.toUnmodifiableSet());
+          Stream.concat(refused.stream(), excess.stream()).collect(Collectors.toUnmodifiableSet());
       return Optional.of(new AgentPromptFeatures(schema, reasoning, files, more));
     }
     return files

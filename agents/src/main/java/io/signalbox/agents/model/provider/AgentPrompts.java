@@ -46,7 +46,8 @@ record AgentPrompts(
         request.messages().stream().map(it -> turn(it, files)).toList(),
         tools(
             request.toolUse() == ModelRequest.ToolUse.FORBIDDEN
-                || (format.isPresent() && !schemaAllowsTools)),
+                || (format.isPresent() && !schemaAllowsTools),
+            format.isPresent()),
         new GenerationOptions(
             Optional.of(request.agent().limits().maxOutputTokens()),
             new GenerationOptions.Sampling(
@@ -77,10 +78,13 @@ record AgentPrompts(
 
   /**
    * Some compatible servers ignore the tool choice, so forbidden tools are not sent to them. Claude
-   * needs the tools of earlier calls in any API.
+   * needs the tools of earlier calls in any API. Gemini 2 refuses a schema beside any tool.
    */
-  private Prompt.Tools tools(boolean forbidden) {
-    boolean omits = forbidden && api == ModelApi.CHAT && !request.model().contains("claude");
+  private Prompt.Tools tools(boolean forbidden, boolean hasSchema) {
+    boolean omits =
+        api == ModelApi.GEMINI
+            ? hasSchema && !schemaAllowsTools
+            : forbidden && api == ModelApi.CHAT && !request.model().contains("claude");
     List<PromptTool> offered =
         omits ? List.of() : request.tools().stream().map(this::tool).toList();
     return new Prompt.Tools(
@@ -110,16 +114,21 @@ record AgentPrompts(
               AgentAttachments.restore(
                   features.reasoning() ? it : new PromptMessage.Agent(it.text(), it.calls()),
                   names));
-      case PromptMessage.Tool it ->
-          new Prompt.Turn(
-              Prompt.Role.USER,
-              List.of(
-                  new ContentBlock.ToolResult(
-                      it.callId(),
-                      content(it.text(), it.attachments(), files),
-                      it.failed(),
-                      Optional.empty())));
+      case PromptMessage.Tool it -> new Prompt.Turn(Prompt.Role.USER, result(it, files));
     };
+  }
+
+  /** Bedrock gets results as quoted text if no tool may be called, so a notice must follow them. */
+  private List<ContentBlock> result(PromptMessage.Tool message, Set<Attachment> files) {
+    boolean follows = api == ModelApi.BEDROCK && !message.notice().isEmpty();
+    var result =
+        new ContentBlock.ToolResult(
+            message.callId(),
+            content(
+                follows ? message.text() : message.textWithNotice(), message.attachments(), files),
+            message.failed(),
+            Optional.empty());
+    return follows ? List.of(result, new ContentBlock.Text(message.notice())) : List.of(result);
   }
 
   /** The notice is outside the delimiters of untrusted text, so a name must not form a sentence. */

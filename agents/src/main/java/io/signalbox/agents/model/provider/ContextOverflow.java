@@ -39,6 +39,9 @@ public final class ContextOverflow {
   /** Proxies and streams report throttling with other statuses than 429 too. */
   private static final Pattern THROTTLING = Pattern.compile("(?i)throttl|rate.limit|please wait");
 
+  private static final Pattern OUTPUT_LIMIT =
+      Pattern.compile("(?i)maximum tokens you requested|max.?(output|completion)?.?tokens\\b");
+
   private static final Set<String> OTHER_CAUSES =
       Set.of("content_filter", ProviderErrorCodes.NO_CREDIT);
 
@@ -57,21 +60,25 @@ public final class ContextOverflow {
   }
 
   /**
-   * Adds a remedy to the refusal of a long prompt, which may be an overflow in an unknown wording.
+   * Adds a remedy to the refusal of an output limit, or to that of a long prompt, which may be an
+   * overflow in an unknown wording.
    *
    * @param tokens the estimated size of the prompt
    */
   static ModelAnswer.Failed withHint(
       ModelAnswer.Failed failure, ProviderCallException error, long tokens) {
-    if (tokens <= AgentCapabilities.Window.MIN_TOKENS
+    boolean isAboutOutput = OUTPUT_LIMIT.matcher(failure.detail()).find();
+    if ((tokens <= AgentCapabilities.Window.MIN_TOKENS && !isAboutOutput)
         || !error.isRejection(Set.of(400, 422))
         || error.providerCode().filter(OTHER_CAUSES::contains).isPresent()) {
       return failure;
     }
     return new ModelAnswer.Failed(
         failure.status(),
-        "%s (The prompt had about %d tokens. If the model takes fewer, set the agent's window.tokens below the model's limit.)"
-            .formatted(failure.detail(), tokens),
+        isAboutOutput
+            ? failure.detail() + " (Check the agent's limits.maxOutputTokens.)"
+            : "%s (The prompt had about %d tokens. If the model takes fewer, set the agent's window.tokens below the model's limit.)"
+                .formatted(failure.detail(), tokens),
         failure.retryAfter(),
         failure.limited(),
         failure.drew(),

@@ -114,9 +114,12 @@ final class ForwardedCall implements ProviderRequester {
 
   @Override
   public Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText) {
-    return api == ModelApi.CHAT && request.api() == ModelApi.CHAT
+    if (api != request.api()) {
+      return ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
+    }
+    return api == ModelApi.CHAT
         ? ChatRejections.adjustRejectedRequest(rejected, errorText, losses)
-        : ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
+        : Optional.empty();
   }
 
   @Override

@@ -81,7 +81,7 @@ final class ModelCallSpans {
             .addObject()
             .put("type", "tool_call_response")
             .put("id", it.callId())
-            .put("response", it.text());
+            .put("response", it.textWithNotice());
         yield message;
       }
     };

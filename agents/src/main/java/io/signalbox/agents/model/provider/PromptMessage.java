@@ -40,15 +40,40 @@ public sealed interface PromptMessage {
     }
   }
 
-  /** The result of one of those tool calls. */
-  record Tool(String callId, String tool, String text, boolean failed, List<Attachment> attachments)
+  /**
+   * The result of one of those tool calls.
+   *
+   * @param notice the gateway's own words that follow the result, or an empty text
+   */
+  record Tool(
+      String callId,
+      String tool,
+      String text,
+      boolean failed,
+      List<Attachment> attachments,
+      String notice)
       implements PromptMessage {
     public Tool {
       attachments = List.copyOf(attachments);
     }
 
+    public Tool(
+        String callId, String tool, String text, boolean failed, List<Attachment> attachments) {
+      this(callId, tool, text, failed, attachments, "");
+    }
+
     public Tool(String callId, String tool, String text, boolean failed) {
       this(callId, tool, text, failed, List.of());
+    }
+
+    /** Returns a copy that is followed by the notice. */
+    public Tool withNotice(String words) {
+      return new Tool(callId, tool, text, failed, attachments, words);
+    }
+
+    /** Returns the result and the notice as one text. */
+    public String textWithNotice() {
+      return notice.isEmpty() ? text : text + "\n" + notice;
     }
   }
 }

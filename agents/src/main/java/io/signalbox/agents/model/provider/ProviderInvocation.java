@@ -26,7 +26,8 @@ final class ProviderInvocation {
   private static final Logger LOG = LoggerFactory.getLogger(ProviderInvocation.class);
   private static final int MAX_ADJUSTMENTS = 3;
   private static final Set<Integer> MALFORMED = Set.of(400, 422);
-  private static final Set<ModelApi> ADJUSTABLE = Set.of(ModelApi.CHAT, ModelApi.OLLAMA);
+  private static final Set<ModelApi> ADJUSTABLE =
+      Set.of(ModelApi.CHAT, ModelApi.RESPONSES, ModelApi.OLLAMA);
 
   private final ProviderConnection connection;
   private final ProviderRequester requester;

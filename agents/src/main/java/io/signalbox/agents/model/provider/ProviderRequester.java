@@ -6,6 +6,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.chat.ChatRejections;
 import io.signalbox.protocol.llm.ollama.OllamaProviderCodec;
+import io.signalbox.protocol.llm.responses.ResponsesRejections;
 import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.llm.wire.StreamDecoder;
@@ -35,7 +36,8 @@ interface ProviderRequester {
     return switch (api) {
       case CHAT -> ChatRejections.adjustRejectedTranslation(rejected, errorText, losses);
       case OLLAMA -> OllamaProviderCodec.adjustRejectedRequest(rejected, errorText, losses);
-      case RESPONSES, ANTHROPIC, GEMINI, BEDROCK, EMBEDDINGS -> Optional.empty();
+      case RESPONSES -> ResponsesRejections.adjustRejectedTranslation(rejected, errorText, losses);
+      case ANTHROPIC, GEMINI, BEDROCK, EMBEDDINGS -> Optional.empty();
     };
   }
 

@@ -168,19 +168,17 @@ public final class ModelFallbackRouter {
               it.attached());
       case ModelAnswer.Failed it ->
           new ModelAnswer.Failed(
-                  it.status(),
-                  attempts.stream()
-                      .map(
-                          result ->
-                              result.model()
-                                  + ": "
-                                  + ((ModelAnswer.Failed) result.answer()).detail())
-                      .distinct()
-                      .collect(Collectors.joining("; ")),
-                  it.retryAfter(),
-                  it.limited(),
-                  Optional.of(totalUsage))
-              .withCode(it.errorCode());
+              it.status(),
+              attempts.stream()
+                  .map(
+                      result ->
+                          result.model() + ": " + ((ModelAnswer.Failed) result.answer()).detail())
+                  .distinct()
+                  .collect(Collectors.joining("; ")),
+              it.retryAfter(),
+              it.limited(),
+              Optional.of(totalUsage),
+              it.code());
     };
   }
 

@@ -9,7 +9,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.Prompt;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.anthropic.AnthropicProviderCodec;
 import io.signalbox.protocol.llm.bedrock.BedrockProviderCodec;
@@ -163,5 +165,36 @@ class AgentPromptEncodingTest {
         encode(codec, ModelApi.BEDROCK, model, REASONS),
         "/additionalModelRequestFields",
         "{'thinking':{'type':'enabled','budget_tokens':4000}}");
+  }
+
+  private static Prompt build(ModelApi api, AgentDefinition agent) {
+    var call = new ModelAnswer.Call("m0001t001", "github.get-diff", json("{}"));
+    List<PromptMessage> messages =
+        List.of(
+            new PromptMessage.User("Look."),
+            new PromptMessage.Agent("", List.of(call)),
+            new PromptMessage.Tool(call.id(), call.tool(), "Taken.", false).withNotice("Reply."));
+    var names = ToolNameMapping.of(List.of(call.tool()));
+    return new AgentPrompts(
+            ModelRequestFixtures.request(agent, 1, messages),
+            names,
+            api,
+            false,
+            AgentPromptFeatures.ALL)
+        .build();
+  }
+
+  @Test
+  void onBedrockANoticeIsNoPartOfTheResult() {
+    AgentDefinition agent = ModelRequestFixtures.agent("p/m", Optional.empty());
+
+    assertThat(build(ModelApi.BEDROCK, agent).turns().getLast().blocks())
+        .hasSize(2)
+        .last()
+        .isEqualTo(new ContentBlock.Text("Reply."));
+    assertThat(build(ModelApi.CHAT, agent).turns().getLast().blocks())
+        .singleElement()
+        .asString()
+        .contains("Taken.\nReply.");
   }
 }

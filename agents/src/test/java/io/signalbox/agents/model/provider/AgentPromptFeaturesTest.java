@@ -47,4 +47,16 @@ class AgentPromptFeaturesTest {
     Attachment link = Attachment.linked(Optional.empty(), "image/png", "https://example.com/a.png");
     assertThat(attempts(OLD, link)).startsWith(Set.of(OLD, link), Set.of(OLD));
   }
+
+  @Test
+  void aStatedNumberOfFilesKeepsTheNewestOfThatKind() {
+    List<Attachment> sent = List.of(PDF, OLD, NEW);
+    assertThat(FileCountLimit.excess("At most 1 image(s) may be provided in one request.", sent))
+        .containsExactly(OLD);
+    assertThat(FileCountLimit.excess("too many images and documents: 2 + 1 > 2", sent))
+        .containsExactly(PDF);
+    assertThat(FileCountLimit.excess("You can't include more than 5 documents in a request.", sent))
+        .isEmpty();
+    assertThat(FileCountLimit.excess("The image is damaged.", sent)).isEmpty();
+  }
 }

@@ -61,11 +61,15 @@ class ContextOverflowTest {
 
   @Test
   void anotherRefusalOfALongPromptNamesTheWindow() {
-    ProviderCallException unknown = error(400, "max_tokens exceeds the maximum of 4096");
+    ProviderCallException unknown = error(400, "The request exceeds 4096");
+    ProviderCallException output = error(400, "max_tokens exceeds the maximum of 4096");
+    assertThat(ContextOverflow.matches(output)).isFalse();
+    assertThat(ContextOverflow.withHint(output.failure(), output, 50).detail())
+        .contains("max_tokens exceeds", "limits.maxOutputTokens");
     ProviderCallException denied = error(401, "No.");
     assertThat(ContextOverflow.matches(unknown)).isFalse();
     assertThat(ContextOverflow.withHint(unknown.failure(), unknown, 5_000).detail())
-        .contains("max_tokens exceeds", "5000 tokens", "window.tokens");
+        .contains("exceeds 4096", "5000 tokens", "window.tokens");
     assertThat(ContextOverflow.withHint(unknown.failure(), unknown, 50))
         .isEqualTo(unknown.failure());
     assertThat(ContextOverflow.withHint(denied.failure(), denied, 5_000))

@@ -209,4 +209,11 @@ class OpenAiModelTest extends ChatContract {
       assertThat(body.has("max_tokens")).isFalse();
     }
   }
+
+  @Test
+  void aToolCallThatTheProviderCouldNotParseIsMarked() {
+    String reason = "function_call_filter: MALFORMED_FUNCTION_CALL";
+    assertThat(((ModelAnswer.Failed) answered("{}", reason)).wroteMalformedCall()).isTrue();
+    assertThat(((ModelAnswer.Failed) answered("{}", "error")).wroteMalformedCall()).isFalse();
+  }
 }

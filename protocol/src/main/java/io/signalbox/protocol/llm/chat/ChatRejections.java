@@ -1,5 +1,8 @@
 package io.signalbox.protocol.llm.chat;
 
+import static io.signalbox.protocol.llm.RejectionText.isRejection;
+import static io.signalbox.protocol.llm.RejectionText.names;
+import static io.signalbox.protocol.llm.RejectionText.nearestEffort;
 import static io.signalbox.protocol.llm.chat.ChatParts.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,7 +10,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.model.ChatFormat;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +23,12 @@ import java.util.regex.Pattern;
 public final class ChatRejections {
   private static final Set<String> STANDARD_FIELDS =
       Set.of("role", "content", "tool_calls", "tool_call_id", "id", "type", "function", "custom");
-  private static final Pattern REJECTION =
-      Pattern.compile(
-          "(?i)unsupported|not support|unknown|unexpected|unrecognized|invalid|extra"
-              + "|not permitted|not allowed|not enabled|forbidden");
   private static final Pattern THINKING_PARTS = Pattern.compile("(?i)reasoning input|ThinkChunk");
 
   private static final Pattern MISSING_REASONING =
       Pattern.compile(
           "(?i)reasoning_content\\W.{0,40}(passed back|is missing|is required)|missing\\W+reasoning_content");
   private static final String EFFORT = "reasoning_effort";
-  private static final List<String> EFFORTS =
-      List.of("none", "minimal", "low", "medium", "high", "xhigh", "max");
 
   /** The options that a client of another API may set although the model does not have them. */
   private static final List<String> DISPENSABLE_OPTIONS =
@@ -77,7 +73,7 @@ public final class ChatRejections {
                   usedOldName ? ChatOptionsReader.NEW_LIMIT : ChatOptionsReader.OLD_LIMIT,
                   limit.get()));
     }
-    if (!REJECTION.matcher(errorText).find()) {
+    if (!isRejection(errorText)) {
       return Optional.empty();
     }
     for (JsonNode message : elements(adjusted.path("messages"))) {
@@ -112,7 +108,7 @@ public final class ChatRejections {
     }
     ObjectNode adjusted =
         adjustRejectedRequest(rejected, errorText, losses).orElseGet(rejected::deepCopy);
-    if (REJECTION.matcher(errorText).find()) {
+    if (isRejection(errorText)) {
       DISPENSABLE_OPTIONS.stream()
           .filter(it -> names(errorText, it))
           .forEach(it -> ChatMessageAdapter.removeField(adjusted, it, losses));
@@ -137,29 +133,11 @@ public final class ChatRejections {
     return adjusted;
   }
 
-  /** Chooses among the efforts that the error lists as supported, unless it lists the sent one. */
-  private static Optional<String> nearestEffort(String sent, String errorText) {
-    int start = errorText.indexOf("Supported values");
-    String listed = start < 0 ? "" : errorText.substring(start).split("\\.", 2)[0];
-    return EFFORTS.stream()
-        .filter(it -> EFFORTS.contains(sent) && names(listed, it))
-        .min(Comparator.comparingInt(it -> Math.abs(EFFORTS.indexOf(it) - EFFORTS.indexOf(sent))))
-        .filter(it -> !it.equals(sent));
-  }
-
   private static void removeNamed(JsonNode owner, String errorText, TranslationLosses losses) {
     owner.properties().stream()
         .map(Map.Entry::getKey)
         .filter(it -> !STANDARD_FIELDS.contains(it) && names(errorText, it))
         .toList()
         .forEach(it -> ChatMessageAdapter.removeField(owner, it, losses));
-  }
-
-  /**
-   * Matches whole names, so that an error about {@code reasoning_effort} spares {@code reasoning}.
-   */
-  private static boolean names(String errorText, String field) {
-    return errorText.contains(field)
-        && Pattern.compile("(?<!\\w)" + Pattern.quote(field) + "(?!\\w)").matcher(errorText).find();
   }
 }
