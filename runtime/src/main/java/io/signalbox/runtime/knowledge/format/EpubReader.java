@@ -14,16 +14,32 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jsoup.Jsoup;
+import org.jsoup.nodes.Entities;
 
 /** Reads the chapters of an EPUB in reading order. Each file of the book counts as a page. */
 final class EpubReader {
   private static final Pattern EMPTY_ELEMENT =
       Pattern.compile("<(?!br|img|hr|meta|link|col\\b)(\\w++)([^<>]*)/>");
 
+  private static final Pattern CDATA = Pattern.compile("(?s)<!\\[CDATA\\[(.*?)(?:]]>|\\z)");
+
   private EpubReader() {}
+
+  /**
+   * An HTML parser would take an empty XHTML element, such as a script, for a start tag, and a
+   * CDATA section for a comment.
+   */
+  private static String toHtml(String xhtml) {
+    String escaped =
+        CDATA
+            .matcher(xhtml)
+            .replaceAll(it -> Matcher.quoteReplacement(Entities.escape(it.group(1))));
+    return EMPTY_ELEMENT.matcher(escaped).replaceAll("<$1$2></$1>");
+  }
 
   static List<DocumentBlock> read(ZipPackage zip, SkippedParts skipped) throws IOException {
     String root = zip.xml("META-INF/container.xml").first("rootfile").attribute("full-path");
@@ -52,10 +68,7 @@ final class EpubReader {
       } else {
         try {
           String text = DocumentDecoder.decode(zip.bytes(part), "").text();
-          // An HTML parser would take an empty XHTML element, such as a script, for a start tag.
-          blocks.addAll(
-              HtmlReader.readBody(
-                  Jsoup.parse(EMPTY_ELEMENT.matcher(text).replaceAll("<$1$2></$1>")), skipped));
+          blocks.addAll(HtmlReader.readBody(Jsoup.parse(toHtml(text)), skipped));
         } catch (IOException _) {
           skipped.add(name, "The chapter is missing or damaged.");
         } catch (RefusalException e) {

@@ -62,6 +62,7 @@ final class HtmlReader {
   }
 
   static List<DocumentBlock> readBody(Document page, SkippedParts skipped) {
+    HtmlAccessibleMarkup.rewrite(page, skipped);
     HtmlFootnotes.mark(page);
     return new HtmlReader(new HtmlStyles(page), skipped).blocksOf(page.body(), RunStyle.NORMAL, 0);
   }

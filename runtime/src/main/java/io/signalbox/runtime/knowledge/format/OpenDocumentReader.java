@@ -23,6 +23,7 @@ final class OpenDocumentReader {
   private static final int MAX_STYLE_DEPTH = 10;
   private final Map<String, XmlNode> styles = new HashMap<>();
   private final Map<String, Integer> lastNumbers = new HashMap<>();
+  private final Map<String, String> controls = new HashMap<>();
   private final Function<String, XmlNode> parts;
   private final SkippedParts skipped;
   private int slides;
@@ -43,6 +44,7 @@ final class OpenDocumentReader {
       group.elements().forEach(it -> reader.styles.put(it.attribute("name"), it));
     }
     XmlNode body = content.child("body");
+    reader.controls.putAll(OpenDocumentForms.read(body));
     List<DocumentBlock> blocks = new ArrayList<>();
     Stream.of(shared, content)
         .filter(_ -> body.child("text").exists())
@@ -83,6 +85,8 @@ final class OpenDocumentReader {
                   InlineMarkup.comment(
                       node.child("creator").text(), DocumentBlock.flatten(blocks(node)))));
       case "frame" -> frame(node);
+      case "control" ->
+          List.of(new Paragraph(controls.getOrDefault(node.attribute("control"), "")));
       case "tracked-changes", "forms" -> List.of();
       default -> node.name().endsWith("-source") ? List.of() : blocks(node);
     };
@@ -189,6 +193,7 @@ final class OpenDocumentReader {
       switch (node.name()) {
         case "" -> line.append(node.value().replaceAll("\\s+", " "), style);
         case "s" -> line.append(" ".repeat(Math.clamp(node.number("c", 1), 1, 80)), style);
+        case "control" -> line.append(" " + DocumentBlock.flatten(block(node)) + " ");
         case "tab" -> line.append("\t", style);
         case "line-break" -> line.append("\n");
         case "ruby-text" -> line.append("(" + node.text() + ")", style);

@@ -26,7 +26,10 @@ public enum DocumentKind {
       Pattern.compile(PROLOG + "<(?:!doctype\\s+html|html|head|body)[\\s>]");
   private static final Pattern FRAGMENT =
       Pattern.compile(PROLOG + "<(?:meta|title|div|table|p|h[1-6]|section|article|ul)[\\s>]");
-  private static final Pattern TAG = Pattern.compile("<[a-zA-Z][^<>]{0,500}>");
+  private static final Pattern TAG =
+      Pattern.compile(
+          "(?i)</[a-z]\\w{0,20}>|<(?:[abip]|[bh]r|img|li|t[dr]|h[1-6]|div|span|font|pre|meta)(?:[\\s/][^<>]{0,500})?>");
+  private static final Pattern TWO_TAGS = Pattern.compile(PROLOG + "<[^<>]{1,2000}+>\\s*+<");
   private static final Pattern FLAT = Pattern.compile(PROLOG + "<office:document\\s");
   private static final Pattern HEADER = Pattern.compile("(?:From \\S+ .*\\r?\\n)?[\\w-]+:");
   private static final Pattern MAIL_HEADER =
@@ -74,7 +77,9 @@ public enum DocumentKind {
     // Markdown and templates may begin with a tag.
     boolean calledText = extension.matches("md|markdown|mdx|txt|rst|csv|xml");
     String headers = text.split("\\r?\\n\\r?\\n", 2)[0];
-    if (PAGE.matcher(text).lookingAt()
+    // Notes about HTML may begin with the name of a tag.
+    boolean isProse = calledText && !TWO_TAGS.matcher(text).lookingAt() && !text.contains("</");
+    if ((PAGE.matcher(text).lookingAt() && !isProse)
         || (!calledText && FRAGMENT.matcher(text).lookingAt())
         || (calledHtml && !calledText && TAG.matcher(text).find())) {
       return HTML;
