@@ -49,6 +49,10 @@ final class MemoryTextAnalyzer {
   private static final Pattern GROUPED_NUMBER =
       Pattern.compile("\\d{1,3}(?:,\\d{3}){1,6}(?:\\.\\d+)?");
   private static final Pattern STATEMENT_END = Pattern.compile("[.!]\\s|[。！]");
+
+  /** Elsewhere, "am" is a time of day or a word of another language. */
+  private static final Pattern ENGLISH_AM = Pattern.compile("(?i)\\b(?:i am|am i)\\b");
+
   private static final Analyzer ANALYZER = createAnalyzer();
 
   private MemoryTextAnalyzer() {}
@@ -113,7 +117,8 @@ final class MemoryTextAnalyzer {
 
   /** Returns a query's distinct terms, without the stop words of its language. */
   static List<String> queryStems(String query, TextLanguage language) {
-    List<String> all = stems(query).stream().distinct().toList();
+    List<String> all =
+        stems(ENGLISH_AM.matcher(query).replaceAll("I")).stream().distinct().toList();
     Set<String> stopWords = Set.copyOf(stems(String.join(" ", language.stopWords())));
     List<String> rest = all.stream().filter(it -> !stopWords.contains(it)).toList();
     return rest.isEmpty() ? all : rest;
