@@ -29,6 +29,60 @@ async function evaluate(env, name, subject) {
 }
 
 export const evaluationJourneys = {
+  async 'an agent’s page resolves a tool pattern, and Enter saves a session to a new suite'({ env, user, open, name }) {
+    const { agent } = await recordSessions(env, name, [4711])
+    await env.request('PUT', `/v1/agents/${name}`, { ...agent, tools: [`${name}.*`, 'nothing.*'] })
+    const page = await open(`/agents/${name}?session=order-4711`)
+    await page.locator('dl > div', { hasText: 'Allowed' }).getByRole('link', { name: `${name}.refund` }).waitFor()
+    await page.locator('dl > div', { hasText: 'Matches no tool' }).getByText('nothing.*').waitFor()
+    await user.press(page, 'button', 'Save to a suite …')
+    await page.locator('[role=combobox]:focus').waitFor()
+    await page.keyboard.type(name)
+    await page.getByRole('option', { name: `Use “${name}”` }).waitFor()
+    await page.keyboard.press('Enter')
+    await page.getByRole('listbox').waitFor({ state: 'hidden' })
+    await page.keyboard.press('Enter')
+    await page.getByText(`The suite ${name} has received 1 case.`).waitFor()
+  },
+
+  async 'the draft of a new agent is published, and its next draft is run with the crew that uses it'({ env, user, open, name }) {
+    const agent = { model: 'scripted/x', script: [{ reply: 'The fence is green.' }] }
+    await env.request('PUT', `/v1/agents/${name}/draft`, agent)
+    const page = await open('/agents')
+    await user.press(page, 'link', new RegExp(`^case ?${name.slice(4)}$`, 'i'))
+    await page.getByText('This agent is not live').waitFor()
+    await user.fill(page, 'Publish …', [], /^Publish$/)
+    await page.getByText('The draft is now live as version 1.').waitFor()
+
+    await env.request('PUT', `/v1/crews/${name}`, { members: [name], tasks: [{ name: 'paint', description: 'Paint it', member: name }] })
+    const { id } = await env.request('POST', '/v1/runs', { workflow: { namespace: 'crews', name }, input: { topic: 'The fence' } })
+    await env.ended(id)
+    await env.request('POST', `/v1/suites/${name}/cases`, { runs: [id] })
+    await env.request('PUT', `/v1/crews/${name}/required-suite`, { suite: name })
+    await env.request('PUT', `/v1/agents/${name}/draft`, { ...agent, instructions: 'Be brief.' })
+    await page.reload()
+    await page.getByRole('button', { name: `Run ${name} with this draft …` }).waitFor()
+    await assertAccessibleAtBothWidths(page, 'member-draft')
+    await user.press(page, 'button', 'Run against a suite …')
+    await user.press(page, 'button', 'Start evaluation')
+    await title(page, '1 of 1 trial passed')
+    await user.press(page, 'link', 'Open the member’s draft')
+    await page.getByText('The draft can be published.').waitFor()
+  },
+
+  async 'the keys N and P move between the differences of a replay'({ env, open, name }) {
+    const shop = await startRefundShop(env, name)
+    await shop.runAgent(name, 4711)
+    const { id } = await shop.runAgent(`${name}-replay`, 4711, { replay: name }, 'You handle refunds for a shop. Round up.')
+    const page = await open(`/runs/${id}`)
+    await page.getByRole('link', { name: 'Compare with the recording' }).press('Enter')
+    await focusedStep(page, /refund effect/)
+    await page.keyboard.press('n')
+    await focusedStep(page, /mail effect/)
+    await page.keyboard.press('p')
+    await focusedStep(page, /refund effect/)
+  },
+
   async 'cases are added by a search, and a check of an unknown tool is saved with a warning'({ env, user, open, name }) {
     const { shop } = await recordSessions(env, name, [4711, 4712])
     await shop.runAgent(`${name}-4713`, 4713)

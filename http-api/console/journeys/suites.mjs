@@ -247,6 +247,18 @@ export const suiteJourneys = {
     await page.getByRole('row', { name: /^Cost .* 9\d% less$/ }).waitFor()
     await page.getByRole('listitem').filter({ hasText: /Turn 2\s*Different/ }).locator('[data-change=value] mark', { hasText: '43' }).waitFor()
     await assertAccessibleAtBothWidths(page, 'model-comparison')
+    await user.press(page, 'link', 'the thread')
+    await page.getByRole('row', { name: `${name}/small 75% of 4 turns` }).waitFor()
+    await assertAccessibleAtBothWidths(page, 'thread-comparisons')
+
+    const isListed = async () => (await env.request('GET', '/v1/runs?limit=1')).items[0].id.startsWith('eval-')
+    await until('the comparison’s job is listed', isListed)
+    await page.goto(`${env.url}/runs`)
+    const rows = page.getByRole('region', { name: 'Runs' }).getByRole('link')
+    await rows.filter({ hasText: `${name}.job` }).waitFor()
+    assert.equal(await rows.filter({ hasText: /^(Trial|Model comparison)/ }).count(), 0)
+    await user.press(page, 'button', 'Trials are hidden')
+    await rows.filter({ hasText: `Model comparison: ${name}/small` }).waitFor()
     assert.equal(shop.requests.length, 3)
   },
 

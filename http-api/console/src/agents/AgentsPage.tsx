@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
+import { DraftList } from '../drafts/DraftList'
 import { usePages } from '../operate/usePages'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
@@ -22,6 +23,7 @@ export default function AgentsPage() {
           { name: 'Model', show: ({ model }) => model },
         ]} />
       </Card>
+      <DraftList kind="agent" />
     </Page>
   )
 }

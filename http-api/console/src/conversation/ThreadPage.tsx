@@ -13,6 +13,7 @@ import { count, describeUsage } from './usage'
 import { useThread } from './useThread'
 
 const CompareModelButton = lazy(() => import('../evaluations/CompareModelButton'))
+const ModelComparisonList = lazy(() => import('../evaluations/ModelComparisonList'))
 const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
 export default function ThreadPage() {
@@ -40,6 +41,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
   return (
     <Page title={thread.name ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
       lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
+      <Suspense><ModelComparisonList thread={thread.id} /></Suspense>
       <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} /></section>
     </Page>
   )

@@ -26,15 +26,16 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
   const [edits, setEdits] = useState<{ crew: Crew; base: string }>()
   const crew = edits?.crew ?? (draft?.definition as Crew | undefined) ?? kept ?? { members: [] }
   const base = edits?.base ?? draft?.digest ?? kept?.version ?? ''
-  const [name, setName] = useState(kept?.name ?? '')
+  const isNew = !kept && !draft
+  const [name, setName] = useState(kept?.name ?? draft?.name ?? '')
   const agents = useQuery(read('/v1/agents', { query: { limit: 500 } })).data?.items.map((it) => it.name).sort() ?? []
   const cache = useQueryClient()
   const go = useNavigate()
   const may = usePermissions()
   const keep = useMutation({
     mutationFn: async (asDraft: boolean) => {
-      if (!kept) await requireNew('/v1/crews', 'crew', name)
-      const stored = kept ? await loadRevision(cache, name) : base
+      if (isNew) await requireNew('/v1/crews', 'crew', name)
+      const stored = isNew ? base : await loadRevision(cache, name)
       if (stored !== base) {
         setEdits({ crew, base: stored })
         throw new Error(`The crew ${name} or its draft was changed after you began to edit it. Reload the page to see that change, or save again to replace it.`)
@@ -61,7 +62,7 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
       <Fragment key={base}>
         <Card title="General" lead={draft && 'This form edits the draft.'}>
           <div className={css.row}>
-            {!kept && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
+            {isNew && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
             <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
             <SelectInput label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
             {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}

@@ -1,10 +1,10 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { lazy, Suspense, useMemo } from 'react'
-import { gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { workflowYaml } from '../api/reads'
 import { Blocks } from '../blocks/Blocks'
-import { draftQuery } from '../drafts/api'
+import { draftQuery, liveQuery } from '../drafts/api'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
@@ -23,16 +23,14 @@ export default function CrewPage() {
 }
 
 function SavedCrew({ name }: { name: string }) {
-  const crew = useSuspenseQuery(read('/v1/crews/{name}', { path: { name } })).data
   const owner = { kind: 'crew' as const, name }
+  const crew = useSuspenseQuery(liveQuery<Schemas['Crew']>(owner)).data
   const draft = useSuspenseQuery(draftQuery(owner)).data
-  const workflow = { namespace: 'crews', name, version: crew.version }
-  const text = useSuspenseQuery(workflowYaml(workflow)).data
-  const { main } = useMemo(() => parse(text), [text])
+  const workflow = crew && { namespace: 'crews', name, version: crew.version }
   const go = useNavigate()
   const editor = `/workflows/crews/${name}`
   return (
-    <Page wide title={heading(name)} lead={crew.description} actions={<>
+    <Page wide title={heading(name)} lead={crew ? crew.description : 'This crew is not live, so it cannot be started.'} actions={workflow && <>
       <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} remove={() => unwrap(gateway.DELETE('/v1/crews/{name}', { params: { path: { name } } }))}>
         <p>Its agents are kept.</p>
       </DeleteDialog>
@@ -40,14 +38,20 @@ function SavedCrew({ name }: { name: string }) {
       <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
         send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
     </>}>
-      <Suspense><DraftCard owner={owner} /></Suspense>
+      <Suspense><DraftCard owner={owner} isNew={!crew} /></Suspense>
       <div className={css.pair}>
         <div>
-          <Builder kept={crew} draft={draft} />
+          {(crew ?? draft) && <Builder kept={crew ?? undefined} draft={draft} />}
           <Suspense><RequiredSuite owner={owner} /></Suspense>
         </div>
-        <section className={css.blocks} aria-label="Steps">{main && <Blocks list={main} start="Starts with a topic" end="Result" selected={null} select={() => void go({ to: editor })} />}</section>
+        {workflow && <section className={css.blocks} aria-label="Steps"><Suspense><Steps workflow={workflow} open={() => void go({ to: editor })} /></Suspense></section>}
       </div>
     </Page>
   )
+}
+
+function Steps({ workflow, open }: { workflow: Parameters<typeof workflowYaml>[0]; open: () => void }) {
+  const text = useSuspenseQuery(workflowYaml(workflow)).data
+  const { main } = useMemo(() => parse(text), [text])
+  return main && <Blocks list={main} start="Starts with a topic" end="Result" selected={null} select={open} />
 }

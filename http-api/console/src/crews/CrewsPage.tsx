@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
+import { DraftList } from '../drafts/DraftList'
 import { usePages } from '../operate/usePages'
 import { ButtonLink } from '../ui/Button'
 import { Page } from '../ui/Shell'
@@ -19,6 +20,7 @@ export default function CrewsPage() {
           { name: 'Members', show: ({ members }) => joinWords(members.map(nameOf)) },
         ]} />
       </Card>
+      <DraftList kind="crew" />
     </Page>
   )
 }

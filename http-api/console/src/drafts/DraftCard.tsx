@@ -1,12 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
-import { Link } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
-import { read, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { useGrants, usePermissions } from '../api/permissions'
 import { mayEvaluate } from '../evaluations/access'
 import { EvaluateForm } from '../evaluations/EvaluateForm'
-import { EvaluationBadge } from '../evaluations/EvaluationBadge'
-import { shortDigest, splitObstacle } from '../evaluations/report'
+import { shortDigest } from '../evaluations/report'
 import { MarkedText } from '../replay/MarkedText'
 import { DialogButton } from '../ui/DialogForm'
 import { FocusTarget } from '../ui/FocusTarget'
@@ -14,14 +12,16 @@ import { FormDialog } from '../ui/Form'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { Card, Table } from '../ui/Table'
-import { moment, timestamp } from '../ui/time'
+import { moment } from '../ui/time'
 import { formatPrincipal, heading } from '../workflow/names'
 import { discardDraft, draftQuery, publishDraft, writePermission, type Owner } from './api'
+import { RequirementList } from './RequirementList'
+import { nextRequirement } from './requirements'
 
 type Draft = Schemas['Draft']
 
 /** Shows the draft of an agent or a crew, if it has one, with the steps that lead to publishing it. `edit` returns its edit button. */
-export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft: Draft) => ReactNode }) {
+export default function DraftCard({ owner, isNew, edit }: { owner: Owner; isNew: boolean; edit?: (draft: Draft) => ReactNode }) {
   const { data: draft, error } = useQuery(draftQuery(owner))
   const [published, setPublished] = useState<unknown>()
   const [isDiscarded, setDiscarded] = useState(false)
@@ -35,31 +35,34 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
       <SaveWarnings saved={published} />
     </>
   }
-  const { author, updatedAt, changes, digest, publishable, requiredSuite, detail = '' } = draft
-  const obstacle = splitObstacle(detail)
+  const { author, updatedAt, digest, publishable, requirements = [], detail = '' } = draft
+  const changes = draft.changes.filter(({ from, to }) => from !== undefined || to !== '')
+  const isExplainedBelow = requirements.some((it) => it.detail && detail.includes(it.detail))
+  const runnable = requirements.filter((it) => mayEvaluate(grants, it))
+  const liveState = isNew ? `The ${owner.kind} does not exist until you publish.` : `The live ${owner.kind} stays as it is until you publish.`
   // The digest is the key of the dialogs, so that they close if another user changes the draft while one is open.
   return (
-    <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. The live ${owner.kind} stays as it is until you publish.`} actions={may(writePermission(owner)) && <>
+    <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. ${liveState}`} actions={may(writePermission(owner)) && <>
       <FormDialog key={`discard ${digest}`} button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setDiscarded(true)}>
-        <p>Its changes are lost. The live {owner.kind} stays as it is.</p>
+        <p>{isNew ? `The ${owner.kind} has no live version, so its whole definition is lost.` : `Its changes are lost. The live ${owner.kind} stays as it is.`}</p>
       </FormDialog>
       {edit?.(draft)}
       {mayEvaluate(grants, owner) && (
-        <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={{ ...owner, version: 'draft' }} required={requiredSuite} /></DialogButton>
+        <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={owner} requirements={runnable} first={nextRequirement(runnable)} /></DialogButton>
       )}
       {publishable && (
         <FormDialog key={`publish ${digest}`} button="Publish …" look="main" title="Publish the draft?" act="Publish" fields={[]} send={() => publishDraft(owner, digest)}
           done={(saved) => { setDiscarded(false); setPublished(saved) }}>
-          <p>The draft becomes the next version of {owner.name} and takes effect at once. It has {countOf(changes.length, 'change')}.</p>
+          <p>The draft becomes the {isNew ? 'live' : 'next'} version of {owner.name} and takes effect at once. It has {countOf(changes.length, 'change')}.</p>
         </FormDialog>
       )}
     </>}>
-      {(!publishable || requiredSuite) && (
+      {(!publishable || requirements.length > 0) && (
         <Notice tone={publishable ? 'success' : 'warning'}>
-          <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {obstacle.text}</>}</p>
-          {requiredSuite && may('suite:read') && <LatestEvaluation suite={requiredSuite.suite} digest={digest} id={obstacle.evaluation} />}
+          <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {!isExplainedBelow && detail}</>}</p>
         </Notice>
       )}
+      {requirements.length > 0 && <RequirementList owner={owner} requirements={requirements} />}
       <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
         { name: 'Field', show: ({ pointer }) => describeField(pointer) },
         { name: 'Live', show: ({ from, to }) => <ChangedValue value={from} other={to} /> },
@@ -67,13 +70,6 @@ export default function DraftCard({ owner, edit }: { owner: Owner; edit?: (draft
       ]} />
     </Card>
   )
-}
-
-/** Links to the evaluation `id`, which decides about publishing, or else to the draft's latest one. */
-function LatestEvaluation({ suite, digest, id }: { suite: string; digest: string; id: string | undefined }) {
-  const latest = useQuery(read('/v1/suites/{name}/evaluations', { path: { name: suite } })).data?.items.find((it) => (id ? it.id === id : it.subject.digest === digest))
-  if (!latest && id) return <p><Link to="/evaluations/$id" params={{ id }}>Open the evaluation</Link></p>
-  return latest && <p><Link to="/evaluations/$id" params={{ id: latest.id }}>Evaluation of {timestamp(latest.startedAt)}</Link> <EvaluationBadge evaluation={latest} /></p>
 }
 
 /** Names a field by its JSON pointer, and counts the items of a list from 1, as the forms do. */

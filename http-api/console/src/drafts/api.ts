@@ -25,6 +25,15 @@ export const setRequiredSuite = (owner: Owner, body: Schemas['RequiredSuite'] | 
 /** The query for the draft. Its data is null if there is none. */
 export const draftQuery = (owner: Owner) => ({ queryKey: ['draft', owner], queryFn: () => loadDraft(owner).catch(nullIfAbsent), staleTime: 0 })
 
+/** The query for the live definition. Its data is null if there is only a draft, and it fails if there is neither. */
+export const liveQuery = <T>(owner: Owner) => ({
+  queryKey: [`/v1/${owner.kind}s/{name}`, 'or a draft', owner.name],
+  queryFn: () => unwrap<T>(gateway.GET(`/v1/${owner.kind}s/{name}`, { params: paramsOf(owner) }) as never).catch(async (error: unknown) => {
+    if (nullIfAbsent(error) === null && await loadDraft(owner).catch(nullIfAbsent)) return null
+    throw error
+  }),
+})
+
 export const useRequiredSuite = (owner: Owner) => useQuery({
   queryKey: ['required-suite', owner], queryFn: () => unwrap(gateway.GET(pathOf(owner, 'required-suite'), { params: paramsOf(owner) })).catch(nullIfAbsent),
 })

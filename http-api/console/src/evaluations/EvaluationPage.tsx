@@ -10,7 +10,6 @@ import { download } from '../ui/download'
 import { FocusTarget } from '../ui/FocusTarget'
 import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
-import { countOf } from '../ui/quantities'
 import { RefreshError } from '../ui/RefreshError'
 import { dollars } from '../ui/runs'
 import { Page } from '../ui/Shell'
@@ -92,6 +91,7 @@ function Actions({ evaluation: { id, suite, subject, status, passed, startedBy }
       {status !== 'running' && <Button isPending={junit.isPending} onPress={() => junit.mutate()}>Download JUnit XML</Button>}
       {mayEvaluate && isOwn && status === 'interrupted' && subject.kind !== 'external' && <Button look="main" isPending={resume.isPending} onPress={() => resume.mutate()}>Resume</Button>}
       {subject.name && <ButtonLink look={passed && subject.version !== 'live' ? 'main' : 'plain'} href={`/${subject.kind}s/${subject.name}`}>Open the {subject.kind}</ButtonLink>}
+      {subject.member && <ButtonLink look={passed ? 'main' : 'plain'} href={`/${subject.member.replace('/', 's/')}`}>Open the member’s draft</ButtonLink>}
     </>
   )
 }

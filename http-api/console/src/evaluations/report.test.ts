@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { mayEvaluate, mayReadCase } from './access'
-import { describeCounts, exactPercent, isRewording, parsePassRate, percent, splitObstacle } from './report'
+import { describeCounts, exactPercent, isRewording, omitEvaluation, parsePassRate, percent } from './report'
 
 test('one failure among many trials is not rounded away', () => {
   expect([0, 0.001, 0.5, 0.999, 1].map(percent)).toEqual(['0%', '1%', '50%', '99%', '100%'])
@@ -12,11 +12,10 @@ test('a required pass rate survives its form', () => {
   expect(() => parsePassRate('0')).toThrow('above 0')
 })
 
-test('the reason against publishing loses only the sentence with the ID', () => {
+test('the reason against publishing loses only the ID of the evaluation', () => {
   const id = '6b30fe828c0ff2d14a491ee1'
-  const rule = "The agent 'a.b' must pass the suite 'c' before a change becomes live."
-  expect(splitObstacle(`${rule} Its latest evaluation is ${id}. 2 of 10 trials did not run.`)).toEqual({ text: `${rule} 2 of 10 trials did not run.`, evaluation: id })
-  expect(splitObstacle(rule)).toEqual({ text: rule, evaluation: undefined })
+  expect(omitEvaluation(`Its latest evaluation is ${id}. 2 of 10 trials did not run.`)).toBe('2 of 10 trials did not run.')
+  expect(omitEvaluation(`The member agent/a changed during its latest evaluation, ${id}. Run it again.`)).toBe('The member agent/a changed during its latest evaluation. Run it again.')
 })
 
 test('a changed amount is no rewording, even within a sentence', () => {

@@ -46,11 +46,8 @@ export function describeCounts({ total, passed, skipped }: Evaluation['trials'])
 export const describeSkipped = ({ status, detail, trials: { skipped, total } }: Evaluation): string =>
   (skipped === 0 ? '' : (status === 'completed' && detail) || `${skipped.toLocaleString('en')} of ${countOf(total, 'trial')} skipped`)
 
-/** Separates an evaluation's ID, with the sentence that names it, from the gateway's reason why a draft cannot be published. */
-export function splitObstacle(detail: string): { text: string; evaluation: string | undefined } {
-  const found = /\. [^.']* ([0-9a-f]{24})(?=\.)/.exec(detail)
-  return { text: found ? detail.replace(found[0], '') : detail, evaluation: found?.[1] }
-}
+/** Removes an evaluation's ID from the gateway's reason why a requirement is not met, for a page that links to that evaluation. */
+export const omitEvaluation = (detail: string): string => detail.replace(/^[^.]*[^,] [0-9a-f]{24}\. /, '').replace(/, [0-9a-f]{24}(?=[.,])/, '')
 
 /** The gateway judges a turn of a model comparison as a whole. Within a different turn, only prose with the same numbers counts as reworded. */
 export function isRewording(recorded: unknown, candidate: unknown): boolean {

@@ -5,6 +5,7 @@ import { ApiError } from '../api/gateway'
 import { Button } from '../ui/Button'
 import dialog from '../ui/Dialog.module.css'
 import { formatFieldError } from '../ui/fieldError'
+import { focusEmptyField } from '../ui/focusEmptyField'
 import { isAbout, valueAt, withValue, type Draft } from './draft'
 import css from './Forms.module.css'
 
@@ -94,7 +95,7 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
   const errors = submit.error instanceof ApiError ? (submit.error.problem.errors ?? []) : []
   const elsewhere = errors.filter((error) => !visible.some((pointer) => isAbout(error, pointer)))
   return (
-    <form onSubmit={(event) => { event.preventDefault(); if (!submit.isPending) submit.mutate(false) }}>
+    <form ref={name ? undefined : focusEmptyField} onSubmit={(event) => { event.preventDefault(); if (!submit.isPending) submit.mutate(false) }}>
       <Heading slot="title">{wording?.title ?? (name ? `Edit ${name}` : `New ${noun}`)}</Heading>
       {!name && <TextField value={newName} onChange={setNewName} isRequired><Label>Name</Label><Input /></TextField>}
       <FormContext value={{ draft, setDraft, errors, setVisible }}>{children}</FormContext>

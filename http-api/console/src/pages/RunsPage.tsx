@@ -15,7 +15,7 @@ import { Page } from '../ui/Shell'
 import { NoRuns } from './NoRuns'
 import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
-import { selectStatus } from './statusFilter'
+import { selectStatus, showsTrials } from './statusFilter'
 
 const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
@@ -37,10 +37,11 @@ export default function RunsPage() {
   const chosen = search.waitingFor ?? search.status
   const choose = (id: unknown) => wanted(selectStatus(search, KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}))
   const standalone = search.hidden === 'true'
+  const trials = showsTrials(search)
   const counts = useCounts()
   const pages = useInfiniteQuery({
     queryKey: ['/v1/runs', 'pages', search],
-    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: standalone, limit: 100, cursor } }, signal })),
+    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: standalone, trials, limit: 100, cursor } }, signal })),
     initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, placeholderData: (before) => before,
   })
   const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
@@ -65,6 +66,7 @@ export default function RunsPage() {
           {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
         <ToggleButton className={css.only!} isSelected={standalone} onChange={(on) => wanted({ hidden: on ? 'true' : undefined })}>{standalone ? 'Standalone calls are shown' : 'Standalone calls are hidden'}</ToggleButton>
+        <ToggleButton className={css.only!} isSelected={trials} onChange={(on) => wanted({ trials: on === showsTrials({ ...search, trials: undefined }) ? undefined : String(on) })}>{trials ? 'Trials are shown' : 'Trials are hidden'}</ToggleButton>
         {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
       <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox label="Search runs" placeholder="Name, label or ID" words={q} find={(words) => wanted({ q: words })} /></RunFilters>

@@ -11,3 +11,7 @@ export function selectStatus(before: StatusFilter, selected: StatusFilter): Stat
   // A run can wait in one branch while another branch is running, so `waitingFor` replaces the status.
   return { status: waitingFor ? undefined : status, waitingFor, hidden: hidden ? 'true' : undefined }
 }
+
+/** Trials would push real work out of the list, so they are hidden unless the user searches, or chooses a status whose count includes them. */
+export const showsTrials = ({ trials, q, label, status }: Search): boolean =>
+  (trials === undefined ? !!q || !!label || (!!status && status !== 'completed' && status !== 'cancelled') : trials === 'true')

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
@@ -26,26 +26,34 @@ interface ComparisonViewProps {
 export function ComparisonView({ comparison, isOpen, about, actions, children }: ComparisonViewProps) {
   const { same, firstDivergence, warnings, steps } = comparison
   // A new object makes the page scroll again, even to the same step.
-  const [current, setCurrent] = useState(firstDivergence && { step: firstDivergence.step })
+  const [current, setCurrent] = useState<{ step: number; keepsFocus?: boolean } | undefined>(firstDivergence && { step: firstDivergence.step })
   const [{ from, to }, setRange] = useState(windowAround(firstDivergence?.step ?? 0))
   const list = useRef<HTMLOListElement>(null)
   const summary = useRef<HTMLDivElement>(null)
-  const show = (step: number) => {
+  const show = (step: number, keepsFocus = false) => {
     if (step < from || step >= to) setRange(windowAround(step))
-    setCurrent({ step })
+    setCurrent({ step, keepsFocus })
   }
   useEffect(() => {
     // The router resets the scroll position after a navigation, so this waits for the next frame.
     const frame = requestAnimationFrame(() => {
       const row = current && list.current?.querySelector<HTMLElement>(`[data-row="${current.step}"]`)
       row?.scrollIntoView({ block: row.offsetHeight > innerHeight / 2 ? 'start' : 'center' })
-      row?.focus({ preventScroll: true })
+      if (!current?.keepsFocus) row?.focus({ preventScroll: true })
     })
     return () => cancelAnimationFrame(frame)
   }, [current])
   const differing = steps.flatMap(({ kind, status }, i) => (kind === 'tool' && status !== 'same' ? [i] : []))
   const previous = differing.findLast((step) => step < (current?.step ?? 0))
   const next = differing.find((step) => step > (current?.step ?? -1))
+  const position = differing.indexOf(current?.step ?? -1)
+  // A button keeps the focus, so that it can be pressed again, unless this press disables it.
+  const showPrevious = () => show(previous!, previous !== differing[0])
+  const showNext = () => show(next!, next !== differing.at(-1))
+  const moveByKey = ({ key, ctrlKey, metaKey, altKey }: KeyboardEvent) => {
+    const step = { n: next, p: previous }[key.toLowerCase()]
+    if (step !== undefined && !ctrlKey && !metaKey && !altKey) show(step)
+  }
   const verdict = `${same ? 'The replay has the same effects' : 'The replay has different effects'}${isOpen ? ' so far' : ''}`
   return (
     <Page wide title={verdict} lead={<>{describeEffects(comparison)} {about}</>} actions={actions}>
@@ -58,7 +66,9 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
           <Measures other="Replay" measures={measuresOf(comparison)} />
         </div>
       </div>
-      <section className={css.steps} aria-labelledby="compared-steps">
+      {/* The shortcuts apply only while the focus is in this section. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
+      <section className={css.steps} aria-labelledby="compared-steps" onKeyDown={moveByKey}>
         <h2 id="compared-steps" className="hidden">Steps</h2>
         <div className={css.bar}>
           <div>
@@ -68,8 +78,12 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
             </button>
             {differing.length > 0 && (
               <span className={css.moves}>
-                <Button aria-label="Previous difference" isDisabled={previous === undefined} onPress={() => show(previous!)}>Previous</Button>
-                <Button aria-label="Next difference" isDisabled={next === undefined} onPress={() => show(next!)}>Next difference</Button>
+                <span className={css.position}>
+                  <span role="status">{position >= 0 && `Difference ${position + 1} of ${differing.length}, in step ${current!.step + 1}.`}</span>
+                  {differing.length > 1 && <> Press <kbd>N</kbd> for the next and <kbd>P</kbd> for the previous one.</>}
+                </span>
+                <Button aria-label="Previous difference" isDisabled={previous === undefined} onPress={showPrevious}>Previous</Button>
+                <Button aria-label="Next difference" isDisabled={next === undefined} onPress={showNext}>Next difference</Button>
               </span>
             )}
           </div>

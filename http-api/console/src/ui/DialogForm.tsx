@@ -6,6 +6,7 @@ import { heading } from '../workflow/names'
 import { Button } from './Button'
 import css from './Dialog.module.css'
 import { formatFieldError } from './fieldError'
+import { focusEmptyField } from './focusEmptyField'
 
 /** A button that opens a dialog. Its content is mounted on opening, so a form starts from current data and loads its choices only then. */
 export function DialogButton({ button, look = 'quiet', children }: { button: string; look?: 'quiet' | 'plain' | 'main'; children: ReactNode }) {
@@ -60,7 +61,7 @@ export function DialogForm<T>({ title, act = 'Save', send, done, outcome, labels
     )
   }
   return (
-    <form noValidate onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); if (!run.isPending) run.mutate() }}>
+    <form ref={focusEmptyField} noValidate onSubmit={(event) => { event.preventDefault(); event.stopPropagation(); if (!run.isPending) run.mutate() }}>
       <Heading slot="title">{title}</Heading>
       {children}
       {run.error && <div role="alert" className={css.fault}>{describeFailure(run.error, labels).map((line) => <p key={line}>{line}</p>)}</div>}

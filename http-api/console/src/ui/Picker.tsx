@@ -1,4 +1,4 @@
-import { useContext, useState, type ReactNode } from 'react'
+import { useContext, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ComboBox, ComboBoxStateContext, Input, Label, ListBox, ListBoxItem, Popover, Text } from 'react-aria-components'
 import { matchChoices, resolveChoice, toChoice, type Choice } from './choices'
 import { Close, Down } from './icons'
@@ -63,13 +63,16 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
     if (picked !== undefined) onPick(picked)
     setSearch(undefined)
   }
+  const matches = matchChoices(choices, search, allowCustom)
+  const onlyMatch = search?.trim() && matches.length === 1 ? matches[0] : undefined
+  // The default trigger also opens the list when a choice replaces the text, so Enter would never close it.
   return (
-    <ComboBox className={css.picker!} items={matchChoices(choices, search, allowCustom)} allowsEmptyCollection
+    <ComboBox className={css.picker!} items={matches} allowsEmptyCollection menuTrigger="manual"
       selectedKey={selected || null} onSelectionChange={choose} inputValue={search ?? text} onInputChange={setSearch}
       isInvalid={!!error} validationBehavior="aria">
       <Label>{label} {optional && <span>optional</span>}</Label>
       {children}
-      <SearchInput placeholder={placeholder ?? (allowCustom ? 'Choose or type' : 'Choose')} />
+      <SearchInput placeholder={placeholder ?? (allowCustom ? 'Choose or type' : 'Choose')} chooseOnlyMatch={onlyMatch && (() => { onPick(onlyMatch.value); setSearch(undefined) })} />
       {hint && <Text slot="description" className="quiet">{hint}</Text>}
       {error && <Text slot="errorMessage" className={css.error}>{error}</Text>}
       <Popover className={css.popover!} maxHeight={280} offset={4}>
@@ -86,11 +89,18 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
   )
 }
 
-function SearchInput({ placeholder }: { placeholder: string }) {
+function SearchInput({ placeholder, chooseOnlyMatch }: { placeholder: string; /** It is defined while the search has exactly one match. */ chooseOnlyMatch: (() => void) | undefined }) {
   const state = useContext(ComboBoxStateContext)
+  const chooseOnEnter = (event: KeyboardEvent) => {
+    if (event.key !== 'Enter' || event.nativeEvent.isComposing || !chooseOnlyMatch || !state?.isOpen) return
+    event.preventDefault()
+    event.stopPropagation()
+    chooseOnlyMatch()
+    state.setOpen(false)
+  }
   return (
     <div className={css.field}>
-      <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} />
+      <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} onChange={() => state?.open(null, 'input')} onKeyDownCapture={chooseOnEnter} />
       <Down size={16} aria-hidden />
     </div>
   )

@@ -9,6 +9,7 @@ import css from './RunLine.module.css'
 import { captions, REPLAY_LABEL, sections, stateOf, type Line } from './runs'
 import { span, timestamp } from './time'
 import { Track } from './Track'
+import { useTrialCaptions } from './useTrialCaptions'
 
 /** One row in a list of runs, with the workflow, labels, progress, start, caller, duration and cost. */
 export function RunLine({ line }: { line: Line }) {
@@ -18,7 +19,7 @@ export function RunLine({ line }: { line: Line }) {
   // A list entry does not include the current step of a run that is not waiting.
   const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: state === 'running' || state === 'failed' }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
-  const { title, subtitle } = captions(line, workflow)
+  const { title, subtitle } = useTrialCaptions(line.id) ?? captions(line, workflow)
   return (
     <div className={css.line}>
       <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{line.labels[REPLAY_LABEL] && <><i className={css.replay}>Replay</i> </>}{subtitle}</span></Link>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { about, captions, dollars, sections } from './runs'
+import { about, captions, dollars, sections, trialOf } from './runs'
 
 it('shows a short run ID in full and only the end of a long one', () => {
   expect(about({ id: 'refund-1003', labels: {} })).toBe('Run refund-1003')
@@ -19,4 +19,10 @@ it('labels a paused run that waits for nothing else as paused', () => {
 
 it('keeps the fractions of a cent in an amount below one dollar', () => {
   expect([0, 0.000012, 0.0032, 0.025, 0.4, 1234.567].map(dollars)).toEqual(['$0.00', '$0.000012', '$0.0032', '$0.025', '$0.40', '$1,234.57'])
+})
+
+it('finds the trial of a job or a message, but not that of a child run or of a name that a user chose', () => {
+  const evaluation = '6b31e26a0123456789abcdef'
+  expect(['t12a1.job', 'b3000-t12a2p.job', 't12a1.turn2'].map((end) => trialOf(`eval-${evaluation}-${end}`))).toEqual(Array.from({ length: 3 }, () => ({ evaluation, number: 12 })))
+  expect([`eval-${evaluation}-t12a1.judge1`, 'eval-prompts-t1a1.job'].map(trialOf)).toEqual([undefined, undefined])
 })

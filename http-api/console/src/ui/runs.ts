@@ -38,14 +38,17 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
   return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
 }
 
-/** The names that the gateway reserves for the jobs of evaluations. */
-const TRIAL_JOB = /^eval-[0-9a-f]{24}-(?:b\d+-)?t(\d+)/
+/** Returns the evaluation or model comparison of a trial's own run, from the ID that the gateway reserves for it. */
+export function trialOf(run: string): { evaluation: string; number: number } | undefined {
+  const found = /^eval-([0-9a-f]{24})-(?:b\d+-)?t(\d+)a\d+p?(?:\.job|\.turn\d+)?$/.exec(run)
+  return found ? { evaluation: found[1]!, number: Number(found[2]) } : undefined
+}
 
 /** Returns the title and subtitle of a run in a list. All jobs share one workflow, so a job's title is its name. */
 export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definition?: Definition): { title: string; subtitle: string } {
   const { job, ...labels } = line.labels
   if (job && line.workflow.namespace === BUILT_IN_NAMESPACE && line.workflow.name === 'job') {
-    const trial = labels[REPLAY_LABEL] && TRIAL_JOB.exec(job)?.[1]
+    const trial = trialOf(line.id)?.number
     return { title: trial ? `Trial ${trial} of an evaluation` : job, subtitle: about({ id: line.id, labels }) }
   }
   return { title: definition?.document?.title ?? heading(line.workflow.name), subtitle: about(line) }

@@ -228,6 +228,9 @@ class EvaluationsJourney {
           .extracting(it -> it.at("/candidate/model").asText())
           .containsExactly("openai/cheap", "openai/cheap");
       assertThat(report.at("/candidate/costMicros").asLong()).isEqualTo(200);
+      JsonNode listed = admin.get("/v1/threads/inspected-1/model-comparisons").expect(200).json();
+      assertThat(listed.findValuesAsText("id")).containsExactly(report.path("id").asText());
+      assertThat(listed.at("/items/0/agreement")).isEqualTo(report.path("agreement"));
     } finally {
       admin.send("DELETE", "/v1/guardrails/inspected", "").expect(204);
     }

@@ -102,6 +102,13 @@ class RequiredSuitesJourney {
     assertOutcome(admin, evaluate("crew", "desk", ""), true);
     admin.put(payer + "/draft", agent(40, "All done.")).expect(200);
     assertThat(isPublishable(payer)).isFalse();
+    assertThat(admin.get(payer + "/draft").json().path("requirements"))
+        .extracting(
+            it -> it.path("kind").asText() + " " + it.path("name").asText() + " " + it.path("met"))
+        .containsExactly("crew desk false");
+    assertThat(admin.get("/v1/drafts/agents").json().findValuesAsText("name"))
+        .contains("payer", "stranger")
+        .doesNotContain("desk");
     cli.run("eval", "desk", "--crew", "desk", "--member", "agent/payer").expect(0);
     assertThat(isPublishable(payer)).isTrue();
     cli.run("drafts", "publish", "agent", "payer").expect(0);

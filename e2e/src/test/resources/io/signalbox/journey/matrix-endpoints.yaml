@@ -69,6 +69,7 @@ unrelated:
     /v1/evaluations/{id}/cancel: POST
     /v1/evaluations/{id}/trials: GET
     /v1/evaluations/{id}/trials/{trial}/comparison: GET
+    /v1/threads/{id}/model-comparisons: GET
     /v1/model-comparisons/{id}: GET
     /v1/model-comparisons/{id}/cancel: POST
   They manage definitions:
@@ -78,6 +79,8 @@ unrelated:
     /v1/suites/{name}/cases/{case}: GET PUT DELETE
     /v1/suites/{name}/export: POST
     /v1/suites/{name}/import: POST
+    /v1/drafts/agents: GET
+    /v1/drafts/crews: GET
     /v1/agents/{name}/draft: GET PUT DELETE
     /v1/agents/{name}/publish: POST
     /v1/agents/{name}/required-suite: GET PUT DELETE

@@ -367,6 +367,7 @@ paths:
         - {name: to, in: query, schema: {type: string, format: date-time}}
         - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or for an unknown outcome to be resolved., schema: {enum: [approval, outcome]}}
         - {name: hidden, in: query, description: Includes the hidden runs of standalone tool calls and messages., schema: {type: boolean}}
+        - {name: trials, in: query, description: "With `false`, the runs of evaluations and model comparisons are left out.", schema: {type: boolean}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -2041,6 +2042,15 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/threads/{id}/model-comparisons:
     parameters: [{name: id, in: path, required: true, description: The thread's ID or name., schema: {type: string}}]
+    get:
+      operationId: listModelComparisons
+      summary: List the model comparisons of a thread
+      description: "Lists them newest first, without `turns`. A page has at most 20. The tenant's latest 200 comparisons are kept."
+      tags: [suites]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of comparisons., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ListedModelComparison"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: startModelComparison
       summary: Compare another model on a thread
@@ -2082,6 +2092,16 @@ paths:
       tags: [suites]
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/ModelComparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/drafts/agents:
+    get:
+      operationId: listAgentDrafts
+      summary: List the drafts of agents
+      description: Lists the drafts by name, including those of agents that are not live yet.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of drafts., content: {application/json: {schema: {$ref: "#/components/schemas/DraftPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/draft:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2146,6 +2166,16 @@ paths:
       description: This needs the `admin` role.
       tags: [agents]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/drafts/crews:
+    get:
+      operationId: listCrewDrafts
+      summary: List the drafts of crews
+      description: Lists the drafts by name, including those of crews that are not live yet.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of drafts., content: {application/json: {schema: {$ref: "#/components/schemas/DraftPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/draft:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
@@ -3747,7 +3777,7 @@ components:
             required: [agent, calls, tokens, money]
             properties:
               agent: {type: string}
-              calls: {type: integer, description: The number of model calls.}
+              calls: {type: integer, description: "The number of model calls that the agent attempted. Unlike `calls` in the usage report, it includes those that were refused."}
               tokens: {type: integer}
               money: {type: number, description: An amount in US dollars.}
               budget:
@@ -3807,7 +3837,7 @@ components:
     SearchQuery:
       type: object
       description: The query parameters of `GET /v1/runs`.
-      propertyNames: {enum: [status, namespace, workflow, label, q, from, to, waitingFor, hidden]}
+      propertyNames: {enum: [status, namespace, workflow, label, q, from, to, waitingFor, hidden, trials]}
       additionalProperties: {type: string, minLength: 1, maxLength: 600}
     Search:
       type: object
@@ -5117,6 +5147,22 @@ components:
               recorded: {$ref: "#/components/schemas/ModelComparisonReply"}
               candidate: {$ref: "#/components/schemas/ModelComparisonReply"}
         startedAt: {type: string, format: date-time}
+    ListedModelComparison:
+      type: object
+      description: A model comparison without its turns.
+      required: [id, thread, model, status, counts, recorded, candidate, startedAt]
+      properties:
+        id: {type: string}
+        thread: {type: string}
+        model: {type: string}
+        status: {$ref: "#/components/schemas/EvaluationStatus"}
+        detail: {type: string}
+        counts: {type: object, additionalProperties: {type: integer}}
+        agreement: {$ref: "#/components/schemas/PassRate"}
+        toolAgreement: {$ref: "#/components/schemas/PassRate"}
+        recorded: {$ref: "#/components/schemas/ModelComparisonTotals"}
+        candidate: {$ref: "#/components/schemas/ModelComparisonTotals"}
+        startedAt: {type: string, format: date-time}
     ModelComparisonTotals:
       type: object
       description: The totals of the turns that both models answered.
@@ -5149,8 +5195,40 @@ components:
         baseVersion: {type: string, description: The live version when the draft was saved.}
         changes: {type: array, description: The differences from the live definition., items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}}
         requiredSuite: {$ref: "#/components/schemas/RequiredSuite"}
+        requirements:
+          type: array
+          description: The required suites that apply to the draft, which are its own and those of the agents and crews that use it. The list ends before the sixth one that is not met.
+          items: {$ref: "#/components/schemas/DraftRequirement"}
         publishable: {type: boolean}
         detail: {type: string, description: Why the draft cannot be published.}
+    DraftRequirement:
+      type: object
+      required: [kind, name, suite, minPassRate, minRepeats, met]
+      properties:
+        kind: {enum: [agent, crew]}
+        name: {type: string, description: "The agent or crew that must pass. If it is not the draft's own, evaluate it with the draft as its `member`."}
+        suite: {type: string}
+        minPassRate: {type: number}
+        minRepeats: {type: integer}
+        met: {type: boolean}
+        evaluation: {type: string, description: The ID of the evaluation that counts.}
+        detail: {type: string, description: Why the requirement is not met.}
+    DraftPage:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [name, digest, author, updatedAt]
+            properties:
+              name: {type: string}
+              digest: {type: string}
+              author: {type: string}
+              updatedAt: {type: string, format: date-time}
+              baseVersion: {type: string, description: The live version when the draft was saved. It is absent if there was none.}
+        nextCursor: {type: string}
     AgentVersion:
       allOf: [{$ref: "#/components/schemas/Agent"}]
       required: [current]

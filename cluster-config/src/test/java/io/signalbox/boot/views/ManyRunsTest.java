@@ -107,6 +107,7 @@ class ManyRunsTest {
                         Optional.empty(),
                         Optional.empty(),
                         false,
+                        true,
                         50,
                         Optional.empty(),
                         to));

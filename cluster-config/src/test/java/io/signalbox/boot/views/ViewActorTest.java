@@ -159,6 +159,7 @@ class ViewActorTest {
         Optional.empty(),
         Optional.empty(),
         false,
+        true,
         all.limit(),
         all.cursor(),
         all.replyTo());

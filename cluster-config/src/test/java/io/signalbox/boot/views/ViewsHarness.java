@@ -121,6 +121,7 @@ final class ViewsHarness implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         false,
+        true,
         limit,
         cursor,
         replyTo);

@@ -313,6 +313,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
                               Optional.empty(),
                               Optional.empty(),
                               true,
+                              true,
                               PAGE_SIZE,
                               cursor,
                               replyTo)));

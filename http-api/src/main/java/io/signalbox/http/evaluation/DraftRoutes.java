@@ -6,8 +6,10 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.http.suite.SuiteRoutes;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.credential.PlainCredentials;
@@ -39,6 +41,8 @@ record DraftRoutes(
   List<HttpEndpoint> endpoints() {
     String permission = kind.equals(DefinitionDraft.AGENT) ? "agent" : "workflow";
     return List.of(
+        HttpEndpoint.get("/v1/drafts/" + kind + "s", HttpEndpoint.blocking(this::list))
+            .requiresPermission(permission + ":read"),
         HttpEndpoint.get(
                 root() + "/draft",
                 HttpEndpoint.blocking(call -> describe(call, drafts.require(key(call)))))
@@ -74,6 +78,17 @@ record DraftRoutes(
             : ResourceNames.validOrNotFound(kind, name));
   }
 
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return SuiteRoutes.page(
+        drafts
+            .store()
+            .list(call.tenant(), kind, QueryParameters.cursor(call).orElse(""), limit + 1),
+        limit,
+        DraftStore.ListedDraft::name,
+        Json::tree);
+  }
+
   private ApiResponse put(ApiCall call) {
     DraftStore.Key key = key(call);
     CatalogResource staged = drafts.stage(call, key, call.json(), false);
@@ -104,10 +119,21 @@ record DraftRoutes(
     drafts.store().findRequirement(key).ifPresent(it -> json.set("requiredSuite", Json.tree(it)));
     DraftStore.Candidate candidate =
         new DraftStore.Candidate(key, draft.definition(), draft.digest());
-    Optional<String> obstacle =
-        findLostChange(draft, live).or(() -> drafts.store().findObstacle(candidate));
+    DraftStore.Readiness readiness = drafts.store().findReadiness(candidate);
+    json.putArray("requirements")
+        .addAll(readiness.requirements().stream().map(DraftRoutes::toJson).toList());
+    Optional<String> obstacle = findLostChange(draft, live).or(readiness::obstacle);
     obstacle.ifPresent(it -> json.put("detail", it));
     return ApiResponse.ok(json.put("publishable", obstacle.isEmpty()));
+  }
+
+  private static ObjectNode toJson(DraftStore.RequirementStatus status) {
+    ObjectNode json =
+        Json.object().put("kind", status.subject().kind()).put("name", status.subject().name());
+    json.setAll((ObjectNode) Json.tree(status.required()));
+    status.evaluation().ifPresent(it -> json.put("evaluation", it));
+    status.shortfall().ifPresent(it -> json.put("detail", it));
+    return json.put("met", status.shortfall().isEmpty());
   }
 
   private JsonNode mask(ApiCall call, JsonNode definition) {

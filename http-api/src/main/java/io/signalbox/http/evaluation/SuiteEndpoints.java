@@ -66,6 +66,7 @@ public record SuiteEndpoints(
                 .endpoints(),
             new TrialRoutes(lookup, trials).endpoints(),
             new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
+            new ModelComparisonListRoutes(services.evaluations(), callLog).endpoints(),
             new DraftRoutes(DefinitionDraft.AGENT, drafts, requests, requireUpgradedCluster, clock)
                 .endpoints(),
             new DraftRoutes(DefinitionDraft.CREW, drafts, requests, requireUpgradedCluster, clock)

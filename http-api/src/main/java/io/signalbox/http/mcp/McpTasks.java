@@ -133,6 +133,7 @@ final class McpTasks {
                     Optional.empty(),
                     Optional.empty(),
                     true,
+                    true,
                     PAGE_SIZE,
                     Optional.ofNullable(params.path("cursor").textValue()),
                     replyTo))

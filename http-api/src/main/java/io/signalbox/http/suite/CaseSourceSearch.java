@@ -149,6 +149,7 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
                               query.to(),
                               Optional.empty(),
                               false,
+                              true,
                               CaseSaver.MAX_SOURCES,
                               cursor,
                               to)));

@@ -3,6 +3,8 @@ package io.signalbox.protocol.suite;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -54,7 +56,36 @@ public interface DraftStore {
   /** The result that a definition needs in a suite before it can be live. */
   record Requirement(String suite, double minPassRate, int minRepeats) {}
 
+  /**
+   * How a definition stands with one requirement.
+   *
+   * @param subject the definition itself, or one whose member it is
+   * @param evaluation the ID of the evaluation that counts
+   * @param shortfall why the requirement is not met
+   */
+  record RequirementStatus(
+      Key subject, Requirement required, Optional<String> evaluation, Optional<String> shortfall) {}
+
+  /**
+   * Whether a definition may become live.
+   *
+   * @param requirements those that apply, as far as the obstacle names the unmet ones
+   * @param obstacle why the definition may not become live
+   */
+  record Readiness(List<RequirementStatus> requirements, Optional<String> obstacle) {
+    public Readiness {
+      requirements = List.copyOf(requirements);
+    }
+  }
+
+  /** A draft in a list, without its definition. */
+  record ListedDraft(
+      String name, String digest, String author, Optional<String> baseVersion, Instant updatedAt) {}
+
   Optional<DefinitionDraft> find(Key key);
+
+  /** Lists the drafts of one kind whose names follow the given one. */
+  List<ListedDraft> list(String tenant, String kind, String after, int limit);
 
   void put(Key key, DefinitionDraft draft);
 
@@ -75,8 +106,8 @@ public interface DraftStore {
   Members findMembers(Candidate subject, Optional<Candidate> member);
 
   /**
-   * Returns why a definition may not become live, which is its own required suite or that of a
-   * definition whose member it is.
+   * Checks a definition against its own required suite, and against those of the definitions whose
+   * member it is.
    */
-  Optional<String> findObstacle(Candidate candidate);
+  Readiness findReadiness(Candidate candidate);
 }

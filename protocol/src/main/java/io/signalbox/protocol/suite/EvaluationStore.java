@@ -37,6 +37,13 @@ public interface EvaluationStore {
   /** Lists a suite's evaluations that started before the given one, newest first. */
   List<Evaluation> list(String tenant, String suite, Optional<String> before, int limit);
 
+  /**
+   * Lists a thread's model comparisons that started before the given one, newest first. Those that
+   * were erased are left out.
+   */
+  List<Evaluation> listComparisons(
+      String tenant, String thread, Optional<String> before, int limit);
+
   /** Counts the trials, in the order of their cases. */
   List<Tally> tally(String id);
 

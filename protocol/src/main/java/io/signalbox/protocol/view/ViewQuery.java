@@ -20,6 +20,8 @@ public sealed interface ViewQuery {
   /**
    * Lists the runs that match all given conditions, newest first. The {@code label} has the form
    * {@code key=value}, and {@code waitingFor} is a kind of wait.
+   *
+   * @param trials whether the runs of evaluations and model comparisons are included
    */
   record ListRuns(
       String tenant,
@@ -32,6 +34,7 @@ public sealed interface ViewQuery {
       Optional<Instant> to,
       Optional<String> waitingFor,
       boolean hidden,
+      boolean trials,
       int limit,
       Optional<String> cursor,
       ActorRef<Reply> replyTo)

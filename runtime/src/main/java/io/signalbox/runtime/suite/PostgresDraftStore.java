@@ -8,6 +8,7 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.security.Key;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,27 @@ public record PostgresDraftStore(Database database) implements DraftStore {
                     key.name()))
         .stream()
         .findFirst();
+  }
+
+  @Override
+  public List<ListedDraft> list(String tenant, String kind, String after, int limit) {
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it,
+                "select name, digest, author, base_version, updated_at from definition_draft"
+                    + " where tenant = ? and kind = ? and name > ? order by name limit ?",
+                row ->
+                    new ListedDraft(
+                        row.getString(1),
+                        row.getString(2),
+                        row.getString(3),
+                        Optional.ofNullable(row.getString(4)),
+                        Sql.optionalInstant(row, "updated_at").orElseThrow()),
+                tenant,
+                kind,
+                after,
+                limit));
   }
 
   @Override
@@ -149,8 +171,8 @@ public record PostgresDraftStore(Database database) implements DraftStore {
   }
 
   @Override
-  public Optional<String> findObstacle(Candidate candidate) {
+  public Readiness findReadiness(Candidate candidate) {
     return database.callOrRefuse(
-        it -> new PublicationGate(it, candidate.key()).findObstacle(candidate));
+        it -> new PublicationGate(it, candidate.key()).findReadiness(candidate));
   }
 }

@@ -27,6 +27,17 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
       from evaluation where tenant = ? and
       """;
 
+  private static final String PAGE =
+      " and (? = '' or (started_at, id) < (select started_at, id from evaluation where id = ?))"
+          + " order by started_at desc, id desc limit ?";
+
+  private static final String COMPARES_THREAD =
+      """
+      suite is null and settings #>> '{subject,name}' = ? and exists (
+        select from evaluation_trial t join suite_case c on c.id = t.case_id
+        where t.evaluation = evaluation.id and t.number = 1 and c.status = 'ready')
+      """;
+
   /** The repeats of a case are spread out, so that every case has run once before a budget ends. */
   private static final String INSERT_TRIALS =
       """
@@ -74,14 +85,14 @@ public record PostgresEvaluationStore(Database database, ContentKeyStore keys)
 
   @Override
   public List<Evaluation> list(String tenant, String suite, Optional<String> before, int limit) {
+    return query("suite = ?" + PAGE, tenant, suite, before.orElse(""), before.orElse(""), limit);
+  }
+
+  @Override
+  public List<Evaluation> listComparisons(
+      String tenant, String thread, Optional<String> before, int limit) {
     return query(
-        "suite = ? and (? = '' or (started_at, id) < (select started_at, id from evaluation where id = ?))"
-            + " order by started_at desc, id desc limit ?",
-        tenant,
-        suite,
-        before.orElse(""),
-        before.orElse(""),
-        limit);
+        COMPARES_THREAD + PAGE, tenant, thread, before.orElse(""), before.orElse(""), limit);
   }
 
   private List<Evaluation> query(String condition, Object... values) {

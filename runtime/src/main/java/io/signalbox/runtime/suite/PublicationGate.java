@@ -55,7 +55,9 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
    */
   public Optional<CatalogReply> check(JsonNode stored) throws SQLException {
     return lockIfGuarded()
-        ? findObstacle(DraftStore.Candidate.of(key, stored)).map(PublicationGate::refuse)
+        ? findReadiness(DraftStore.Candidate.of(key, stored))
+            .obstacle()
+            .map(PublicationGate::refuse)
         : Optional.empty();
   }
 
@@ -113,13 +115,14 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         key.name());
   }
 
-  /** A definition that is live already changes nothing, so it has no obstacle. */
-  Optional<String> findObstacle(DraftStore.Candidate candidate) throws SQLException {
+  /** A definition that is live already changes nothing, so no requirement applies to it. */
+  DraftStore.Readiness findReadiness(DraftStore.Candidate candidate) throws SQLException {
     MemberFinder finder = new MemberFinder(connection, key.tenant());
     if (finder.findLive(key).filter(it -> it.digest().equals(candidate.digest())).isPresent()) {
-      return Optional.empty();
+      return new DraftStore.Readiness(List.of(), Optional.empty());
     }
     finder.assumeLive(candidate);
+    List<DraftStore.RequirementStatus> statuses = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
     for (Guard guard : listGuards()) {
       Optional<DraftStore.Candidate> subject = finder.findLive(guard.key());
@@ -127,19 +130,21 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         continue;
       }
       DraftStore.Members members = finder.findMembers(subject.get());
-      Optional<String> shortfall =
-          guard.key().equals(key) || members.contains(key)
-              ? findShortfall(guard, subject.get().digest(), members)
-              : Optional.empty();
-      if (shortfall.isPresent()) {
-        if (obstacles.size() == MAX_OBSTACLES) {
-          obstacles.add("Further required suites have not passed either.");
-          break;
-        }
-        obstacles.add(describe(guard) + " " + shortfall.get());
+      if (!guard.key().equals(key) && !members.contains(key)) {
+        continue;
       }
+      Optional<String> latest = findLatest(guard, subject.get().digest(), members);
+      Optional<String> shortfall = findShortfall(guard, latest, members);
+      if (shortfall.isPresent() && obstacles.size() == MAX_OBSTACLES) {
+        obstacles.add("Further required suites have not passed either.");
+        break;
+      }
+      shortfall.ifPresent(it -> obstacles.add(describe(guard) + " " + it));
+      statuses.add(
+          new DraftStore.RequirementStatus(guard.key(), guard.required(), latest, shortfall));
     }
-    return obstacles.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", obstacles));
+    return new DraftStore.Readiness(
+        statuses, Optional.of(String.join(" ", obstacles)).filter(it -> !it.isEmpty()));
   }
 
   private String describe(Guard guard) {
@@ -155,7 +160,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
    * Only the latest evaluation counts that ran all current cases with these definitions and their
    * own models.
    */
-  private Optional<String> findShortfall(Guard guard, String digest, DraftStore.Members members)
+  private Optional<String> findLatest(Guard guard, String digest, DraftStore.Members members)
       throws SQLException {
     DraftStore.Requirement required = guard.required();
     ObjectNode settings = Json.object().put("model", "live").put("hasAllCases", true);
@@ -164,8 +169,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         .put("kind", guard.key().kind())
         .put("name", guard.key().name())
         .put("digest", digest);
-    List<String> latest =
-        Sql.query(
+    return Sql.query(
             connection,
             LATEST,
             row -> row.getString(1),
@@ -173,7 +177,13 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             required.suite(),
             settings.toString(),
             required.minRepeats(),
-            members.digest().orElse(""));
+            members.digest().orElse(""))
+        .stream()
+        .findFirst();
+  }
+
+  private Optional<String> findShortfall(
+      Guard guard, Optional<String> latest, DraftStore.Members members) throws SQLException {
     if (latest.isEmpty()) {
       return Optional.of(
           "This definition has no completed evaluation of all current cases with its own model%s. With this definition saved as a draft, run `%s` before you publish it."
@@ -186,21 +196,21 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             connection,
             CHANGED_MEMBERS,
             row -> row.getString(1),
-            latest.getFirst(),
+            latest.get(),
             InternalTools.CREWS,
             connection.createArrayOf("text", members.digests().keySet().toArray()));
     if (!changed.isEmpty()) {
       return Optional.of(
           "The member %s changed during its latest evaluation, %s. Run `%s` again."
-              .formatted(changed.getFirst(), latest.getFirst(), command(guard)));
+              .formatted(changed.getFirst(), latest.get(), command(guard)));
     }
     TrialCounts counts = TrialCounts.NONE;
-    for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.getFirst())) {
+    for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.get())) {
       counts = counts.plus(it.status(), it.trials());
     }
     return counts
-        .findShortfall(required.minPassRate())
-        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.getFirst(), it));
+        .findShortfall(guard.required().minPassRate())
+        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.get(), it));
   }
 
   private String command(Guard guard) {

@@ -37,6 +37,9 @@ final class RunListQuery {
         where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
       """;
 
+  /** Only an evaluation may start a run with such an ID. */
+  private static final String TRIAL_ID = "^eval-[0-9a-f]{24}-(b[0-9]{1,15}-)?t[0-9]";
+
   private static final int RUN_NUMBER_LENGTH = 8;
   private static final Pattern RESPONSE_ID = Pattern.compile("(?:chatcmpl-|msg_|resp_)(.+)");
 
@@ -67,6 +70,9 @@ final class RunListQuery {
                     "ended_at is null and exists (select from"
                         + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))",
                     kind + " "));
+    if (!query.trials()) {
+      page.where("id !~ ?", TRIAL_ID);
+    }
     if (!query.hidden() && calls.isEmpty()) {
       // The end of its id, which the console shows as its number, finds a hidden run too.
       text.filter(it -> it.length() >= RUN_NUMBER_LENGTH)

@@ -107,6 +107,7 @@ public final class RunRoutes {
     int limit = QueryParameters.limit(call);
     Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
     Optional<String> hidden = QueryParameters.choice(call, "hidden", List.of("true", "false"));
+    Optional<String> trials = QueryParameters.choice(call, "trials", List.of("true", "false"));
     Optional<String> waitingFor =
         QueryParameters.choice(call, "waitingFor", List.of("approval", "outcome"));
     Optional<Instant> from = QueryParameters.time(call, "from");
@@ -132,6 +133,7 @@ public final class RunRoutes {
                     to,
                     waitingFor,
                     hidden.equals(Optional.of("true")),
+                    !trials.equals(Optional.of("false")),
                     limit,
                     QueryParameters.cursor(call),
                     replyTo))

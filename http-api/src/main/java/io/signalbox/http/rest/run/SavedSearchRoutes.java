@@ -18,7 +18,16 @@ import java.util.regex.Pattern;
 public final class SavedSearchRoutes {
   private static final List<String> PARAMETERS =
       List.of(
-          "status", "namespace", "workflow", "label", "q", "from", "to", "waitingFor", "hidden");
+          "status",
+          "namespace",
+          "workflow",
+          "label",
+          "q",
+          "from",
+          "to",
+          "waitingFor",
+          "hidden",
+          "trials");
   private static final Pattern TITLE = Pattern.compile("\\P{Cntrl}{1,100}");
   private static final Pattern VALUE = Pattern.compile("\\P{Cntrl}{1,600}");
 
