@@ -7,12 +7,12 @@ enum MemoryRole {
   MIXED,
   /** A question, or a request for information. */
   QUESTION,
-  /** The reply to a question. */
+  /** The reply to a question, or any reply that an agent has recorded. */
   ANSWER,
   /** A reply that only acknowledges a question or says that it has no answer. */
   EMPTY_ANSWER;
 
-  /** Returns the role of a text, which may be the reply to a memory that {@link #asks}. */
+  /** Returns the role of a text that is or is not a reply. */
   static MemoryRole of(String text, boolean isReply) {
     if (isReply && MessageWording.isEmptyReply(text)) {
       return EMPTY_ANSWER;

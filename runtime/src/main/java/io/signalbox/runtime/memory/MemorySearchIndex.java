@@ -157,11 +157,11 @@ final class MemorySearchIndex {
 
   private MemoryRole roleOf(int slot, MemoryNote note) {
     int previous = layout.previous(slot);
-    return MemoryRole.of(
-        note.text(),
-        previous != slot
-            && roles[previous].asks()
-            && (!note.source().has("run") || note.source().equals(lastSource)));
+    boolean isReply =
+        note.source().has("run")
+            ? note.source().equals(lastSource)
+            : previous != slot && roles[previous].asks();
+    return MemoryRole.of(note.text(), previous != slot && isReply);
   }
 
   private void grow(int size) {

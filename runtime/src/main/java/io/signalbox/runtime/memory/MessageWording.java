@@ -40,6 +40,10 @@ record MessageWording(String stated, String asked) {
   private static final Pattern TELLING =
       words("\\b(did you know|did i (mention|tell you)|(remember|note|keep in mind) that)\\b");
 
+  private static final Pattern ASKING_WORD =
+      words(
+          "\\b(what|which|who|where|when|how|please|forgot|(can't|cannot|don't) (remember|recall))\\b");
+
   private static final Pattern ACKNOWLEDGEMENT =
       words(
           """
@@ -90,6 +94,11 @@ record MessageWording(String stated, String asked) {
     }
     Matcher clause = CLAUSE_END.matcher(sentence);
     return clause.find() ? clause.end() : 0;
+  }
+
+  /** Returns whether a text has a word that questions have, which alone does not make it one. */
+  static boolean hasAskingWord(String text) {
+    return ASKING_WORD.matcher(normalize(text)).find();
   }
 
   /** Returns whether a reply only acknowledges a question or says that it has no answer. */

@@ -12,12 +12,16 @@ import java.util.stream.Stream;
 /**
  * Keeps earlier questions from displacing their answer in an agent's search. A rewording of a
  * question resembles it more than any answer does, so scores cannot decide alone. Statements get at
- * least every second place. A question gets at most every third, and only if its answer has a place
- * or it has details of its own. The other questions and the empty answers come last.
+ * least every second place. A question gets at most every third, and only if an answer needs it or
+ * it has details of its own. The other questions and the empty answers come last.
  */
 final class StatementQuota {
   /** The number of terms beyond the query's from which a question tells something itself. */
   private static final int DETAIL_TERMS = 3;
+
+  /** Words with which a question is reworded, and which tell nothing. */
+  private static final Set<String> ASKING_TERMS =
+      terms("name called please forgot can't cannot don't remember recall know again");
 
   private final String query;
   private final Set<String> queryTerms;
@@ -64,7 +68,7 @@ final class StatementQuota {
         result.add(question.get());
         continue;
       }
-      boolean needsStatement = 2 * statements < result.size();
+      boolean needsStatement = !result.isEmpty() && 2 * statements <= result.size();
       Entry next =
           informative.stream()
               .filter(it -> !needsStatement || it.role() == MemoryRole.STATEMENT)
@@ -73,7 +77,8 @@ final class StatementQuota {
       informative.remove(next);
       result.add(next);
       statements += next.role() == MemoryRole.STATEMENT ? 1 : 0;
-      if (next.role() == MemoryRole.ANSWER) {
+      if (next.role() == MemoryRole.ANSWER
+          && Collections.disjoint(terms(next.candidate().shown().note().text()), queryTerms)) {
         next.candidate().previous().map(EqualMemories::fingerprint).ifPresent(answered::add);
       }
     }
@@ -98,6 +103,11 @@ final class StatementQuota {
     if (note.text().strip().equalsIgnoreCase(query.strip())) {
       return MemoryRole.QUESTION;
     }
+    if (candidate.role() == MemoryRole.STATEMENT
+        && MessageWording.hasAskingWord(note.text())
+        && addedTerms(note.text()).isEmpty()) {
+      return MemoryRole.QUESTION;
+    }
     if (candidate.role() != MemoryRole.MIXED) {
       return candidate.role();
     }
@@ -109,9 +119,15 @@ final class StatementQuota {
   }
 
   private boolean hasDetails(String question) {
-    List<String> added = terms(question).stream().filter(it -> !queryTerms.contains(it)).toList();
+    List<String> added = addedTerms(question);
     return added.size() >= DETAIL_TERMS
         || added.stream().anyMatch(it -> it.chars().anyMatch(Character::isDigit));
+  }
+
+  private List<String> addedTerms(String text) {
+    return terms(text).stream()
+        .filter(it -> !queryTerms.contains(it) && !ASKING_TERMS.contains(it))
+        .toList();
   }
 
   private static Set<String> terms(String text) {

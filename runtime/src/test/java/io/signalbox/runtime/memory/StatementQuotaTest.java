@@ -84,6 +84,20 @@ class StatementQuotaTest {
   }
 
   @Test
+  void askingsWithoutTheFormOfAQuestionAndTheirRepliesLeaveAPlace() {
+    exchange(FACT, "So your dog is called that.");
+    List.of(
+            "dog called",
+            "my dog is called what",
+            "I can't remember what my dog is called.",
+            "Name my dog, please.",
+            QUERY)
+        .forEach(
+            it -> exchange(it, "What your dog is called escapes me, %d.".formatted(notes.size())));
+    assertThat(search(QUERY, 3, true)).contains(FACT);
+  }
+
+  @Test
   void anAnswerIsFoundWithItsQuestionAndAQuestionWithItsDetails() {
     List.of("Lunch is at noon.", "The roof is blue.", "Tea is free.")
         .forEach(it -> exchange(it, "Noted."));
