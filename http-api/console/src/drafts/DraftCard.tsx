@@ -62,6 +62,7 @@ export default function DraftCard({ owner, isNew, edit }: { owner: Owner; isNew:
           <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {!isExplainedBelow && detail}</>}</p>
         </Notice>
       )}
+      <SaveWarnings saved={{ name: 'The draft', warnings: draft.warnings }} />
       {requirements.length > 0 && <RequirementList owner={owner} requirements={requirements} />}
       <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
         { name: 'Field', show: ({ pointer }) => describeField(pointer) },

@@ -55,6 +55,10 @@ export function isRewording(recorded: unknown, candidate: unknown): boolean {
   return numbersOf(recorded) !== undefined && numbersOf(recorded) === numbersOf(candidate)
 }
 
+/** Two replies without a tool call agree whatever they say, so a reader must see them. */
+export const hasOtherText = ({ outcome, recorded, candidate }: Schemas['ModelComparison']['turns'][number]): boolean =>
+  outcome === 'same' && recorded?.toolCalls.length === 0 && recorded.text !== candidate?.text
+
 export function resultOf({ status, passed }: Pick<Evaluation, 'status' | 'passed'>): { state: State; word: string } {
   switch (status) {
     case 'running': return { state: 'running', word: 'Running' }

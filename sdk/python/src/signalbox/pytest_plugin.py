@@ -28,6 +28,7 @@ _BATCH_BYTES = 6 << 20
 #: The token that the processes of one run of pytest share.
 _RUN = pytest.StashKey[str]()
 _SLOT = pytest.StashKey[Slot]()
+_WAS_STARTED = pytest.StashKey[bool]()
 _IS_SKIPPED = pytest.StashKey[bool]()
 _HAS_ENDED = pytest.StashKey[bool]()
 
@@ -150,14 +151,15 @@ def signalbox_case(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
 def _start(client: Client, request: pytest.FixtureRequest, suite: str, settings: dict[str, Any]) -> tuple[str, dict[str, Any]]:
     """Starts the test's trial. A test that a plugin runs again gets an evaluation of its own, because its trial has a result."""
     item = request.node
-    slot = item.stash.get(_SLOT, None)
-    for attempt in filter(None, (slot, alone(item, request.param))):
-        item.stash[_SLOT] = attempt
-        evaluation = attempt.group.open(client, suite, settings, request.config.stash[_RUN])
-        path = f"/v1/evaluations/{segment(evaluation)}/trials/{attempt.number}"
-        trial: dict[str, Any] = client.request("POST", f"{path}/start", {})
-        if trial["case"] == request.param and (trial["status"] == "running" or "run" not in trial):
-            break
+    if _SLOT not in item.stash or _WAS_STARTED in item.stash:
+        item.stash[_SLOT] = alone(item, request.param)
+    slot = item.stash[_SLOT]
+    evaluation = slot.group.open(client, suite, settings, request.config.stash[_RUN])
+    path = f"/v1/evaluations/{segment(evaluation)}/trials/{slot.number}"
+    trial: dict[str, Any] = client.request("POST", f"{path}/start", {})
+    item.stash[_WAS_STARTED] = True
+    if trial["case"] != request.param:
+        pytest.fail(f"The gateway started the case {trial['case']} in place of {request.param}. Upgrade the SDK.", pytrace=False)
     return path, trial
 
 

@@ -129,6 +129,10 @@ public final class CliException extends Exception {
     if (status == 404 && requestLine.matches("\\w+ /v1/(?:agents|crews)/[^/]+/(?:draft|publish)")) {
       return "Check the name, or save a draft with `signalbox drafts save`.";
     }
+    if (status == 404 && requestLine.matches("POST /v1/suites/[^/]+/evaluations")) {
+      return "Check the names with `signalbox suites` and `drafts list`. --agent and --crew"
+          + " evaluate a draft, so save one with `signalbox drafts save`, or add --published.";
+    }
     if (status == 404 && code.equals("not_found") && requestLine.contains(" /v1/suites/")) {
       return "Check the name. `signalbox suites` lists the suites, and `suites show` their cases.";
     }

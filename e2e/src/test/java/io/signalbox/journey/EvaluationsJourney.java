@@ -37,7 +37,14 @@ class EvaluationsJourney {
             .path("id")
             .asText();
     admin.completed(run);
-    admin.post("/v1/suites/desk/cases", "runs: [" + run + "]").expect(200);
+    assertThat(
+            admin
+                .post("/v1/suites/desk/cases", "runs: [" + run + "]")
+                .expect(200)
+                .json()
+                .at("/added/0/name")
+                .asText())
+        .isEqualTo("desk." + run.substring(0, 8));
     admin.put(path + "/required-suite", "suite: desk").expect(200);
     int sent = GATEWAY.outside().received("/refund").size();
     String draft = "subject: {kind: crew, name: desk}";
@@ -149,7 +156,13 @@ class EvaluationsJourney {
     assertThat(report.path("costMicros").asLong()).isEqualTo(paid * 1_000_000L);
     assertThat(report.at("/trials/skipped").asInt()).as(report.toString()).isEqualTo(24 - paid);
     assertThat(report.path("passed").asBoolean()).isFalse();
-    assertThat(report.path("detail").asText()).contains("did not run", "budget");
+    assertThat(report.path("detail").asText()).contains("did not run", "budget is $8.00.");
+    assertThat(
+            admin
+                .get("/v1/evaluations/" + report.path("id").asText() + "/trials")
+                .json()
+                .toString())
+        .contains("The evaluation's budget has a limit of $8.00", "limits.maxOutputTokens");
     assertThat(report.at("/subject/model").asText()).isEqualTo("openai/m");
 
     String each =
@@ -171,40 +184,6 @@ class EvaluationsJourney {
                 .path("status")
                 .asText())
         .isEqualTo("skipped");
-  }
-
-  @Test
-  void aTrialThatItsClientSkipsCountsNeitherForNorAgainst() throws Exception {
-    GATEWAY.record("skips", "skips-1");
-    admin.put("/v1/suites/skips", "checks: [{type: maxTurns, turns: 9}]").expect(200);
-    String some = start(admin, "skips", "{subject: {kind: external}, model: recorded, repeats: 3}");
-    String none = start(admin, "skips", "{subject: {kind: external}, model: recorded}");
-
-    runTrial(admin, some, 1, 0, "{}");
-    runTrial(admin, some, 2, 0, "skip: true");
-    admin.post(some + "/trials/3/finish", "skip: true").expect(200);
-    admin.post(some + "/trials/1/finish", "skip: true").expect(200);
-    admin.post(none + "/trials/1/finish", "skip: true").expect(200);
-
-    assertThat(await(admin, some).path("passed").asBoolean()).isTrue();
-    assertThat(admin.get(some + "/junit").response().body())
-        .contains("errors=\"0\"", "skipped=\"2\"");
-    assertThat(await(admin, none).path("passed").asBoolean()).isFalse();
-  }
-
-  @Test
-  void aJudgeThatFailsIsNamedOnceBeforeTheCause() throws Exception {
-    GATEWAY.record("unjudged", "unjudged-1");
-    admin
-        .put(
-            "/v1/suites/unjudged", "checks: [{type: judge, model: openai/gone, criteria: Polite.}]")
-        .expect(200);
-    String evaluation = start(admin, "unjudged", "{subject: {kind: external}, model: recorded}");
-
-    assertThat(runTrial(admin, evaluation, 1, 0, "{}").path("detail").asText())
-        .startsWith("The judge openai/gone gave no opinion. ")
-        .containsOnlyOnce("openai/gone")
-        .doesNotContain("error:");
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -24,6 +25,13 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
 
   private final StubOpenAiModel model = StubOpenAiModel.open();
   private final LiveGateway gateway = new LiveGateway(settings());
+
+  private final AtomicBoolean isRefusing = new AtomicBoolean();
+
+  /** Returns the switch that makes the model refuse every request. */
+  AtomicBoolean isRefusing() {
+    return isRefusing;
+  }
 
   String settings() {
     return LiveGateway.masterKey()
@@ -54,7 +62,7 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
             "{kind: http, description: Refunds., risk: write, config: {method: POST, url: '%s/refund'}}"
                 .formatted(outside().url()))
         .expect(201);
-    model.answers(SuiteGateway::answer);
+    model.answers(it -> isRefusing.get() ? RecordingService.Said.json(400, "{}") : answer(it));
   }
 
   @Override

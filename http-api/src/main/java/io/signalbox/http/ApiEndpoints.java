@@ -116,6 +116,7 @@ final class ApiEndpoints {
             dependencies.sharedServices().callLog(),
             new RequestAuthenticator(modules.access())::hasAccess,
             clock);
-    return Stream.concat(core.stream(), suites.endpoints(core).stream()).toList();
+    return Stream.concat(core.stream(), rest.withDraftWarnings(modules, suites.endpoints(core)))
+        .toList();
   }
 }

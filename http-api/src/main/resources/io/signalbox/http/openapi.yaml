@@ -5035,7 +5035,7 @@ components:
       type: object
       required: [name, status, source, modelCalls, toolCalls, createdAt]
       properties:
-        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool.", items: {type: string}}
+        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool, and an input that its hosted agent cannot take.", items: {type: string}}
         name: {type: string}
         status: {enum: [ready, erased, missing]}
         source: {$ref: "#/components/schemas/SuiteCaseSource"}
@@ -5167,15 +5167,17 @@ components:
       type: object
       description: The totals of the turns that both models answered.
       required: [latencyMs, medianLatencyMs]
-      properties: {costMicros: {type: integer, description: It is absent if a call has no price.}, latencyMs: {type: integer}, medianLatencyMs: {type: integer}}
+      properties: {costMicros: {type: integer, description: It is absent if a call has no price.}, latencyMs: {type: integer}, medianLatencyMs: {type: integer}, cachedTurns: {type: integer, description: "The replies that came from a cache, at no cost and in no time."}}
     ModelComparisonReply:
       type: object
       required: [model, toolCalls, latencyMs]
       properties:
         model: {type: string}
         toolCalls: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, arguments: {}}}}
+        text: {type: string, description: "The first 2,000 characters of the reply's text. It is not compared."}
         costMicros: {type: integer}
         latencyMs: {type: integer}
+        cached: {type: boolean, description: Whether the recorded reply came from a cache.}
     RequiredSuite:
       type: object
       required: [suite]
@@ -5183,6 +5185,7 @@ components:
         suite: {type: string}
         minPassRate: {type: number, exclusiveMinimum: 0, maximum: 1, default: 1}
         minRepeats: {type: integer, minimum: 1, maximum: 100, default: 1}
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
     Draft:
       type: object
       required: [name, definition, digest, author, updatedAt, changes, publishable]
@@ -5201,6 +5204,7 @@ components:
           items: {$ref: "#/components/schemas/DraftRequirement"}
         publishable: {type: boolean}
         detail: {type: string, description: Why the draft cannot be published.}
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings"}
     DraftRequirement:
       type: object
       required: [kind, name, suite, minPassRate, minRepeats, met]

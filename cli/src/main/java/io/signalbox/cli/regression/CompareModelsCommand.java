@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
     name = "compare-models",
     description = "Send a thread's requests to another model, and compare its tool calls.")
 public final class CompareModelsCommand extends ServerCommand {
-  private static final int CALLS_WIDTH = 200;
+  private static final int CALLS_WIDTH = 400;
+  private static final int MAX_TEXTS = 5;
 
   @Parameters(index = "0", paramLabel = "THREAD", description = "A thread's ID, or a job's name.")
   private String thread = "";
@@ -79,6 +80,7 @@ public final class CompareModelsCommand extends ServerCommand {
 
   private void print(JsonNode comparison) {
     printTurns(comparison.path("turns"));
+    printTexts(comparison.path("turns"));
     if (hasAnswers(comparison)) {
       printTotals(comparison);
     } else {
@@ -93,22 +95,46 @@ public final class CompareModelsCommand extends ServerCommand {
     }
   }
 
-  /** Prints each different turn, and the first turn for each cause of an error or a skip. */
+  /**
+   * Prints each different or reworded turn, and the first turn for each cause of an error or a
+   * skip.
+   */
   private void printTurns(JsonNode turns) {
     Set<String> causes = new HashSet<>();
     for (JsonNode turn : turns) {
       String outcome = turn.path("outcome").asText();
-      if (outcome.equals("different")
+      if (outcome.matches("different|reworded")
           || (outcome.matches("error|skipped")
               && causes.add(turn.path("detail").asText().replaceAll("[\\d.]+", "")))) {
         out.println(
             AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": " + outcome),
             turn.hasNonNull("detail") ? ". " + turn.path("detail").asText() : "");
       }
-      if (outcome.equals("different")) {
-        out.println(AnsiStyle.RED.apply("  - " + calls(turn.path("recorded"))));
-        out.println(AnsiStyle.GREEN.apply("  + " + calls(turn.path("candidate"))));
+      if (outcome.matches("different|reworded")) {
+        out.println(AnsiStyle.RED.apply("  - " + describe(turn.path("recorded"))));
+        out.println(AnsiStyle.GREEN.apply("  + " + describe(turn.path("candidate"))));
       }
+    }
+  }
+
+  /** Replies without a tool call count as the same, so only a reader can notice a refusal. */
+  private void printTexts(JsonNode turns) {
+    List<JsonNode> differing =
+        turns
+            .valueStream()
+            .filter(it -> it.has("candidate") && it.path("outcome").asText().equals("same"))
+            .filter(it -> it.at("/recorded/toolCalls").isEmpty())
+            .filter(it -> !it.at("/recorded/text").equals(it.at("/candidate/text")))
+            .toList();
+    for (JsonNode turn : differing.stream().limit(MAX_TEXTS).toList()) {
+      out.println(
+          AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": another text"),
+          ". It has no tool call, so it counts as the same.");
+      out.println(AnsiStyle.RED.apply("  - " + text(turn.path("recorded"))));
+      out.println(AnsiStyle.GREEN.apply("  + " + text(turn.path("candidate"))));
+    }
+    if (differing.size() > MAX_TEXTS) {
+      out.println("--json has the texts of all " + differing.size() + " such turns.");
     }
   }
 
@@ -125,6 +151,12 @@ public final class CompareModelsCommand extends ServerCommand {
           DisplayFormat.count(totals.path("medianLatencyMs").asLong()) + " ms");
     }
     table.print(out);
+    int cached = comparison.at("/recorded/cachedTurns").asInt();
+    if (cached > 0) {
+      out.println(
+          "Recorded replies from a cache: %d. They cost nothing and took no time, so the totals are not comparable."
+              .formatted(cached));
+    }
     JsonNode counts = comparison.path("counts");
     out.println(
         "Turns: %d same, %d reworded, %d different, %d with an error, %d skipped."
@@ -134,6 +166,10 @@ public final class CompareModelsCommand extends ServerCommand {
                 counts.path("different").asInt(),
                 counts.path("error").asInt(),
                 counts.path("skipped").asInt()));
+    if (!comparison.has("toolAgreement")) {
+      out.println("Neither model called a tool, so nothing was compared. Read the replies.");
+      return;
+    }
     out.println(
         "Agreement in all turns: " + EvaluationPrinter.rate(comparison.path("agreement")) + ".");
     out.println(
@@ -142,13 +178,21 @@ public final class CompareModelsCommand extends ServerCommand {
             + ".");
   }
 
-  private static String calls(JsonNode reply) {
+  private static String text(JsonNode reply) {
+    return reply.has("text")
+        ? DisplayFormat.truncate(reply.path("text").toString(), CALLS_WIDTH)
+        : "no text";
+  }
+
+  private static String describe(JsonNode reply) {
     String calls =
         reply
             .path("toolCalls")
             .valueStream()
             .map(it -> it.path("name").asText() + " " + it.path("arguments"))
             .collect(Collectors.joining(", "));
-    return calls.isEmpty() ? "no tool call" : DisplayFormat.truncate(calls, CALLS_WIDTH);
+    return calls.isEmpty()
+        ? "no tool call, " + text(reply)
+        : DisplayFormat.truncate(calls, CALLS_WIDTH);
   }
 }

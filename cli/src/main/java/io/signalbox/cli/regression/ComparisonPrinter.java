@@ -122,6 +122,9 @@ record ComparisonPrinter(TerminalWriter out) {
           .println(
               AnsiStyle.YELLOW.apply("warning"),
               " ",
+              warning.path("pointer").asText().isEmpty()
+                  ? ""
+                  : warning.path("pointer").asText() + ": ",
               (warning.isObject() ? warning.path("message") : warning).asText());
     }
   }

@@ -1,14 +1,17 @@
 package io.signalbox.cli.regression;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TextTable;
 import io.signalbox.cli.resource.DocumentParser;
 import io.signalbox.cli.resource.SourceDocument;
 import java.math.BigDecimal;
@@ -24,8 +27,9 @@ import picocli.CommandLine.Spec;
 /** The {@code drafts} command, which saves and publishes the drafts of agents and crews. */
 @CommandLine.Command(
     name = "drafts",
-    description = "Save, show, publish or discard the draft of an agent or a crew.",
+    description = "List, save, show, publish or discard the drafts of agents and crews.",
     subcommands = {
+      DraftsCommand.ListDraftsCommand.class,
       DraftsCommand.SaveDraftCommand.class,
       DraftsCommand.ShowDraftCommand.class,
       DraftsCommand.PublishDraftCommand.class,
@@ -44,7 +48,50 @@ public final class DraftsCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "Specify save, show, publish, discard or require.");
+        spec.commandLine(), "Specify list, save, show, publish, discard or require.");
+  }
+
+  private static String describe(JsonNode required) {
+    int repeats = required.path("minRepeats").asInt(1);
+    return "%s in %s%% of the trials%s"
+        .formatted(
+            required.path("suite").asText(),
+            required
+                .path("minPassRate")
+                .decimalValue()
+                .movePointRight(2)
+                .stripTrailingZeros()
+                .toPlainString(),
+            repeats > 1 ? ", with at least " + repeats + " repeats" : "");
+  }
+
+  @CommandLine.Command(name = "list", description = "List the drafts of agents and crews.")
+  static final class ListDraftsCommand extends ServerCommand {
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      ArrayNode items = CliJson.object().putArray("items");
+      for (String kind : List.of("agent", "crew")) {
+        client
+            .getAll("/v1/drafts/" + kind + "s")
+            .forEach(it -> items.add(((ObjectNode) it).put("kind", kind)));
+      }
+      if (isJsonOutput()) {
+        printJson(CliJson.object().set("items", items));
+      } else if (items.isEmpty()) {
+        out.println("There are no drafts. Save one with `signalbox drafts save KIND NAME FILE`.");
+      } else {
+        TextTable table = new TextTable("KIND", "NAME", "SAVED", "BY");
+        for (JsonNode it : items) {
+          table.row(
+              it.path("kind").asText(),
+              it.path("name").asText(),
+              DisplayFormat.dateTime(it.path("updatedAt").asText()),
+              it.path("author").asText());
+        }
+        table.print(out);
+      }
+      return 0;
+    }
   }
 
   /** A subcommand whose first two arguments name an agent or a crew. */
@@ -90,6 +137,17 @@ public final class DraftsCommand implements Runnable {
         if (change.has("to")) {
           out.println(AnsiStyle.GREEN.apply("+ " + change.path("to")));
         }
+      }
+      for (JsonNode it : draft.path("requirements")) {
+        out.println(
+            "The %s %s must pass %s. This is %s."
+                .formatted(
+                    it.path("kind").asText(),
+                    it.path("name").asText(),
+                    describe(it),
+                    it.path("met").asBoolean()
+                        ? "met by the evaluation " + it.path("evaluation").asText()
+                        : "not met"));
       }
       out.println(
           draft.path("publishable").asBoolean()
@@ -187,8 +245,8 @@ public final class DraftsCommand implements Runnable {
       ObjectNode body = CliJson.object().put("suite", suite.get());
       minPassRate.ifPresent(it -> body.put("minPassRate", it));
       minRepeats.ifPresent(it -> body.put("minRepeats", it));
-      return print(
-          client.put(path, body), "Changes of " + name + " must pass " + suite.get() + " first.");
+      JsonNode required = client.put(path, body);
+      return print(required, "Changes of " + name + " must pass " + describe(required) + ".");
     }
   }
 }

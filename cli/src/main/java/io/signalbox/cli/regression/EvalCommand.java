@@ -85,6 +85,7 @@ public final class EvalCommand extends ServerCommand {
   private Optional<Path> junit = Optional.empty();
 
   private final TerminalWriter err = TerminalWriter.standardError();
+  private final TrialOutputs outputs = new TrialOutputs();
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
@@ -113,7 +114,7 @@ public final class EvalCommand extends ServerCommand {
     try (InterruptHook _ = new InterruptHook(() -> interrupt(launcher, client, path))) {
       if (!command.isEmpty()) {
         try {
-          new ExternalTrialRunner(client, path, launcher, total).run(parallelism);
+          new ExternalTrialRunner(client, path, launcher, total, outputs).run(parallelism);
         } catch (CliException failure) {
           cancelQuietly(client, path);
           throw failure;
@@ -123,7 +124,7 @@ public final class EvalCommand extends ServerCommand {
     }
     List<JsonNode> trials = client.getAll(path + "/trials?limit=500");
     if (junit.isPresent()) {
-      writeJunit(client.getText(path + "/junit"));
+      writeJunit(outputs.addTo(client.getText(path + "/junit")));
     }
     if (isJsonOutput()) {
       ObjectNode report = evaluation.deepCopy();
@@ -131,8 +132,32 @@ public final class EvalCommand extends ServerCommand {
       printJson(report);
     } else {
       new EvaluationPrinter(out).print(evaluation, trials);
+      printReadiness(client, subject);
     }
     return evaluation.path("passed").booleanValue() ? 0 : 1;
+  }
+
+  /** A requirement has its own pass rate and repeats, so its verdict can differ from this one. */
+  private void printReadiness(GatewayClient client, JsonNode subject) {
+    String owner =
+        subject
+            .path("member")
+            .asText(subject.path("kind").asText() + "/" + subject.path("name").asText());
+    if (!subject.has("member") && !subject.path("version").asText().equals("draft")) {
+      return;
+    }
+    String[] parts = owner.split("/", 2);
+    try {
+      JsonNode draft =
+          client.get("/v1/%ss/%s/draft".formatted(parts[0], CliPathEncoder.encode(parts[1])));
+      if (!draft.path("publishable").asBoolean()) {
+        out.println("The draft cannot be published yet. " + draft.path("detail").asText());
+      } else if (!draft.path("requirements").isEmpty()) {
+        out.println("The draft meets its requirements and can be published.");
+      }
+    } catch (CliException failure) {
+      err.println("The state of the draft is unknown: " + failure.summary());
+    }
   }
 
   private ObjectNode subject() {
@@ -215,7 +240,7 @@ public final class EvalCommand extends ServerCommand {
       launcher.stop();
     }
     if (junit.isPresent()) {
-      writeJunit(client.getText(path + "/junit"));
+      writeJunit(outputs.addTo(client.getText(path + "/junit")));
     }
     err.println("The evaluation was cancelled.");
   }

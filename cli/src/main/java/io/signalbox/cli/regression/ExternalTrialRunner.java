@@ -28,12 +28,15 @@ final class ExternalTrialRunner {
   private final String path;
   private final AgentLauncher launcher;
   private final int total;
+  private final TrialOutputs outputs;
   private final AtomicInteger started = new AtomicInteger();
   private final Queue<CliException> failures = new ConcurrentLinkedQueue<>();
   private final TerminalWriter err = TerminalWriter.standardError();
   private int ended;
 
-  ExternalTrialRunner(GatewayClient client, String path, AgentLauncher launcher, int total) {
+  ExternalTrialRunner(
+      GatewayClient client, String path, AgentLauncher launcher, int total, TrialOutputs outputs) {
+    this.outputs = outputs;
     this.client = client;
     this.path = path;
     this.launcher = launcher;
@@ -101,7 +104,9 @@ final class ExternalTrialRunner {
     JsonNode judged = finish(trialPath + "/finish", body);
     // The output may hold secrets, so it is shown here and never sent to the gateway.
     boolean isError = judged.path("status").asText().equals("error");
-    printProgress(judged, isError ? List.copyOf(output) : List.of());
+    List<String> shown = isError ? List.copyOf(output) : List.of();
+    outputs.put(judged.path("number").asInt(), shown);
+    printProgress(judged, shown);
   }
 
   /** A result that the gateway refuses is an error of its own trial, and the others go on. */

@@ -134,6 +134,9 @@ public final class SuitesCommand extends ServerCommand {
         printJson(saved);
       } else {
         saved.path("checks").forEach(it -> out.println("Check: " + it));
+        if (saved.path("checks").isEmpty()) {
+          out.println("The checks are removed. A trial needs a check of its suite or of its case.");
+        }
         ComparisonPrinter.printWarnings(saved.path("warnings"));
       }
       return 0;

@@ -192,6 +192,7 @@ record DraftRoutes(
 
   private ApiResponse putRequirement(ApiCall call) {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
+    fields.ignore("warnings");
     DraftStore.Requirement requirement =
         new DraftStore.Requirement(
             fields.requiredText("suite"),
@@ -201,7 +202,18 @@ record DraftRoutes(
     // A node of an earlier version would accept any change.
     requireUpgradedCluster.run();
     drafts.store().putRequirement(key(call), requirement);
-    return ApiResponse.ok(requirement);
+    ObjectNode json = (ObjectNode) Json.tree(requirement);
+    // A requirement may precede its definition, so a misspelled name cannot be refused.
+    if (drafts.findLive(key(call)).isEmpty() && drafts.store().find(key(call)).isEmpty()) {
+      json.putArray("warnings")
+          .addObject()
+          .put("pointer", "")
+          .put(
+              "message",
+              "There is no %s '%s' and no such draft, so this requirement guards nothing yet. Check the name."
+                  .formatted(kind, key(call).name()));
+    }
+    return ApiResponse.ok(json);
   }
 
   private ApiResponse deleteRequirement(ApiCall call) {

@@ -122,7 +122,14 @@ record DraftService(ModuleClients modules, DraftStore store) {
     require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
     if (isDraft) {
       require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
-      DefinitionDraft draft = require(key);
+      DefinitionDraft draft =
+          store
+              .find(key)
+              .orElseThrow(
+                  () ->
+                      ProblemException.notFound(
+                          "The %s '%s' has no draft. Save one first, or evaluate the live version."
+                              .formatted(key.kind(), key.name())));
       CatalogResource staged = stage(call, key, draft.definition(), true);
       String digest = DefinitionDraft.digestOf(staged.body());
       if (!digest.equals(draft.digest())) {

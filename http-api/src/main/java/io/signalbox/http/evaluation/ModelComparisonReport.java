@@ -92,6 +92,10 @@ final class ModelComparisonReport {
       json.put(
           "costMicros", replies.stream().mapToLong(it -> it.path("costMicros").asLong()).sum());
     }
+    long cached = replies.stream().filter(it -> it.path("cached").asBoolean()).count();
+    if (cached > 0) {
+      json.put("cachedTurns", cached);
+    }
     long[] latencies =
         replies.stream().mapToLong(it -> it.path("latencyMs").asLong()).sorted().toArray();
     return json.put("latencyMs", Arrays.stream(latencies).sum())

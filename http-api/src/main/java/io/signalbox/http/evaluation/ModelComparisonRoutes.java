@@ -186,12 +186,7 @@ record ModelComparisonRoutes(
   private Trial.Result ask(
       ApiCall call, Evaluation comparison, Trial trial, Recording recording, int index) {
     RecordedStep.ModelStep step = (RecordedStep.ModelStep) recording.steps().get(index);
-    TurnReply recorded =
-        new TurnReply(
-            step.model(),
-            TurnReply.callsOf(step.api(), step.response().orElseThrow()),
-            Optional.of(step.usage().costMicros()).filter(it -> it > 0),
-            step.latencyMs());
+    TurnReply recorded = TurnReply.of(step);
     ObjectNode content = Json.object().set("recorded", Json.tree(recorded));
     RunId run = new RunId(call.tenant(), TrialRuns.runId(comparison, trial));
     JsonNode response;
@@ -231,8 +226,10 @@ record ModelComparisonRoutes(
         new TurnReply(
             logged.path("model").asText(comparison.settings().model()),
             TurnReply.callsOf(step.api(), written),
+            TurnReply.textOf(step.api(), response),
             logged.path("costMicros").asOptional().filter(JsonNode::isNumber).map(JsonNode::asLong),
-            logged.path("latencyMs").asLong());
+            logged.path("latencyMs").asLong(),
+            false);
     String outcome = recorded.compareWith(candidate);
     return new Trial.Result(
         outcome.equals(TurnReply.DIFFERENT) ? Trial.Status.FAILED : Trial.Status.PASSED,

@@ -85,7 +85,20 @@ record SubjectExecutor(
             Optional.empty(),
             Optional.of(call.caller().caller()));
     Blocking.await(jobs.modules().runs().ask(run, start.inReplay(mode), RunCommand.Start::new));
-    return awaitEnd(call, run, started.recording(), deadline, timeout);
+    Ending ending = awaitEnd(call, run, started.recording(), deadline, timeout);
+    JsonNode agent = started.recording().input().path("agent");
+    boolean isRefusedSession =
+        ending.failure().isPresent()
+            && input.isArray()
+            && agent.isTextual()
+            && jobs.replays().replayed(call.tenant(), name).steps().isEmpty();
+    return isRefusedSession
+        ? new Ending(
+            Optional.empty(),
+            Optional.of(
+                "This case is a session of the agent %s, and the crew does not take its messages as input. Evaluate that agent, or save a run of the crew."
+                    .formatted(agent.asText())))
+        : ending;
   }
 
   /**
@@ -98,6 +111,10 @@ record SubjectExecutor(
       TrialRunner.Started started,
       Duration timeout) {
     CatalogResource agent = definitions.subject();
+    Optional<String> fault = started.content().findFaultForAgent();
+    if (fault.isPresent()) {
+      throw ProblemException.invalid(fault.get());
+    }
     JsonNode messages = messagesOf(started.content().input());
     for (int turn = 2; turn <= messages.size(); turn++) {
       if (!suites.registerCopy(

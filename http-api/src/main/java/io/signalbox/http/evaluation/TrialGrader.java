@@ -27,6 +27,8 @@ import java.util.function.Consumer;
 /** Evaluates the checks of a trial whose agent has finished. Methods block. */
 record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
   static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
+  static final String NO_CHECKS =
+      "Neither the suite nor the case has a check. Add one, such as sameEffects.";
 
   /**
    * Returns the result of the trial.
@@ -109,10 +111,7 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
                                     .filter(it -> it.response().isEmpty())
                                     .isEmpty())
                         .map(it -> "The last model call failed: " + it.detail()))
-            .or(
-                () ->
-                    Optional.of("Neither the suite nor the case has a check.")
-                        .filter(_ -> checks.isEmpty()));
+            .or(() -> Optional.of(NO_CHECKS).filter(_ -> checks.isEmpty()));
     if (error.isPresent()) {
       return result(
           Trial.Status.ERROR,

@@ -101,9 +101,24 @@ record TrialRunner(
           evaluation.id(), before, Trial.Result.of(Trial.Status.SKIPPED, obstacle.get()));
       return Optional.empty();
     }
+    if (lacksChecks(call, evaluation, before)) {
+      store.finishTrial(
+          evaluation.id(), before, Trial.Result.of(Trial.Status.ERROR, TrialGrader.NO_CHECKS));
+      return Optional.empty();
+    }
     return store.startTrial(evaluation.id(), before.number(), before.attempt())
         ? load(call, evaluation, require(evaluation, before.number()))
         : Optional.empty();
+  }
+
+  /** Such a trial cannot pass, so no model is paid for it. */
+  private boolean lacksChecks(ApiCall call, Evaluation evaluation, Trial trial) {
+    return access.require(call, evaluation.suite().orElseThrow()).checks().isEmpty()
+        && access
+            .store()
+            .loadContent(call.tenant(), trial.caseId())
+            .filter(it -> CaseContent.fromJson(it).checks().isEmpty())
+            .isPresent();
   }
 
   private Optional<String> findObstacle(Evaluation evaluation) {

@@ -138,7 +138,8 @@ record TrialWork(
   }
 
   static String dollars(long micros) {
-    return BigDecimal.valueOf(micros, 6).stripTrailingZeros().toPlainString();
+    BigDecimal amount = BigDecimal.valueOf(micros, 6).stripTrailingZeros();
+    return amount.setScale(Math.max(2, amount.scale())).toPlainString();
   }
 
   CheckResult checkTurns(SuiteCheck check, SuiteCheck.MaxTurns rule) {

@@ -1,5 +1,6 @@
 package io.signalbox.http.evaluation;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -7,6 +8,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.recording.ArgumentComparator;
+import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.ReplayComparison;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.ArrayList;
@@ -18,8 +20,16 @@ import java.util.function.Predicate;
  * What a model chose in one turn of a model comparison.
  *
  * @param costMicros absent if the model has no price
+ * @param text the beginning of what the model wrote beside its calls, which is not compared
+ * @param cached whether the gateway gave the reply without asking a model
  */
-record TurnReply(String model, List<Call> toolCalls, Optional<Long> costMicros, long latencyMs) {
+record TurnReply(
+    String model,
+    List<Call> toolCalls,
+    Optional<String> text,
+    Optional<Long> costMicros,
+    long latencyMs,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cached) {
   static final String SAME = "same";
   static final String REWORDED = "reworded";
   static final String DIFFERENT = "different";
@@ -29,6 +39,25 @@ record TurnReply(String model, List<Call> toolCalls, Optional<Long> costMicros, 
 
   TurnReply {
     toolCalls = List.copyOf(toolCalls);
+  }
+
+  /** Returns the reply of a thread's step. No model answers without tokens and in no time. */
+  static TurnReply of(RecordedStep.ModelStep step) {
+    JsonNode response = step.response().orElseThrow();
+    boolean isCached =
+        step.latencyMs() == 0 && step.usage().inputTokens() + step.usage().outputTokens() == 0;
+    return new TurnReply(
+        step.model(),
+        callsOf(step.api(), response),
+        textOf(step.api(), response),
+        Optional.of(step.usage().costMicros()).filter(it -> it > 0 || isCached),
+        step.latencyMs(),
+        isCached);
+  }
+
+  static Optional<String> textOf(ModelApi api, JsonNode response) {
+    return Optional.of(CheckResult.shorten(ClientResponses.decode(api, response).text()))
+        .filter(it -> !it.isBlank());
   }
 
   static List<Call> callsOf(ModelApi api, JsonNode response) {

@@ -106,14 +106,7 @@ public record RestEndpoints(
       LongLivedConnectionLimiter streamLimiter) {
     ModelContentInliner modelContent =
         new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
-    ReferenceChecker references =
-        new ReferenceChecker(
-            modules,
-            sharedServices.knowledge(),
-            externalResources,
-            ReferenceVisibility.of(resourceKinds.kinds()),
-            sharedServices.policyLinter(),
-            clock);
+    ReferenceChecker references = referenceChecker(modules);
     Function<ModuleClients, List<HttpEndpoint>> build =
         clients ->
             featureEndpoints(clients, starter, modelRuns, decisions, streamLimiter, modelContent);
@@ -133,6 +126,21 @@ public record RestEndpoints(
             trial ->
                 Stream.concat(Stream.of(knowledgeTrial), build.apply(trial).stream()).toList());
     return Stream.concat(features.stream(), files.endpoints().stream()).toList();
+  }
+
+  /** Adds warnings about unknown references to the routes of drafts among these. */
+  public Stream<HttpEndpoint> withDraftWarnings(ModuleClients modules, List<HttpEndpoint> others) {
+    return others.stream().map(new ReferenceFilter(referenceChecker(modules))::wrapDraft);
+  }
+
+  private ReferenceChecker referenceChecker(ModuleClients modules) {
+    return new ReferenceChecker(
+        modules,
+        sharedServices.knowledge(),
+        externalResources,
+        ReferenceVisibility.of(resourceKinds.kinds()),
+        sharedServices.policyLinter(),
+        clock);
   }
 
   private List<HttpEndpoint> featureEndpoints(

@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +27,9 @@ import java.util.stream.Stream;
 public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording) {
   /** The file of a case must fit into one request. */
   private static final int MAX_LENGTH = 8 << 20;
+
+  private static final Set<String> FIELDS_BESIDE_MESSAGE =
+      Set.of("data", "attachments", RecordedFailure.FIELD);
 
   /** Creates the content of a new case. */
   public static CaseContent of(Recording recording) {
@@ -83,6 +89,28 @@ public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, Js
         (int) parsed.toolSteps().count(),
         toJson(),
         runs);
+  }
+
+  /** Returns why the input cannot be sent to a hosted agent. Another agent may take any input. */
+  public Optional<String> findFaultForAgent() {
+    if (input.isNull() || input.isMissingNode() || (input.isArray() && input.isEmpty())) {
+      return Optional.of("The case has no input, so a hosted agent would get no message.");
+    }
+    // A recorded message may have had only data or files.
+    return IntStream.range(0, input.isArray() ? input.size() : 0)
+        .filter(i -> !isMessage(input.get(i)))
+        .mapToObj(i -> i + 1)
+        .map(
+            "Item %d of the input is no message to a hosted agent. Write it as {\"message\": TEXT}, optionally with data and attachments."
+                ::formatted)
+        .findFirst();
+  }
+
+  private static boolean isMessage(JsonNode item) {
+    return item.hasNonNull("message")
+        || (!item.isEmpty()
+            && item.isObject()
+            && item.propertyStream().allMatch(it -> FIELDS_BESIDE_MESSAGE.contains(it.getKey())));
   }
 
   public Recording parseRecording() {

@@ -18,6 +18,7 @@ import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.thread.CallLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Saves jobs, threads, sessions and runs as cases. Methods block. */
 public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLoader recordings) {
@@ -33,6 +35,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
 
   /** Such a name is a file name on every system, and reveals no address. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,79}");
+
+  private static final Pattern GENERATED_ID = Pattern.compile("[0-9a-f-]{32,36}");
 
   private record Saved(SuiteCase stored, Optional<String> warning) {}
 
@@ -114,6 +118,13 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
         new SuiteCase.Source(recording.source().kind(), recording.source().id());
     String name = nameOf(source);
     Optional<SuiteCase> existing = access.store().findCase(call.tenant(), suite, name);
+    // A case that was saved under its source's ID keeps that name.
+    Optional<String> readable =
+        existing.isEmpty() ? findReadableName(call, recording) : Optional.empty();
+    if (readable.isPresent()) {
+      name = readable.get();
+      existing = access.store().findCase(call.tenant(), suite, name);
+    }
     if (existing
         .filter(
             it -> !it.source().equals(source) && !it.source().kind().equals(SuiteCase.Source.FILE))
@@ -161,6 +172,34 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
             ResourceNames.validOrNotFound("session", id.substring(slash + 1)));
       }
     };
+  }
+
+  /**
+   * Returns the name of a thread, or that of a run's crew or agent with the start of a generated
+   * ID.
+   */
+  private Optional<String> findReadableName(ApiCall call, Recording recording) {
+    String id = recording.source().id();
+    Optional<String> name =
+        switch (recording.source().kind()) {
+          case SuiteCase.Source.THREAD ->
+              search
+                  .callLog()
+                  .readThread(
+                      CallLog.Visibility.of(call.caller(), "thread:read"),
+                      id,
+                      call.caller().id(),
+                      new CallLog.PageRequest(1, Optional.empty()))
+                  .map(it -> it.thread().path("name").textValue());
+          case SuiteCase.Source.RUN ->
+              Stream.of("name", "agent")
+                  .map(it -> recording.input().path(it).asText(""))
+                  .filter(it -> !it.isEmpty() && GENERATED_ID.matcher(id).matches())
+                  .findFirst()
+                  .map(it -> it + "." + id.substring(0, 8));
+          default -> Optional.empty();
+        };
+    return name.map(it -> it.toLowerCase(Locale.ROOT)).filter(PLAIN_NAME.asMatchPredicate());
   }
 
   private static String nameOf(SuiteCase.Source source) {

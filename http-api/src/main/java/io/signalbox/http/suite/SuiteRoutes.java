@@ -182,7 +182,12 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
             call.path("name"),
             saved.id(),
             it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson());
-    return ApiResponse.ok(withWarnings(call, renderCase(call), checked.checks()));
+    ObjectNode response = renderCase(call);
+    checked
+        .findFaultForAgent()
+        .filter(_ -> checked.recording().at("/input/agent").isTextual())
+        .ifPresent(it -> response.withArrayProperty("warnings").add(it));
+    return ApiResponse.ok(withWarnings(call, response, checked.checks()));
   }
 
   private ApiResponse deleteCase(ApiCall call) {

@@ -6,6 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.suite.Trial;
 import io.signalbox.protocol.suite.TrialCounts;
 import java.io.ByteArrayInputStream;
@@ -133,11 +137,35 @@ class EvaluationReportsTest {
     assertThat(turn(read).compareWith(turn(read, read))).isEqualTo("different");
   }
 
+  @Test
+  void aCachedReplyIsFreeAndOneOfAModelWithoutAPriceIsNot() {
+    TurnReply cached = TurnReply.of(step(Usage.NONE, 0));
+    TurnReply unpriced = TurnReply.of(step(new Usage(1, 9, 2, 0), 30));
+
+    assertThat(List.of(cached.cached(), unpriced.cached())).containsExactly(true, false);
+    assertThat(cached.costMicros()).contains(0L);
+    assertThat(unpriced.costMicros()).isEmpty();
+  }
+
+  private static RecordedStep.ModelStep step(Usage usage, long latencyMs) {
+    ObjectNode response = Json.object();
+    response.putArray("choices").addObject().putObject("message").put("content", "Hello.");
+    return new RecordedStep.ModelStep(
+        ModelApi.CHAT,
+        "m",
+        Optional.empty(),
+        new RecordedStep.Request(Optional.empty(), 0, List.of(), Optional.of(Json.object())),
+        Optional.of(new Outcome.Succeeded(response, Usage.NONE)),
+        usage,
+        latencyMs,
+        Optional.empty());
+  }
+
   private static TurnReply.Call mail(String body) {
     return new TurnReply.Call("mail", Json.object().put("body", body));
   }
 
   private static TurnReply turn(TurnReply.Call... calls) {
-    return new TurnReply("m", List.of(calls), Optional.empty(), 0);
+    return new TurnReply("m", List.of(calls), Optional.empty(), Optional.empty(), 0, false);
   }
 }

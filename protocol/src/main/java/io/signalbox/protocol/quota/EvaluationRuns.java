@@ -21,7 +21,7 @@ public final class EvaluationRuns {
   private static final Pattern RUN =
       Pattern.compile(PREFIX + "([0-9a-f]{24})-(?:b(\\d{1,15})-)?t(\\d+)(a\\d+p)?");
   private static final Pattern BUDGET =
-      Pattern.compile("evaluation ([0-9a-f]{8})[0-9a-f]{16}(?: trial \\d+)?");
+      Pattern.compile("evaluation ([0-9a-f]{8})[0-9a-f]{16}( trial \\d+)?");
 
   private EvaluationRuns() {}
 
@@ -81,12 +81,20 @@ public final class EvaluationRuns {
         .findFirst();
   }
 
+  /** Returns the subject of a sentence about the budget, if it is that of an evaluation. */
+  public static Optional<String> describe(Budget budget) {
+    return Optional.of(BUDGET.matcher(budget.name()))
+        .filter(Matcher::matches)
+        .map(it -> it.group(2) == null ? "The evaluation's budget" : "The trial's budget");
+  }
+
   /** Returns whether the budget is that of an evaluation whose runs have long ended. */
   public static boolean isExpired(String budget, Instant now) {
     Matcher name = BUDGET.matcher(budget);
     return name.matches()
         && Instant.ofEpochSecond(Long.parseLong(name.group(1), 16))
-            .plus(MAX_AGE.multipliedBy(7))
+            // A tenant's counters are limited, and an evaluation can have one for each trial.
+            .plus(MAX_AGE.multipliedBy(name.group(2) == null ? 7 : 2))
             .isBefore(now);
   }
 }

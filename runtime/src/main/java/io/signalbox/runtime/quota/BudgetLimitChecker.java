@@ -3,6 +3,7 @@ package io.signalbox.runtime.quota;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class BudgetLimitChecker {
                     .map(
                         it ->
                             explainReservation(
-                                it, max, QuotaAmountFormat.count(max.tokens(), "token"))))
+                                it, budget, max, QuotaAmountFormat.count(max.tokens(), "token"))))
         .or(
             () ->
                 checkTotal(
@@ -52,7 +53,7 @@ final class BudgetLimitChecker {
                     .map(
                         it ->
                             explainReservation(
-                                it, max, QuotaAmountFormat.dollars(max.costMicros()))))
+                                it, budget, max, QuotaAmountFormat.dollars(max.costMicros()))))
         .or(
             () ->
                 checkTotal(
@@ -92,9 +93,9 @@ final class BudgetLimitChecker {
             max ->
                 new Violation(
                     ErrorCode.BUDGET_EXCEEDED,
-                    "budget %s has a limit of %s%s, and this call would bring the total to %s"
+                    "%s has a limit of %s%s, and this call would bring the total to %s"
                         .formatted(
-                            budget.name(),
+                            EvaluationRuns.describe(budget).orElse("budget " + budget.name()),
                             format.apply(max),
                             QuotaAmountFormat.periodSuffix(budget),
                             format.apply(projected)),
@@ -103,14 +104,19 @@ final class BudgetLimitChecker {
 
   /** Explains why an unused budget can refuse a model call. Only model calls reserve tokens. */
   private static Violation explainReservation(
-      Violation violation, QuotaAmounts max, String reserved) {
+      Violation violation, Budget budget, QuotaAmounts max, String reserved) {
+    // A model comparison sends recorded requests, so only the first remedy is open to it.
+    String remedy =
+        EvaluationRuns.describe(budget).isPresent()
+            ? "Raise the budget. For a suite, you can also run fewer trials at once, or lower the agent's max_tokens or limits.maxOutputTokens."
+            : "Set a lower max_tokens, shorten the input or raise the budget.";
     return max.tokens() == 0
         ? violation
         : new Violation(
             violation.code(),
             ("%s. That total includes %s that the call would reserve for its input and its maximum"
-                    + " output tokens. Set a lower max_tokens, shorten the input or raise the budget.")
-                .formatted(violation.reason(), reserved),
+                    + " output tokens. %s")
+                .formatted(violation.reason(), reserved, remedy),
             violation.retryAfter());
   }
 

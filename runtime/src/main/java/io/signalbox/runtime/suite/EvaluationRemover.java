@@ -47,9 +47,10 @@ record EvaluationRemover(Connection connection, String tenant) {
         where o.status = 'completed'
           and cast(o.settings as jsonb) @> jsonb_build_object('model', 'live', 'hasAllCases', true,
             'subject', jsonb_build_object('kind', r.kind, 'name', r.name))
-          and cast(o.settings ->> 'repeats' as integer) >= r.min_repeats
-        order by r.kind, r.name, digest, members, o.started_at desc)
-      """;
+          and
+      """
+          + PublicationGate.COUNTS
+          + " order by r.kind, r.name, digest, members, o.started_at desc) ";
 
   private static final String PRUNE =
       SCOPE

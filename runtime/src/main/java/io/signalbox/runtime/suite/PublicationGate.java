@@ -25,15 +25,32 @@ import java.util.Optional;
  */
 public record PublicationGate(Connection connection, DraftStore.Key key) {
   private static final int MAX_OBSTACLES = 5;
+
+  /**
+   * The condition under which the evaluation {@code o} counts for the requirement {@code r}. One
+   * with too few repeats cannot show that a definition passes, but it can show that it fails.
+   */
+  static final String COUNTS =
+      """
+      (cast(o.settings ->> 'repeats' as integer) >= r.min_repeats
+        or exists (select from evaluation_trial t where t.evaluation = o.id
+          having bool_or(t.status = 'skipped')
+            or cast(count(*) filter (where t.status = 'passed') as float8) / nullif(count(*), 0) < r.min_pass_rate))
+      """;
+
+  /** If no evaluation counts, this finds the latest one with too few repeats. */
   private static final String LATEST =
       """
-      select e.id from evaluation e join suite s
-        on (s.tenant, s.name, s.revision) = (e.tenant, e.suite, e.suite_revision)
-      where e.tenant = ? and e.suite = ? and e.status = 'completed'
-        and cast(e.settings as jsonb) @> cast(? as jsonb) and cast(e.settings ->> 'repeats' as integer) >= ?
-        and coalesce(e.settings #>> '{subject,membersDigest}', '') = ?
-      order by e.started_at desc limit 1
-      """;
+      select o.id, cast(o.settings ->> 'repeats' as integer) from required_suite r
+      join suite s on (s.tenant, s.name) = (r.tenant, r.suite)
+      join evaluation o on (o.tenant, o.suite, o.suite_revision) = (s.tenant, s.name, s.revision)
+      where (r.tenant, r.kind, r.name) = (?, ?, ?) and o.status = 'completed'
+        and cast(o.settings as jsonb) @> cast(? as jsonb)
+        and coalesce(o.settings #>> '{subject,membersDigest}', '') = ?
+      order by
+      """
+          + COUNTS
+          + " desc, o.started_at desc limit 1";
 
   /** A member's draft is the same in every trial, and the staged drafts of crews never go live. */
   private static final String CHANGED_MEMBERS =
@@ -49,6 +66,8 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
 
   /** A definition and the suite that it requires. */
   private record Guard(DraftStore.Key key, DraftStore.Requirement required) {}
+
+  private record Latest(String id, int repeats) {}
 
   /**
    * Returns the refusal if the stored form of a definition has not passed a suite that is required.
@@ -133,7 +152,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
       if (!guard.key().equals(key) && !members.contains(key)) {
         continue;
       }
-      Optional<String> latest = findLatest(guard, subject.get().digest(), members);
+      Optional<Latest> latest = findLatest(guard, subject.get().digest(), members);
       Optional<String> shortfall = findShortfall(guard, latest, members);
       if (shortfall.isPresent() && obstacles.size() == MAX_OBSTACLES) {
         obstacles.add("Further required suites have not passed either.");
@@ -141,7 +160,8 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
       }
       shortfall.ifPresent(it -> obstacles.add(describe(guard) + " " + it));
       statuses.add(
-          new DraftStore.RequirementStatus(guard.key(), guard.required(), latest, shortfall));
+          new DraftStore.RequirementStatus(
+              guard.key(), guard.required(), latest.map(Latest::id), shortfall));
     }
     return new DraftStore.Readiness(
         statuses, Optional.of(String.join(" ", obstacles)).filter(it -> !it.isEmpty()));
@@ -160,9 +180,8 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
    * Only the latest evaluation counts that ran all current cases with these definitions and their
    * own models.
    */
-  private Optional<String> findLatest(Guard guard, String digest, DraftStore.Members members)
+  private Optional<Latest> findLatest(Guard guard, String digest, DraftStore.Members members)
       throws SQLException {
-    DraftStore.Requirement required = guard.required();
     ObjectNode settings = Json.object().put("model", "live").put("hasAllCases", true);
     settings
         .putObject("subject")
@@ -172,18 +191,18 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
     return Sql.query(
             connection,
             LATEST,
-            row -> row.getString(1),
+            row -> new Latest(row.getString(1), row.getInt(2)),
             key.tenant(),
-            required.suite(),
+            guard.key().kind(),
+            guard.key().name(),
             settings.toString(),
-            required.minRepeats(),
             members.digest().orElse(""))
         .stream()
         .findFirst();
   }
 
   private Optional<String> findShortfall(
-      Guard guard, Optional<String> latest, DraftStore.Members members) throws SQLException {
+      Guard guard, Optional<Latest> latest, DraftStore.Members members) throws SQLException {
     if (latest.isEmpty()) {
       return Optional.of(
           "This definition has no completed evaluation of all current cases with its own model%s. With this definition saved as a draft, run `%s` before you publish it."
@@ -196,31 +215,44 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
             connection,
             CHANGED_MEMBERS,
             row -> row.getString(1),
-            latest.get(),
+            latest.get().id(),
             InternalTools.CREWS,
             connection.createArrayOf("text", members.digests().keySet().toArray()));
     if (!changed.isEmpty()) {
       return Optional.of(
           "The member %s changed during its latest evaluation, %s. Run `%s` again."
-              .formatted(changed.getFirst(), latest.get(), command(guard)));
+              .formatted(changed.getFirst(), latest.get().id(), command(guard)));
     }
     TrialCounts counts = TrialCounts.NONE;
-    for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.get())) {
+    for (EvaluationStore.Tally it : TrialQueries.tally(connection, latest.get().id())) {
       counts = counts.plus(it.status(), it.trials());
     }
+    int repeats = latest.get().repeats();
     return counts
         .findShortfall(guard.required().minPassRate())
-        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.get(), it));
+        .or(
+            () ->
+                Optional.of(
+                        "It had %d %s, and %d are required. Run `%s`."
+                            .formatted(
+                                repeats,
+                                repeats == 1 ? "repeat" : "repeats",
+                                guard.required().minRepeats(),
+                                command(guard)))
+                    .filter(_ -> repeats < guard.required().minRepeats()))
+        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.get().id(), it));
   }
 
   private String command(Guard guard) {
     int repeats = guard.required().minRepeats();
-    return "signalbox eval %s --%s %s%s%s"
+    double rate = guard.required().minPassRate();
+    return "signalbox eval %s --%s %s%s%s%s"
         .formatted(
             guard.required().suite(),
             guard.key().kind(),
             guard.key().name(),
             guard.key().equals(key) ? "" : " --member " + key.text(),
-            repeats > 1 ? " --repeats " + repeats : "");
+            repeats > 1 ? " --repeats " + repeats : "",
+            rate < 1 ? " --min-pass-rate " + rate : "");
   }
 }

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -31,6 +33,9 @@ public record ReferenceFilter(ReferenceChecker checker) {
   private static final Logger log = LoggerFactory.getLogger(ReferenceFilter.class);
   private static final Pattern RESOURCE_ROUTE =
       Pattern.compile("/v1/([a-z-]+)(/\\{namespace})?(/\\{name})?(/\\{version}|/rollback)?");
+
+  private static final Pattern DRAFT_ROUTE =
+      Pattern.compile("(?:GET|PUT) /v1/(agent|crew)s/\\{name}/draft");
 
   /** The kinds that are deleted only with a confirmation while they are in use. */
   private static final Set<String> PROTECTED_KINDS = Set.of(ResourceId.SECRET, ResourceId.PROVIDER);
@@ -55,14 +60,43 @@ public record ReferenceFilter(ReferenceChecker checker) {
     };
   }
 
+  /** Returns the endpoint itself, unless it answers with a draft, which then gets its warnings. */
+  public HttpEndpoint wrapDraft(HttpEndpoint endpoint) {
+    Matcher route = DRAFT_ROUTE.matcher(endpoint.method() + " " + endpoint.pattern());
+    if (!route.matches()) {
+      return endpoint;
+    }
+    String kind = route.group(1);
+    return endpoint.withHandler(
+        call ->
+            amend(
+                call,
+                endpoint.handler(),
+                draft -> {
+                  ResourceId id = new ResourceId(kind, call.path("name"));
+                  addWarnings(
+                      draft,
+                      id,
+                      () ->
+                          checker
+                              .check(call, Map.of(id, draft.path("definition")))
+                              .getOrDefault(id, List.of()));
+                }));
+  }
+
   private CompletionStage<ApiResponse> save(ApiCall call, String kind, HttpEndpoint.Handler inner) {
+    return amend(call, inner, it -> addWarnings(call, kind, it));
+  }
+
+  private static CompletionStage<ApiResponse> amend(
+      ApiCall call, HttpEndpoint.Handler inner, Consumer<ObjectNode> change) {
     return inner
         .handle(call)
         .thenCompose(
             response ->
                 Blocking.<ApiResponse>runOnVirtualThread(
                     () -> {
-                      response.objectBody().ifPresent(it -> addWarnings(call, kind, it));
+                      response.objectBody().ifPresent(change);
                       return response;
                     }));
   }
@@ -75,14 +109,21 @@ public record ReferenceFilter(ReferenceChecker checker) {
           case ResourceId.KEY -> new ResourceId(kind, saved.path("id").asText());
           default -> new ResourceId(kind, call.path("name"));
         };
-    findWarnings(call, id, saved)
+    addWarnings(
+        saved, id, () -> checker.withContentWarnings(checker.checkSaved(call, id), id, saved));
+  }
+
+  private static void addWarnings(
+      ObjectNode saved, ResourceId id, Supplier<List<ValidationError>> check) {
+    findWarnings(id, check)
         .forEach(it -> saved.withArrayProperty(WorkflowWarnings.FIELD).add(Json.tree(it)));
   }
 
   /** The resource is already stored, so a failure of the check must not fail the request. */
-  private List<ValidationError> findWarnings(ApiCall call, ResourceId id, ObjectNode saved) {
+  private static List<ValidationError> findWarnings(
+      ResourceId id, Supplier<List<ValidationError>> check) {
     try {
-      return checker.withContentWarnings(checker.checkSaved(call, id), id, saved);
+      return check.get();
     } catch (RuntimeException e) {
       log.warn("The references of the {} could not be checked: {}", id.describe(), e.toString());
       return List.of(new ValidationError("", "is saved, but its references could not be checked"));
