@@ -25,7 +25,12 @@ final class PdfFonts {
   private static final Pattern ORNAMENTS = Pattern.compile("dingbats|wingdings|webdings");
   private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
   private static final Pattern UNKNOWN = Pattern.compile("[\\p{Co}\\x{FFFD}]?");
-  private static final Pattern PUNCTUATION = Pattern.compile("[.,:;]");
+  private static final Pattern PUNCTUATION = Pattern.compile("[.,:; ]");
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}&&[^\\t]]");
+  private static final Pattern SYMBOLS = Pattern.compile("(?i)symbol");
+  private static final Pattern CODE = Pattern.compile("[!-ÿ&&[^-*·]]");
+  private static final String ZAPF = "345678opqr";
+  private static final String ZAPF_SHOWN = "✓✓✗✗✗✗☐☐☐☐";
 
   /** An accented capital directly after a small letter, which no language writes repeatedly. */
   private static final Pattern MISPLACED_CAPITAL = Pattern.compile("\\p{Ll}[À-ÖØ-Þ]");
@@ -64,11 +69,29 @@ final class PdfFonts {
     return true;
   }
 
-  /**
-   * Returns the characters that a glyph shows. A Type 1 font selects its glyphs by name, so the
-   * name overrules a Unicode map that has only a part of a ligature, or a space for a full stop.
-   */
+  /** Returns the characters that a glyph shows, or nothing if they are unknown. */
   static String text(TextPosition glyph) {
+    String text = CONTROL.matcher(declaredText(glyph)).replaceAll("");
+    PDFont font = glyph.getFont();
+    int code = glyph.getCharacterCodes()[0];
+    if (UNKNOWN.matcher(text).matches()) {
+      return PdfGlyphShapes.isBlank(font, code) && glyph.getWidth() > 0
+          ? " "
+          : PdfGlyphShapes.recognize(font, code).orElse(text);
+    }
+    // Without a map, or in a font of symbols, the character can be the glyph's mere code.
+    boolean doubtful =
+        font.toUnicode(code) == null || SYMBOLS.matcher(String.valueOf(font.getName())).find();
+    return doubtful && CODE.matcher(text).matches()
+        ? PdfGlyphShapes.recognize(font, code).orElse(text)
+        : text;
+  }
+
+  /**
+   * A Type 1 font selects its glyphs by name, so the name overrules a Unicode map that has only a
+   * part of a ligature, or a space for a full stop.
+   */
+  private static String declaredText(TextPosition glyph) {
     String mapped = glyph.getUnicode();
     PDFont font = glyph.getFont();
     if (mapped.length() != 1) {
@@ -78,11 +101,16 @@ final class PdfFonts {
     String family =
         String.valueOf(font.getName()).toLowerCase(Locale.ROOT).replaceFirst(".*\\+", "");
     boolean isPrivate = stored >= 0xF020 && stored <= 0xF0FF;
-    if (family.matches("wingdings(-regular)?") && (isPrivate || Character.isLetter(stored))) {
+    boolean isCode = (stored > ' ' && stored <= 0xFF && stored != 0xA0) || Character.isLetter(stored);
+    if (family.matches("wingdings(-regular)?") && (isPrivate || isCode)) {
       return SymbolFonts.translate("wingdings", mapped);
+    } else if (family.matches("wingdings[ -]?2") && (isPrivate || isCode)) {
+      return SymbolFonts.translate("wingdings 2", mapped);
+    } else if (family.startsWith("zapfdingbats") && ZAPF.contains(mapped)) {
+      return String.valueOf(ZAPF_SHOWN.charAt(ZAPF.indexOf(stored)));
     } else if (family.matches("symbol(mt)?") && isPrivate) {
       return SymbolFonts.translate("symbol", mapped).replace('∙', '•');
-    } else if (ORNAMENTS.matcher(family).find() && Character.isLetter(stored)) {
+    } else if (ORNAMENTS.matcher(family).find() && isCode) {
       return "•";
     } else if (family.contains("rupee") && stored == '`') {
       return "₹";
@@ -114,17 +142,25 @@ final class PdfFonts {
             .collect(Collectors.joining());
   }
 
-  /** Returns whether a glyph of unknown meaning touches a letter or digit, as in "5 ?g". */
-  static boolean hasUnknownInWord(List<PdfFragment> glyphs) {
-    return IntStream.range(1, glyphs.size())
+  /**
+   * Returns whether a glyph of unknown meaning stands within a line or before a figure, as in "5 ?g"
+   * and "? 5". Before a word and a gap, it is a bullet.
+   */
+  static boolean hasUnknownInText(List<PdfFragment> glyphs) {
+    List<PdfFragment> visible =
+        glyphs.stream().filter(it -> it.text().isEmpty() || !it.text().isBlank()).toList();
+    return IntStream.range(1, visible.size())
         .anyMatch(
             i -> {
-              PdfFragment first = glyphs.get(i - 1);
-              PdfFragment next = glyphs.get(i);
-              return ((isUnknown(first) && isWordPart(next))
-                      || (isWordPart(first) && isUnknown(next)))
-                  && first.sharesLine(next)
-                  && Math.abs(next.left() - first.right()) < 0.1 * next.size();
+              PdfFragment first = visible.get(i - 1);
+              PdfFragment next = visible.get(i);
+              float gap = Math.abs(next.left() - first.right()) / next.size();
+              return first.sharesLine(next)
+                  && gap < 0.5
+                  && ((isWordPart(first) && isUnknown(next))
+                      || (isUnknown(first)
+                          && isWordPart(next)
+                          && (gap < 0.1 || Character.isDigit(next.text().charAt(0)))));
             });
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.util.function.BiPredicate;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
 import java.text.Bidi;
@@ -38,13 +39,19 @@ record PdfFragment(
     this(text, angle, left, right, y, size, bold, List.of());
   }
 
+  /** Returns another text on this baseline and in this style. */
+  PdfFragment withText(String other, float from, float to) {
+    return new PdfFragment(other, angle, from, to, y, size, bold);
+  }
+
   /** Returns the fragments, which run from left to right, as one line. */
   static PdfFragment lineOf(List<PdfFragment> words) {
     PdfFragment first = words.getFirst();
     // A bullet or a footnote mark can be set unlike its text.
     PdfFragment main = Collections.max(words, Comparator.comparingInt(it -> it.text.length()));
     return new PdfFragment(
-        words.stream().map(PdfFragment::text).collect(Collectors.joining(" ")),
+        (main.isRightToLeft() ? words.reversed() : words)
+            .stream().map(PdfFragment::text).collect(Collectors.joining(" ")),
         first.angle,
         first.left,
         words.getLast().right,
@@ -55,6 +62,12 @@ record PdfFragment(
 
   /** Joins glyphs, which are fragments of one character, in the order in which they are drawn. */
   static List<PdfFragment> join(List<PdfFragment> glyphs) {
+    return join(glyphs, (_, _) -> false);
+  }
+
+  /** Joins glyphs, except where {@code divides} holds for a glyph and the next. */
+  static List<PdfFragment> join(
+      List<PdfFragment> glyphs, BiPredicate<PdfFragment, PdfFragment> divides) {
     List<PdfFragment> fragments = new ArrayList<>();
     List<PdfFragment> run = new ArrayList<>();
     PdfFragment extent = null;
@@ -65,7 +78,8 @@ record PdfFragment(
         }
       } else if (extent != null
           && extent.isContinuedBy(glyph)
-          && !startsFigure(run.getLast(), glyph)) {
+          && !startsFigure(run.getLast(), glyph)
+ && !divides.test(run.getLast(), glyph)) {
         run.add(glyph);
         // The largest glyph gives the baseline, from which scripts are raised or lowered.
         PdfFragment base = glyph.size > extent.size * 1.1 ? glyph : extent;
@@ -117,6 +131,10 @@ record PdfFragment(
     float gap = glyph.left - right;
     return gap > -em
         && (gap < em || (gap < 6 * em && text.length() < 5 && MARKER.matcher(text).matches()));
+  }
+
+  boolean isRightToLeft() {
+    return isRightToLeft(text);
   }
 
   private static boolean isRightToLeft(String text) {
@@ -207,7 +225,7 @@ record PdfFragment(
   /** Hebrew and Arabic are drawn from left to right, and must be stored in reading order. */
   private static String toLogicalOrder(List<String> units) {
     String letters = units.stream().map(it -> it.substring(0, 1)).collect(Collectors.joining());
-    long reversed = units.stream().filter(PdfFragment::isRightToLeft).count();
+    long reversed = units.stream().filter(it -> isRightToLeft(it)).count();
     Bidi bidi =
         new Bidi(
             letters,

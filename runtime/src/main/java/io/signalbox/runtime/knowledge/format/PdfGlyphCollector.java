@@ -1,5 +1,6 @@
 package io.signalbox.runtime.knowledge.format;
 
+import org.apache.pdfbox.pdmodel.font.PDSimpleFont;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
 import java.io.IOException;
 import java.io.Writer;
@@ -26,6 +27,13 @@ import org.apache.pdfbox.util.Vector;
 final class PdfGlyphCollector extends PDFTextStripper {
   private record FontGlyph(PDFont font, int code, String unicode) {}
 
+  private record GlyphCode(PDFont font, int code) {
+    boolean isRecognized() {
+      return PdfGlyphShapes.recognize(font, code).isPresent();
+    }
+  }
+
+  private final Map<GlyphCode, Boolean> recognized = new HashMap<>();
   private final List<PdfPageText> pages = new ArrayList<>();
   private final SkippedParts skipped;
   private PdfPageText content = PdfPageText.EMPTY;
@@ -35,7 +43,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
   private int pictures;
   private double pictureArea;
   private boolean widthsKnown;
-  private boolean unknownInWord;
+  private boolean unknownInText;
 
   private PdfGlyphCollector(SkippedParts skipped) {
     this.skipped = skipped;
@@ -55,12 +63,13 @@ final class PdfGlyphCollector extends PDFTextStripper {
     addEmptyPages(getCurrentPageNo() - 1);
     String name = "page " + (pages.size() + 1);
     content = PdfPageText.EMPTY;
+    recognized.clear();
     drawn = 0;
     unmapped = 0;
     pictures = 0;
     pictureArea = 0;
     widthsKnown = true;
-    unknownInWord = false;
+    unknownInText = false;
     charactersByArticle.forEach(List::clear);
     try {
       rulings = new PdfRulings(page.getCropBox());
@@ -102,7 +111,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
           name,
           "The page has no text. It is empty or a scan; run OCR on the file to add its text.");
     } else if (100 * (unmapped + unassigned) > Math.max(200, drawn)
-        || unknownInWord
+        || unknownInText
         || content.fragments().stream().anyMatch(it -> PdfFonts.isGarbled(it.text()))) {
       skipped.add(
           "part of " + name,
@@ -132,7 +141,13 @@ final class PdfGlyphCollector extends PDFTextStripper {
   protected void showGlyph(Matrix matrix, PDFont font, int code, Vector displacement)
       throws IOException {
     drawn++;
-    unmapped += font.toUnicode(code) == null ? 1 : 0;
+    if (font.toUnicode(code) == null) {
+      boolean simple = font instanceof PDSimpleFont;
+      GlyphCode glyph = new GlyphCode(font, code);
+      unmapped += simple && recognized.computeIfAbsent(glyph, GlyphCode::isRecognized) ? 0 : 1;
+      // The superclass drops such a glyph of a composite font, so its place is unknown.
+      unknownInText |= !simple && !unknownInText && !PdfGlyphShapes.isBlank(font, code);
+    }
     super.showGlyph(matrix, font, code, displacement);
   }
 
@@ -155,8 +170,8 @@ final class PdfGlyphCollector extends PDFTextStripper {
   @Override
   protected void writePage() {
     List<PdfFragment> glyphs = glyphs();
-    unknownInWord = PdfFonts.hasUnknownInWord(glyphs);
-    content = PdfPageText.of(PdfPunctuation.restore(withText(glyphs)), rulings);
+    unknownInText |= PdfFonts.hasUnknownInText(glyphs);
+    content = PdfPageText.of(PdfGlyphOrder.repair(withText(glyphs)), rulings);
   }
 
   private static List<PdfFragment> withText(List<PdfFragment> glyphs) {
@@ -191,7 +206,7 @@ final class PdfGlyphCollector extends PDFTextStripper {
     return new PdfFragment(
         texts.computeIfAbsent(
             new FontGlyph(font, position.getCharacterCodes()[0], position.getUnicode()),
-            _ -> PdfFonts.text(position).replaceAll("[\\p{Cntrl}&&[^\\t]]", "")),
+            _ -> PdfFonts.text(position)),
         Math.floorMod(Math.round(Math.toDegrees(angle) / 5) * 5, 360),
         (float) left,
         (float) Math.max(left, right),

@@ -43,10 +43,17 @@ final class PdfGrid {
         }
       }
       if (!columns.isEmpty()) {
-        of(rows, columns).ifPresent(grids::add);
+        of(rows, columns).or(() -> withoutBoxes(rows, columns)).ifPresent(grids::add);
       }
     }
     return grids;
+  }
+
+  /** A check box that touches the border of its cell makes the grid irregular. */
+  private static Optional<PdfGrid> withoutBoxes(List<Ruling> horizontal, List<Ruling> vertical) {
+    List<Ruling> rows = horizontal.stream().filter(Ruling::isLongerThanBox).toList();
+    List<Ruling> columns = vertical.stream().filter(Ruling::isLongerThanBox).toList();
+    return rows.isEmpty() || columns.isEmpty() ? Optional.empty() : of(rows, columns);
   }
 
   private static void moveCrossing(Ruling line, List<Ruling> from, List<Ruling> to) {
@@ -138,6 +145,11 @@ final class PdfGrid {
     return column < 0 || row < 0 || column >= width() || row >= owners.length
         ? -1
         : owners[row][column];
+  }
+
+  /** Returns the column at a position, which is out of range beside the grid. */
+  int columnAt(double x) {
+    return step(xs, x);
   }
 
   private static int step(double[] edges, double point) {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.util.Optional;
+import java.util.stream.IntStream;
 import java.awt.geom.Point2D;
 import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
@@ -22,15 +24,16 @@ record PdfPageText(
     List<List<PdfFragment>> texts, List<PdfRuledTable> tables, List<Point2D.Float> connectors) {
   static final PdfPageText EMPTY = new PdfPageText(List.of(List.of()), List.of(), List.of());
 
-  static PdfPageText of(List<PdfFragment> glyphs, PdfRulings rulings) {
+  static PdfPageText of(List<PdfFragment> drawn, PdfRulings rulings) {
     int angle =
-        glyphs.stream()
+        drawn.stream()
             .collect(Collectors.groupingBy(PdfFragment::angle, TreeMap::new, Collectors.counting()))
             .entrySet()
             .stream()
             .max(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .orElse(0);
+    List<PdfFragment> glyphs = PdfCheckBoxes.insert(drawn, rulings, angle);
     List<PdfGrid> grids = new ArrayList<>(PdfGrid.find(rulings, angle));
     grids.sort(Comparator.comparingInt(it -> -it.cells().size()));
     boolean[] taken = new boolean[glyphs.size()];
@@ -54,16 +57,24 @@ record PdfPageText(
         }
         previous = cell;
       }
-      PdfRuledTable table = PdfRuledTable.of(grid, cells);
+      PdfRuledTable table = PdfRuledTable.of(grid, cells, angle);
       // Lines that run through words are not the borders of cells.
       if (!nested && dividedWords == 0 && table.isTable()) {
+        List<Integer> above =
+            IntStream.range(0, glyphs.size())
+                .filter(it -> !taken[it] && isJustAbove(glyphs.get(it), grid, angle))
+                .boxed()
+                .toList();
+        Optional<PdfRuledTable> named =
+            table.withGroupNames(PdfFragment.join(above.stream().map(glyphs::get).toList()));
+        named.ifPresent(_ -> inside.addAll(above));
         inside.forEach(it -> taken[it] = true);
         starts.put(
             inside.stream()
                 .filter(it -> !glyphs.get(it).text().isBlank())
                 .findFirst()
                 .orElseThrow(),
-            table);
+            named.orElse(table));
       }
     }
     return divide(glyphs, taken, starts, rulings.findConnectors(angle));
@@ -81,7 +92,7 @@ record PdfPageText(
     for (int i = 0; i < glyphs.size(); i++) {
       PdfRuledTable table = starts.get(i);
       if (table != null) {
-        texts.add(PdfFragment.join(text));
+        texts.add(PdfColumnStarts.join(text));
         tables.add(table);
         text.clear();
       } else if (!taken[i]) {
@@ -89,7 +100,7 @@ record PdfPageText(
       }
     }
     // A title can be drawn last.
-    List<PdfFragment> last = PdfFragment.join(text);
+    List<PdfFragment> last = PdfColumnStarts.join(text);
     for (int i = 0; i < tables.size(); i++) {
       Predicate<PdfFragment> above = tables.get(i).above();
       texts.get(i).addAll(last.stream().filter(above).toList());
@@ -97,6 +108,12 @@ record PdfPageText(
     }
     texts.add(last);
     return new PdfPageText(texts, tables, connectors);
+  }
+
+  private static boolean isJustAbove(PdfFragment glyph, PdfGrid grid, int angle) {
+    return glyph.angle() == angle
+        && cellOf(glyph, grid, angle) < 0
+        && grid.cellAt(glyph.left(), glyph.y() + glyph.size()) >= 0;
   }
 
   private static boolean touches(PdfFragment glyph, PdfFragment next) {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.knowledge.format;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.base.Strings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
@@ -42,6 +44,8 @@ final class PdfReader {
       Pattern.compile("\\d{1,2}(?:\\.\\d{1,2}){0,3}\\.? \\p{Lu}.*");
   private static final int MAX_HEADING_LENGTH = 150;
   private static final float HEADING_SIZE = 1.18f;
+  private static final int MIN_PROSE_LENGTH = 90;
+  private static final int MIN_PROSE_LINES = 6;
 
   /** Some programs append padding or a signature after the marker that ends a PDF. */
   private static final int TAIL_LENGTH = 4_096;
@@ -50,6 +54,10 @@ final class PdfReader {
   private final List<PdfFragment> lines = new ArrayList<>();
   private final PdfLineJoiner joiner;
   private final float bodySize;
+
+  /** The sizes of running text. The answers in a form can be set larger than its questions. */
+  private final Multiset<Integer> proseSizes = HashMultiset.create();
+
   private final PdfRunningLines running;
   private final PdfTableHeaders tables;
   private final SkippedParts skipped;
@@ -59,6 +67,10 @@ final class PdfReader {
     joiner = new PdfLineJoiner(pages.stream().flatMap(List::stream));
     tables = new PdfTableHeaders(joiner, skipped);
     bodySize = usualSize(pages.stream().flatMap(List::stream));
+    pages.stream()
+        .flatMap(List::stream)
+        .filter(it -> !it.bold() && it.text().length() > MIN_PROSE_LENGTH)
+        .forEach(it -> proseSizes.add(Math.round(2 * it.size())));
     running = new PdfRunningLines(pages, HEADING_SIZE * bodySize);
   }
 
@@ -162,7 +174,7 @@ final class PdfReader {
     List<PdfFragment> fragments = page.fragments();
     blocks.add(new PageStart());
     float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
-    List<List<PdfBand>> texts = page.texts().stream().map(it -> toBands(it, number)).toList();
+    List<List<PdfBand>> texts = page.texts().stream().map(it -> running.joinParts(toBands(it, number), fragments)).toList();
     // The bands of the whole page show whether a table begins or ends it.
     List<PdfBand> bands = new ArrayList<>(texts.getFirst());
     List<Integer> starts = new ArrayList<>();
@@ -244,6 +256,7 @@ final class PdfReader {
     boolean heading =
         (first.size() > HEADING_SIZE * usual || numbered)
             && !running.contains(first)
+            && (first.bold() || proseSizes.count(Math.round(2 * first.size())) < MIN_PROSE_LINES)
             && lines.size() <= 3
             && first.angle() % 90 == 0
             && text.length() <= MAX_HEADING_LENGTH

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.util.Optional;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import io.signalbox.runtime.knowledge.format.PdfBand.PdfCell;
 import io.signalbox.runtime.knowledge.format.PdfGrid.GridCell;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
@@ -46,7 +49,11 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
 
     /** A gap in a cell across columns shows that only the line between them is missing. */
     boolean hasSeveralValues() {
-      return figures() > 1 || (place.columns() > 1 && fragments.size() > lines().size());
+      return figures() > 1 || (place.columns() > 1 && hasGap());
+    }
+
+    boolean hasGap() {
+      return fragments.size() > lines().size();
     }
 
     long figures() {
@@ -57,7 +64,7 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
   }
 
   /** Takes the glyphs of each cell by the cell's index in the grid. */
-  static PdfRuledTable of(PdfGrid grid, Map<Integer, List<PdfFragment>> glyphs) {
+  static PdfRuledTable of(PdfGrid grid, Map<Integer, List<PdfFragment>> glyphs, int angle) {
     Map<Integer, List<RuledCell>> rows =
         new TreeMap<>(glyphs)
             .entrySet().stream()
@@ -66,10 +73,69 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
                         new RuledCell(
                             grid.cells().get(it.getKey()), PdfFragment.join(it.getValue())))
                 .filter(it -> !it.fragments().isEmpty())
+                .flatMap(it -> divide(it, grid, angle))
                 .collect(
                     Collectors.groupingBy(
                         it -> it.place().row(), TreeMap::new, Collectors.toList()));
     return new PdfRuledTable(grid, List.copyOf(rows.values()));
+  }
+
+  /** If texts side by side keep to the columns, only the line between them is missing. */
+  private static Stream<RuledCell> divide(RuledCell cell, PdfGrid grid, int angle) {
+    GridCell place = cell.place();
+    if (place.columns() == 1 || place.rows() > 1 || !cell.hasSeveralValues()) {
+      return Stream.of(cell);
+    }
+    Map<Integer, List<PdfFragment>> columns = new TreeMap<>();
+    for (PdfFragment text : cell.fragments()) {
+      int column = grid.columnAt(text.left() + 1);
+      if (text.angle() != angle
+          || column != grid.columnAt(text.right() - 1)
+          || column < place.column()
+          || column >= place.column() + place.columns()) {
+        return Stream.of(cell);
+      }
+      columns.computeIfAbsent(column, _ -> new ArrayList<>()).add(text);
+    }
+    List<RuledCell> cells =
+        columns.entrySet().stream()
+            .map(it -> new RuledCell(new GridCell(place.row(), it.getKey(), 1, 1), it.getValue()))
+            .toList();
+    return mayBeSeveralRows(cells) || cells.stream().anyMatch(RuledCell::hasGap)
+        ? Stream.of(cell)
+        : cells.stream();
+  }
+
+  /**
+   * Returns the table with a line above its grid as the first row, if each text of that line stands
+   * above one repetition of the same column names, as years do above "Amount" and "Share".
+   */
+  Optional<PdfRuledTable> withGroupNames(List<PdfFragment> line) {
+    List<RuledCell> header = rows.getFirst();
+    List<String> names =
+        header.stream()
+            .map(it -> it.fragments().stream().map(PdfFragment::text).collect(Collectors.joining()))
+            .toList();
+    int width = names.size() - 1 - names.subList(0, names.size() - 1).lastIndexOf(names.getLast());
+    int start = names.size() - width * line.size();
+    if (line.size() < 2
+        || start < 0
+        || !names.subList(start, names.size() - width).equals(names.subList(start + width, names.size()))) {
+      return Optional.empty();
+    }
+    List<RuledCell> groups = new ArrayList<>();
+    for (PdfFragment name : line.stream().sorted(Comparator.comparing(PdfFragment::left)).toList()) {
+      int from = header.get(start).place().column();
+      start += width;
+      int to = header.get(start - 1).place().column() + 1;
+      int middle = grid.columnAt((name.left() + name.right()) / 2);
+      if (middle < from || middle >= to) {
+        return Optional.empty();
+      }
+      groups.add(new RuledCell(new GridCell(-1, from, 1, to - from), List.of(name)));
+    }
+    return Optional.of(
+        new PdfRuledTable(grid, Stream.concat(Stream.of(groups), rows.stream()).toList()));
   }
 
   /**
@@ -82,12 +148,22 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
     List<RuledCell> cells = rows.stream().flatMap(List::stream).toList();
     long fullRows = rows.stream().filter(it -> it.size() > 1).count();
     int widest = rows.stream().mapToInt(List::size).max().orElse(0);
+    // Subheadings and empty rows can outnumber the rows of a table.
+    boolean dense =
+        (2 * fullRows > rows.size() && 2 * cells.size() > grid.cells().size())
+            || rows.stream().filter(it -> it.size() > 2 && 4 * it.size() >= 3 * grid.width()).count() > 3;
     return fullRows >= 2
-        && 2 * fullRows > rows.size()
-        && 2 * cells.size() > grid.cells().size()
+        && dense
         && 4 * widest >= 3 * grid.width()
-        && cells.stream().allMatch(it -> it.length() <= MAX_CELL_LENGTH && !it.hasSeveralValues())
+        && cells.stream().allMatch(it -> it.length() <= MAX_CELL_LENGTH && (!it.hasSeveralValues() || isTitle(it)))
         && (fullRows > 3 || rows.stream().noneMatch(PdfRuledTable::mayBeSeveralRows));
+  }
+
+  /** A title across all columns can have a gap, but fewer parts than a row has. */
+  private boolean isTitle(RuledCell cell) {
+    return cell.place().columns() == grid.width()
+        && 2 * cell.fragments().size() < grid.width()
+        && cell.figures() == 0;
   }
 
   private static boolean mayBeSeveralRows(List<RuledCell> row) {
@@ -115,7 +191,10 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
         : 1;
   }
 
-  /** A merged cell is repeated in each of its rows, and in a header also in each column. */
+  /**
+   * A merged cell is repeated in each of its rows. It is also repeated in each column, unless it is
+   * a figure or the label of a row.
+   */
   List<List<String>> texts(PdfLineJoiner joiner) {
     List<List<String>> texts = new ArrayList<>();
     rows.forEach(_ -> texts.add(new ArrayList<>(Collections.nCopies(grid.width(), ""))));
@@ -125,7 +204,7 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
         GridCell place = cell.place();
         String text = InlineMarkup.oneLine(joiner.join(cell.lines()));
         texts.get(row).set(place.column(), text);
-        int columns = row < header && cell.figures() == 0 ? place.columns() : 1;
+        int columns = (row < header || (place.column() > 0 && rows.get(row).size() > 1)) && cell.figures() == 0 ? place.columns() : 1;
         for (int y = row;
             text.length() <= MAX_REPEATED_LENGTH
                 && y < rows.size()

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.knowledge.format;
 
+import java.awt.geom.Rectangle2D;
+import java.util.stream.IntStream;
+import io.signalbox.runtime.knowledge.format.PdfCheckBoxes.CheckBox;
 import java.awt.geom.Line2D;
 import java.awt.geom.Point2D;
 import java.util.ArrayList;
@@ -31,6 +34,10 @@ final class PdfRulings {
       return from - TOLERANCE <= point && point <= to + TOLERANCE;
     }
 
+    boolean isLongerThanBox() {
+      return to - from > PdfBoxShapes.MAX_SIZE;
+    }
+
     boolean crosses(Ruling other) {
       return covers(other.position) && other.covers(position);
     }
@@ -44,6 +51,8 @@ final class PdfRulings {
   private final List<Line2D> curves = new ArrayList<>();
 
   private final List<Line2D> pathCurves = new ArrayList<>();
+
+  private final PdfBoxShapes boxes = new PdfBoxShapes();
   private int points;
 
   PdfRulings(PDRectangle page) {
@@ -59,18 +68,18 @@ final class PdfRulings {
       // A curve is left out, and the path goes on at its end.
       case "m", "c", "v", "y", "l", "re" -> extend(operator, operands, matrix);
       case "h" -> close();
-      case "S", "B", "B*" -> paint(true);
+      case "S", "B", "B*" -> paint(true, !operator.equals("S"));
       case "s", "b", "b*" -> {
         close();
-        paint(true);
+        paint(true, !operator.equals("s"));
       }
-      case "f", "F", "f*" -> paint(false);
+      case "f", "F", "f*" -> paint(false, true);
       case "n" -> {
         points -= path.stream().mapToInt(List::size).sum();
         path.clear();
         pathCurves.clear();
       }
-      default -> {}
+      default -> boxes.followColor(operator, operands);
     }
   }
 
@@ -110,16 +119,20 @@ final class PdfRulings {
     }
   }
 
-  private void paint(boolean stroked) {
+  private void paint(boolean stroked, boolean filled) {
     for (List<Point2D> shape : path) {
-      var xs = shape.stream().mapToDouble(Point2D::getX).summaryStatistics();
-      var ys = shape.stream().mapToDouble(Point2D::getY).summaryStatistics();
-      if (stroked || Math.min(xs.getMax() - xs.getMin(), ys.getMax() - ys.getMin()) < TOLERANCE) {
-        for (int i = 1; i < shape.size(); i++) {
-          painted.add(new Line2D.Float(shape.get(i - 1), shape.get(i)));
-        }
+      Rectangle2D bounds = new Rectangle2D.Double(shape.getFirst().getX(), shape.getFirst().getY(), 0, 0);
+      shape.forEach(bounds::add);
+      List<Line2D> edges =
+          IntStream.range(1, shape.size())
+              .<Line2D>mapToObj(i -> new Line2D.Float(shape.get(i - 1), shape.get(i)))
+              .toList();
+      if (stroked || Math.min(bounds.getWidth(), bounds.getHeight()) < TOLERANCE) {
+        painted.addAll(edges);
       }
+      boxes.add(bounds, edges, stroked, filled);
     }
+    pathCurves.forEach(boxes::addStroke);
     if (stroked) {
       curves.addAll(pathCurves);
     }
@@ -164,6 +177,11 @@ final class PdfRulings {
                     angle,
                     true))
         .toList();
+  }
+
+  /** Returns the small squares with their marks, in the coordinates of the text. */
+  List<CheckBox> findBoxes(int angle) {
+    return points > MAX_SEGMENTS ? List.of() : boxes.find(it -> turn(it, angle, true));
   }
 
   private Point2D.Float turn(Point2D point, int angle, boolean along) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +69,62 @@ class PdfRuledTablesTest {
   void theLinesOfALargeDrawingAreNotConsidered() throws IOException {
     assertThat(read(GRID + "20 20 m 30 20 l S ".repeat(20_000) + JUSTIFIED))
         .isEqualTo(read(JUSTIFIED));
+  }
+
+  @Test
+  void aWordAcrossColumnsIsRepeatedButAFigureIsNot() throws IOException {
+    String page =
+        boxes(480, 100, 200, 300, 400) + boxes(460, 100, 200, 400) + boxes(440, 100, 200, 400)
+            + draw("105 486 City", "205 486 Rome", "305 486 Bern", "105 466 Region")
+            + draw("280 466 Europe", "105 446 Total", "280 446 70");
+
+    assertThat(read(page)).contains("| Region | Europe | Europe |\n| Total | 70 |");
+  }
+
+  @Test
+  void subheadingsAndATitleWithAGapDoNotHideTheGrid() throws IOException {
+    StringBuilder page = new StringBuilder(boxes(520, 100, 350) + draw("105 526 Audit", "190 526 May"));
+    for (int y = 500; y > 260; y -= 60) {
+      page.append(boxes(y, 100, 150, 200, 250, 300, 350))
+          .append(boxes(y - 20, 100, 350))
+          .append(boxes(y - 40, 100, 350));
+      for (int x = 105; x < 350; x += 50) {
+        page.append(draw(x + " " + (y + 6) + " a", (x + 30) + " " + (y + 6) + " b"));
+      }
+      page.append(draw("105 " + (y - 14) + " Safety", "105 " + (y - 34) + " Wages"));
+    }
+
+    assertThat(read(page.toString()))
+        .contains("| Audit May |", "| a b | a b | a b | a b | a b |\n| Safety |\n| Wages |");
+  }
+
+  @Test
+  void aMissingLineBetweenTwoColumnNamesDoesNotHideTheGrid() throws IOException {
+    assertThat(read(across(500, 480, 440, 420, 400) + down(400, 500, 100, 300) + down(400, 480, 200) + JUSTIFIED))
+        .contains(TABLE);
+  }
+
+  @Test
+  void yearsAboveTheGridNameTheColumnsBelowThem() throws IOException {
+    String page =
+        boxes(480, 100, 150, 200, 250, 300, 350) + boxes(460, 100, 150, 200, 250, 300, 350)
+            + draw("190 504 2001", "290 504 2002", "105 486 Kind", "155 486 Tons", "205 486 Share")
+            + draw("255 486 Tons", "305 486 Share", "105 466 Fish", "155 466 1", "205 466 2")
+            + draw("255 466 3", "305 466 4");
+
+    assertThat(read(page)).contains("|  | 2001 | 2001 | 2002 | 2002 |\n| Kind | Tons | Share |");
+  }
+
+  @Test
+  void aCheckBoxThatTouchesABorderDoesNotHideTheGrid() throws IOException {
+    assertThat(read(GRID + "288 426 10 10 re S " + JUSTIFIED)).contains(TABLE);
+  }
+
+  /** Draws one row of cells between these edges. */
+  private static String boxes(int bottom, int... xs) {
+    return IntStream.range(1, xs.length)
+        .mapToObj(i -> "%d %d %d 20 re S ".formatted(xs[i - 1], bottom, xs[i] - xs[i - 1]))
+        .collect(Collectors.joining());
   }
 
   private static String across(int... ys) {
