@@ -49,7 +49,10 @@ record PdfAlignedTable(Table table, ColumnFit fit) {
 
   static PdfAlignedTable of(List<PdfBand> drawn, PdfLineJoiner joiner) {
     List<PdfColumn> rough =
-        drawn.stream().anyMatch(PdfBand::hasData) || drawn.stream().filter(it -> it.cells().size() > 2).count() > 2 ? findColumns(drawn) : List.of();
+        drawn.stream().anyMatch(PdfBand::hasData)
+                || drawn.stream().filter(it -> it.cells().size() > 2).count() > 2
+            ? findColumns(drawn)
+            : List.of();
     List<PdfBand> bands =
         drawn.stream()
             .map(

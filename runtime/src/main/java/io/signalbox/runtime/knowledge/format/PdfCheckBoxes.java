@@ -32,7 +32,8 @@ final class PdfCheckBoxes {
 
     boolean isLabelledBy(PdfFragment glyph) {
       return isOnLineOf(glyph)
-          && Math.max(glyph.left() - right(), left() - glyph.right()) < MAX_LABEL_GAP * glyph.size();
+          && Math.max(glyph.left() - right(), left() - glyph.right())
+              < MAX_LABEL_GAP * glyph.size();
     }
 
     boolean isOnLineOf(PdfFragment glyph) {
@@ -50,7 +51,7 @@ final class PdfCheckBoxes {
     List<CheckBox> boxes =
         squares.stream()
             .filter(it -> marked.stream().anyMatch(it::hasSizeOf))
-            .sorted(Comparator.comparing(CheckBox::left))
+            .sorted(Comparator.comparingDouble(CheckBox::left))
             .toList();
     boolean anyChecked = boxes.stream().anyMatch(CheckBox::checked);
     Map<Integer, List<PdfFragment>> before = new HashMap<>();
@@ -90,7 +91,7 @@ final class PdfCheckBoxes {
             .filter(i -> glyphs.get(i).angle() == angle && box.isOnLineOf(glyphs.get(i)))
             .filter(i -> !glyphs.get(i).text().isBlank())
             .boxed()
-            .sorted(Comparator.comparing(i -> glyphs.get(i).left()))
+            .sorted(Comparator.comparingDouble(i -> glyphs.get(i).left()))
             .toList();
     int next = (int) line.stream().filter(i -> middle(glyphs.get(i)) < box.left()).count();
     PdfFragment label = next < line.size() ? glyphs.get(line.get(next)) : null;

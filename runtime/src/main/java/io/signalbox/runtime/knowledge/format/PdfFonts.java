@@ -101,7 +101,8 @@ final class PdfFonts {
     String family =
         String.valueOf(font.getName()).toLowerCase(Locale.ROOT).replaceFirst(".*\\+", "");
     boolean isPrivate = stored >= 0xF020 && stored <= 0xF0FF;
-    boolean isCode = (stored > ' ' && stored <= 0xFF && stored != 0xA0) || Character.isLetter(stored);
+    boolean isCode =
+        (stored > ' ' && stored <= 0xFF && stored != 0xA0) || Character.isLetter(stored);
     if (family.matches("wingdings(-regular)?") && (isPrivate || isCode)) {
       return SymbolFonts.translate("wingdings", mapped);
     } else if (family.matches("wingdings[ -]?2") && (isPrivate || isCode)) {
@@ -143,8 +144,8 @@ final class PdfFonts {
   }
 
   /**
-   * Returns whether a glyph of unknown meaning stands within a line or before a figure, as in "5 ?g"
-   * and "? 5". Before a word and a gap, it is a bullet.
+   * Returns whether a glyph of unknown meaning stands within a line or before a figure, as in "5
+   * ?g" and "? 5". Before a word and a gap, it is a bullet.
    */
   static boolean hasUnknownInText(List<PdfFragment> glyphs) {
     List<PdfFragment> visible =

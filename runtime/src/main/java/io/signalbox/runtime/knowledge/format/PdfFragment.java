@@ -1,6 +1,5 @@
 package io.signalbox.runtime.knowledge.format;
 
-import java.util.function.BiPredicate;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.InlineMarkup.RunStyle;
 import java.text.Bidi;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,7 +79,7 @@ record PdfFragment(
       } else if (extent != null
           && extent.isContinuedBy(glyph)
           && !startsFigure(run.getLast(), glyph)
- && !divides.test(run.getLast(), glyph)) {
+          && !divides.test(run.getLast(), glyph)) {
         run.add(glyph);
         // The largest glyph gives the baseline, from which scripts are raised or lowered.
         PdfFragment base = glyph.size > extent.size * 1.1 ? glyph : extent;

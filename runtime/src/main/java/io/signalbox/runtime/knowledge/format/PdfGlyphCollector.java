@@ -1,6 +1,5 @@
 package io.signalbox.runtime.knowledge.format;
 
-import org.apache.pdfbox.pdmodel.font.PDSimpleFont;
 import io.signalbox.runtime.knowledge.text.SkippedParts;
 import java.io.IOException;
 import java.io.Writer;
@@ -17,6 +16,7 @@ import org.apache.pdfbox.pdmodel.PDDocument;
 import org.apache.pdfbox.pdmodel.PDPage;
 import org.apache.pdfbox.pdmodel.common.PDRectangle;
 import org.apache.pdfbox.pdmodel.font.PDFont;
+import org.apache.pdfbox.pdmodel.font.PDSimpleFont;
 import org.apache.pdfbox.pdmodel.font.PDType3Font;
 import org.apache.pdfbox.text.PDFTextStripper;
 import org.apache.pdfbox.text.TextPosition;

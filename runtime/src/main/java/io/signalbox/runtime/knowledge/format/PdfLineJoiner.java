@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 final class PdfLineJoiner {
   private static final Pattern WORD = Pattern.compile("\\p{L}++(?:-\\p{L}++){0,5}");
   private static final Pattern DIVIDED = Pattern.compile("([\\p{L}-]*\\p{L}) ?[-‐\\u00ad]$");
-  private static final Pattern ITEM = Pattern.compile("(?:[•●○◦▪■·‣☐☑☒*–-]|[⁰¹²³⁴-⁹]{1,3}|\\(?\\d{1,2}[.)]) ");
+  private static final Pattern ITEM =
+      Pattern.compile("(?:[•●○◦▪■·‣☐☑☒*–-]|[⁰¹²³⁴-⁹]{1,3}|\\(?\\d{1,2}[.)]) ");
   private static final Pattern UNSPACED =
       Pattern.compile("[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}，。、ー]{2}");
   private static final Set<String> CONJUNCTIONS = Set.of("and", "or", "und", "oder", "bzw", "och");

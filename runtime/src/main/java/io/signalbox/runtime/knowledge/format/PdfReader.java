@@ -1,8 +1,8 @@
 package io.signalbox.runtime.knowledge.format;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import com.google.common.base.Strings;
 import io.signalbox.runtime.knowledge.text.DocumentBlock;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.runtime.knowledge.text.DocumentBlock.PageStart;
@@ -174,7 +174,8 @@ final class PdfReader {
     List<PdfFragment> fragments = page.fragments();
     blocks.add(new PageStart());
     float usual = Math.max(bodySize, fragments.size() > 10 ? usualSize(fragments.stream()) : 0);
-    List<List<PdfBand>> texts = page.texts().stream().map(it -> running.joinParts(toBands(it, number), fragments)).toList();
+    List<List<PdfBand>> texts =
+        page.texts().stream().map(it -> running.joinParts(toBands(it, number), fragments)).toList();
     // The bands of the whole page show whether a table begins or ends it.
     List<PdfBand> bands = new ArrayList<>(texts.getFirst());
     List<Integer> starts = new ArrayList<>();

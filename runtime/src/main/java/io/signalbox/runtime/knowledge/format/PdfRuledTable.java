@@ -1,20 +1,20 @@
 package io.signalbox.runtime.knowledge.format;
 
-import java.util.Optional;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.signalbox.runtime.knowledge.format.PdfBand.PdfCell;
 import io.signalbox.runtime.knowledge.format.PdfGrid.GridCell;
 import io.signalbox.runtime.knowledge.text.InlineMarkup;
 import io.signalbox.runtime.knowledge.text.TableRow;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A table whose cells are given by drawn lines.
@@ -40,6 +40,10 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
           start = i;
         }
       }
+      // A line that was added later can be drawn after the lines below it.
+      if (!hasGap() && lines.stream().map(PdfFragment::angle).distinct().count() == 1) {
+        lines.sort(Comparator.comparingDouble(PdfFragment::y));
+      }
       return lines;
     }
 
@@ -52,8 +56,12 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
       return figures() > 1 || (place.columns() > 1 && hasGap());
     }
 
+    /** The lines of one text can be drawn between two texts that stand side by side. */
     boolean hasGap() {
-      return fragments.size() > lines().size();
+      List<PdfFragment> sorted =
+          fragments.stream().sorted(Comparator.comparingDouble(PdfFragment::y)).toList();
+      return IntStream.range(1, sorted.size())
+          .anyMatch(i -> sorted.get(i - 1).sharesLine(sorted.get(i)));
     }
 
     long figures() {
@@ -120,11 +128,14 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
     int start = names.size() - width * line.size();
     if (line.size() < 2
         || start < 0
-        || !names.subList(start, names.size() - width).equals(names.subList(start + width, names.size()))) {
+        || !names
+            .subList(start, names.size() - width)
+            .equals(names.subList(start + width, names.size()))) {
       return Optional.empty();
     }
     List<RuledCell> groups = new ArrayList<>();
-    for (PdfFragment name : line.stream().sorted(Comparator.comparing(PdfFragment::left)).toList()) {
+    for (PdfFragment name :
+        line.stream().sorted(Comparator.comparingDouble(PdfFragment::left)).toList()) {
       int from = header.get(start).place().column();
       start += width;
       int to = header.get(start - 1).place().column() + 1;
@@ -151,11 +162,16 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
     // Subheadings and empty rows can outnumber the rows of a table.
     boolean dense =
         (2 * fullRows > rows.size() && 2 * cells.size() > grid.cells().size())
-            || rows.stream().filter(it -> it.size() > 2 && 4 * it.size() >= 3 * grid.width()).count() > 3;
+            || rows.stream()
+                    .filter(it -> it.size() > 2 && 4 * it.size() >= 3 * grid.width())
+                    .count()
+                > 3;
     return fullRows >= 2
         && dense
         && 4 * widest >= 3 * grid.width()
-        && cells.stream().allMatch(it -> it.length() <= MAX_CELL_LENGTH && (!it.hasSeveralValues() || isTitle(it)))
+        && cells.stream()
+            .allMatch(
+                it -> it.length() <= MAX_CELL_LENGTH && (!it.hasSeveralValues() || isTitle(it)))
         && (fullRows > 3 || rows.stream().noneMatch(PdfRuledTable::mayBeSeveralRows));
   }
 
@@ -204,7 +220,11 @@ record PdfRuledTable(PdfGrid grid, List<List<RuledCell>> rows) {
         GridCell place = cell.place();
         String text = InlineMarkup.oneLine(joiner.join(cell.lines()));
         texts.get(row).set(place.column(), text);
-        int columns = (row < header || (place.column() > 0 && rows.get(row).size() > 1)) && cell.figures() == 0 ? place.columns() : 1;
+        int columns =
+            (row < header || (place.column() > 0 && rows.get(row).size() > 1))
+                    && cell.figures() == 0
+                ? place.columns()
+                : 1;
         for (int y = row;
             text.length() <= MAX_REPEATED_LENGTH
                 && y < rows.size()

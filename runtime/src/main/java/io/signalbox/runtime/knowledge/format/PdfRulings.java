@@ -1,13 +1,13 @@
 package io.signalbox.runtime.knowledge.format;
 
-import java.awt.geom.Rectangle2D;
-import java.util.stream.IntStream;
 import io.signalbox.runtime.knowledge.format.PdfCheckBoxes.CheckBox;
 import java.awt.geom.Line2D;
 import java.awt.geom.Point2D;
+import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pdfbox.cos.COSBase;
 import org.apache.pdfbox.cos.COSNumber;
@@ -24,6 +24,7 @@ final class PdfRulings {
 
   private static final int MAX_SEGMENTS = 20_000;
   private static final int MAX_RULINGS = 400;
+  private static final float MAX_THICKNESS = 4.6f;
 
   /** The strokes of a check mark or a cross are shorter. */
   private static final int MIN_CONNECTOR_LENGTH = 15;
@@ -121,7 +122,8 @@ final class PdfRulings {
 
   private void paint(boolean stroked, boolean filled) {
     for (List<Point2D> shape : path) {
-      Rectangle2D bounds = new Rectangle2D.Double(shape.getFirst().getX(), shape.getFirst().getY(), 0, 0);
+      Rectangle2D bounds =
+          new Rectangle2D.Double(shape.getFirst().getX(), shape.getFirst().getY(), 0, 0);
       shape.forEach(bounds::add);
       List<Line2D> edges =
           IntStream.range(1, shape.size())
@@ -129,6 +131,8 @@ final class PdfRulings {
               .toList();
       if (stroked || Math.min(bounds.getWidth(), bounds.getHeight()) < TOLERANCE) {
         painted.addAll(edges);
+      } else if (edges.size() == 4) {
+        addThickLine(bounds);
       }
       boxes.add(bounds, edges, stroked, filled);
     }
@@ -138,6 +142,17 @@ final class PdfRulings {
     }
     path.clear();
     pathCurves.clear();
+  }
+
+  /** The edges of a thick border are too far apart to be joined, so its middle is taken. */
+  private void addThickLine(Rectangle2D bar) {
+    if (bar.getHeight() < MAX_THICKNESS && bar.getWidth() > 2 * MAX_THICKNESS) {
+      painted.add(
+          new Line2D.Double(bar.getMinX(), bar.getCenterY(), bar.getMaxX(), bar.getCenterY()));
+    } else if (bar.getWidth() < MAX_THICKNESS && bar.getHeight() > 2 * MAX_THICKNESS) {
+      painted.add(
+          new Line2D.Double(bar.getCenterX(), bar.getMinY(), bar.getCenterX(), bar.getMaxY()));
+    }
   }
 
   /** Returns the lines along or across text of this angle, in the coordinates of that text. */

@@ -1,14 +1,15 @@
 package io.signalbox.runtime.knowledge.format;
 
-import java.util.TreeMap;
-import java.util.Comparator;
-import java.util.regex.Pattern;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.signalbox.runtime.knowledge.format.PdfBand.PdfCell;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -26,7 +27,10 @@ final class PdfRunningLines {
           "(?iu)(?:page|página|pagina|pág\\.|seite|sida|side|strona|стр\\.|страница) ?\\d{1,4}"
               + "(?: ?(?:/|\\p{L}{1,3}) ?\\d{1,4})?");
 
-  private final Set<LineStart> starts = new HashSet<>();
+  private final Set<LineStart> starts;
+
+  /** The recurring lines of any size, which include titles. */
+  private final Set<LineStart> recurring;
 
   /** A line that is joined from several fragments starts where its first fragment does. */
   private record LineStart(float left, float y, float size) {
@@ -37,15 +41,21 @@ final class PdfRunningLines {
 
   /** A first line that is larger than {@code maxSize} is a title, even if it recurs. */
   PdfRunningLines(List<List<PdfFragment>> pages, float maxSize) {
+    recurring = findRecurring(pages, Float.MAX_VALUE);
+    starts = findRecurring(pages, maxSize);
+    pages.forEach(it -> addNumberedHeader(upright(it)));
+  }
+
+  private static Set<LineStart> findRecurring(List<List<PdfFragment>> pages, float maxSize) {
     List<List<PdfFragment>> edges = pages.stream().map(it -> edges(upright(it), maxSize)).toList();
     Multiset<String> counts = HashMultiset.create();
     edges.forEach(
         page -> counts.addAll(page.stream().map(PdfRunningLines::key).collect(Collectors.toSet())));
-    edges.stream()
+    return edges.stream()
         .flatMap(List::stream)
         .filter(it -> counts.count(key(it)) >= MIN_PAGES)
-        .forEach(it -> starts.add(LineStart.of(it)));
-    pages.forEach(it -> addNumberedHeader(upright(it)));
+        .map(LineStart::of)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** A long first line with a number after it is a running header, even on a single page. */
@@ -82,15 +92,17 @@ final class PdfRunningLines {
     PdfFragment first = band.first();
     List<PdfFragment> near =
         page.stream()
-            .filter(it -> !it.sharesLine(first) && Math.abs(it.y() - first.y()) < 4.5 * first.size())
+            .filter(
+                it -> !it.sharesLine(first) && Math.abs(it.y() - first.y()) < 4.5 * first.size())
             .toList();
     boolean aligned =
-        band.cells().stream()
-            .allMatch(cell -> near.stream().anyMatch(it -> PdfBand.of(it).isAlignedWith(cell)));
+        near.stream().collect(Collectors.groupingBy(it -> Math.round(it.y()))).values().stream()
+            .map(line -> new PdfBand(line.stream().map(it -> new PdfCell(List.of(it))).toList()))
+            .anyMatch(row -> band.cells().stream().allMatch(row::isAlignedWith));
     boolean apart = near.stream().allMatch(it -> Math.abs(it.y() - first.y()) > 2.2 * first.size());
     return !aligned
         && (band.fragments().anyMatch(it -> PAGE_LABEL.matcher(it.text()).matches())
-            || (apart && band.fragments().allMatch(this::contains)));
+            || (apart && band.fragments().map(LineStart::of).allMatch(recurring::contains)));
   }
 
   boolean contains(PdfFragment line) {

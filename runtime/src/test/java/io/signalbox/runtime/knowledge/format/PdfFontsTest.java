@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import org.apache.pdfbox.pdmodel.PDDocument;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.pdfbox.cos.COSArray;
 import org.apache.pdfbox.cos.COSDictionary;
 import org.apache.pdfbox.cos.COSInteger;
 import org.apache.pdfbox.cos.COSName;
+import org.apache.pdfbox.pdmodel.PDDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,7 +128,11 @@ class PdfFontsTest {
 
     assertThat(
             GeneratedPdf.read(
-                    folder, font, draw("100 500 \261 5"), draw("100 500 a \261 b"), draw("100 500 a"))
+                    folder,
+                    font,
+                    draw("100 500 \261 5"),
+                    draw("100 500 a \261 b"),
+                    draw("100 500 a"))
                 .skipped())
         .containsExactly("part of page 1", "part of page 2");
   }
@@ -142,7 +146,8 @@ class PdfFontsTest {
     font.setItem(COSName.ENCODING, COSName.IDENTITY_H);
     font.setItem(COSName.DESCENDANT_FONTS, new COSArray(List.of(descendant)));
     // The first glyph of a font is the box that stands for a missing character.
-    String page = draw("100 500 Balance").replace("/F", "/B") + "BT /F 10 Tf 150 500 Td <0000> Tj ET";
+    String page =
+        draw("100 500 Balance").replace("/F", "/B") + "BT /F 10 Tf 150 500 Td <0000> Tj ET";
 
     assertThat(GeneratedPdf.read(folder, font, page).skipped()).containsExactly("part of page 1");
   }
@@ -179,8 +184,7 @@ class PdfFontsTest {
     // The line is drawn in three runs from the right, and its first word has two of them.
     String page = draw("160 500 ba", "136 500 dddc", "106 500 cccc", "100 450 bb", "200 450 aa");
 
-    assertThat(GeneratedPdf.read(folder, font, page).text())
-        .contains("אבגדדד גגגג", "אא בב");
+    assertThat(GeneratedPdf.read(folder, font, page).text()).contains("אבגדדד גגגג", "אא בב");
   }
 
   /** Embeds the font that PDFBox ships, under another name. */

@@ -74,7 +74,9 @@ class PdfRuledTablesTest {
   @Test
   void aWordAcrossColumnsIsRepeatedButAFigureIsNot() throws IOException {
     String page =
-        boxes(480, 100, 200, 300, 400) + boxes(460, 100, 200, 400) + boxes(440, 100, 200, 400)
+        boxes(480, 100, 200, 300, 400)
+            + boxes(460, 100, 200, 400)
+            + boxes(440, 100, 200, 400)
             + draw("105 486 City", "205 486 Rome", "305 486 Bern", "105 466 Region")
             + draw("280 466 Europe", "105 446 Total", "280 446 70");
 
@@ -83,7 +85,8 @@ class PdfRuledTablesTest {
 
   @Test
   void subheadingsAndATitleWithAGapDoNotHideTheGrid() throws IOException {
-    StringBuilder page = new StringBuilder(boxes(520, 100, 350) + draw("105 526 Audit", "190 526 May"));
+    StringBuilder page =
+        new StringBuilder(boxes(520, 100, 350) + draw("105 526 Audit", "190 526 May"));
     for (int y = 500; y > 260; y -= 60) {
       page.append(boxes(y, 100, 150, 200, 250, 300, 350))
           .append(boxes(y - 20, 100, 350))
@@ -100,14 +103,20 @@ class PdfRuledTablesTest {
 
   @Test
   void aMissingLineBetweenTwoColumnNamesDoesNotHideTheGrid() throws IOException {
-    assertThat(read(across(500, 480, 440, 420, 400) + down(400, 500, 100, 300) + down(400, 480, 200) + JUSTIFIED))
+    assertThat(
+            read(
+                across(500, 480, 440, 420, 400)
+                    + down(400, 500, 100, 300)
+                    + down(400, 480, 200)
+                    + JUSTIFIED))
         .contains(TABLE);
   }
 
   @Test
   void yearsAboveTheGridNameTheColumnsBelowThem() throws IOException {
     String page =
-        boxes(480, 100, 150, 200, 250, 300, 350) + boxes(460, 100, 150, 200, 250, 300, 350)
+        boxes(480, 100, 150, 200, 250, 300, 350)
+            + boxes(460, 100, 150, 200, 250, 300, 350)
             + draw("190 504 2001", "290 504 2002", "105 486 Kind", "155 486 Tons", "205 486 Share")
             + draw("255 486 Tons", "305 486 Share", "105 466 Fish", "155 466 1", "205 466 2")
             + draw("255 466 3", "305 466 4");
@@ -118,6 +127,36 @@ class PdfRuledTablesTest {
   @Test
   void aCheckBoxThatTouchesABorderDoesNotHideTheGrid() throws IOException {
     assertThat(read(GRID + "288 426 10 10 re S " + JUSTIFIED)).contains(TABLE);
+  }
+
+  @Test
+  void aThickFilledBorderIsALine() throws IOException {
+    String grid = across(500, 480, 440, 420, 400) + down(400, 500, 100, 300);
+
+    assertThat(read(grid + "198 400 4 100 re f " + JUSTIFIED)).contains(TABLE);
+  }
+
+  @Test
+  void aFigureBesideAWrappedLabelKeepsItsColumnWhereALineIsMissing() throws IOException {
+    String page =
+        boxes(480, 100, 200, 300)
+            + boxes(460, 100, 200, 300)
+            + "100 420 200 40 re S "
+            + draw("105 486 Kind", "205 486 Count", "105 466 Bonds", "205 466 8")
+            + draw("105 446 Loans and", "105 434 other debts", "205 446 27");
+
+    assertThat(read(page)).contains("| Loans and other debts | 27 |");
+  }
+
+  @Test
+  void theLinesOfACellAreReadFromTheTop() throws IOException {
+    String page =
+        JUSTIFIED
+            .replace(draw("105 468 Loans"), "")
+            .replace(draw("175 468 and"), "")
+            .replace(draw("165 456 debts"), draw("131 456 debts"));
+
+    assertThat(read(GRID + page + draw("105 468 Loans and"))).contains(TABLE);
   }
 
   /** Draws one row of cells between these edges. */
