@@ -79,9 +79,9 @@ export const crewJourneys = {
     await user.press(page, 'button', 'Search')
     await page.getByRole('row').nth(1).getByText('Rex').waitFor()
     await user.fill(page, 'Edit …', [[/^Text/, 'The dog is called Max']], 'Save')
-    await page.reload()
-    await page.getByText('superseded').waitFor()
-    await user.fill(page, 'Delete …', [], /^Delete$/)
+    const listed = await open(`/memory?scope=agent:${name}`)
+    await listed.getByText('superseded').waitFor()
+    await user.fill(listed, 'Delete …', [], /^Delete$/)
     assert.deepEqual((await env.request('GET', `/v1/memory/agent:${name}`)).items.map(({ text }) => text), ['Lunch is at noon'])
   },
 }

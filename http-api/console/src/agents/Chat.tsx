@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useSearch } from '@tanstack/react-router'
-import { useEffect, useRef, useState, type FormEvent } from 'react'
+import { useRef, useState, type FormEvent } from 'react'
 import { Input, TextField } from 'react-aria-components'
 import { randomId, gateway, unwrap, read, ApiError } from '../api/gateway'
 import { ConversationView } from '../conversation/ConversationView'
@@ -13,6 +13,7 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { heading } from '../workflow/names'
 import css from './Chat.module.css'
 import { useJournals } from './useJournals'
+import { useKeepInView } from './useKeepInView'
 import { usePendingApprovals } from './usePendingApprovals'
 import { exportedEvents, useSessionFiles } from './useSessionFiles'
 
@@ -46,9 +47,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   const focus = at && !say.variables ? entries.find((entry) => entry.role === 'assistant' && Date.parse(entry.at!) >= Date.parse(at))?.id : undefined
 
   const form = useRef<HTMLFormElement>(null)
-  useEffect(() => {
-    if (!focus && (turns.length > 0 || say.isPending)) form.current?.scrollIntoView({ block: 'nearest' })
-  }, [turns.length, say.isPending, focus])
+  useKeepInView(form, !focus && (turns.length > 0 || say.isPending) ? `${turns.length} ${turns.at(-1)?.at} ${say.isPending}` : undefined)
   const send = (event: FormEvent) => {
     event.preventDefault()
     if (draft.trim() && !say.isPending) say.mutate({ to: name || `console-${randomId().slice(0, 8)}`, content: draft.trim(), after: lastMessage })

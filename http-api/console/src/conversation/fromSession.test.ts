@@ -74,3 +74,9 @@ it('restores a truncated result from the event of the same message', () => {
   const [restored] = restoreContent([turn('tool', 'r-9', { truncated: true })], [settled('r-2', 'earlier'), settled('r-9', 'whole')])
   expect(restored!.content).toBe('"whole"')
 })
+
+it('shows a summary and a plan as what they are, and not as replies', () => {
+  const said = (purpose?: string): Turn => ({ ...turn('agent', 'r-2', { purpose }), tool: undefined })
+  expect(fromSession('Support', [said('summary'), said('plan'), said()]).map(({ role, detail }) => [role, detail]))
+    .toEqual([['system', undefined], ['assistant', 'plans its work'], ['assistant', undefined]])
+})

@@ -9,10 +9,12 @@ export type Turn = Schemas['Session']['transcript'][number]
 interface Metadata {
   key?: string; run?: string; from?: string; answeredBy?: string; editedBy?: string; failed?: boolean; truncated?: boolean
   callId?: string; outcome?: string; code?: string; editedArguments?: string
-  modelCall?: number; model?: string; thoughts?: string; priced?: boolean
+  modelCall?: number; purpose?: string; model?: string; thoughts?: string; priced?: boolean
   usage?: { inputTokens: number; outputTokens: number; costMicros: number }
   tokens?: { input: number; output: number; cachedInput: number }
 }
+
+const SUMMARISED = 'Earlier turns were summarised. From here on, the agent sees this summary in their place.'
 
 const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 
@@ -24,11 +26,15 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
   const turns = groupByMessage(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
-    const { key, from, answeredBy, editedBy, failed, thoughts, model, run } = metadata(turn)
+    const { key, from, answeredBy, editedBy, failed, thoughts, model, run, purpose } = metadata(turn)
     const id = `${key}/${turn.at}/${turn.role}/${entries.filter(({ at }) => at === turn.at).length}`
     if (turn.role === 'tool') return
     if (turn.role === 'user') {
       entries.push({ id, role: 'user', speaker: from ?? 'User', detail: editedBy && `edited by ${editedBy}`, at: turn.at, parts: [toPart(turn.content), ...fileParts(turn, files)] })
+      return
+    }
+    if (purpose === 'summary') {
+      entries.push({ id, role: 'system', speaker: SUMMARISED, at: turn.at, usage: usage(metadata(turn)), parts: [{ type: 'text', text: turn.content }] })
       return
     }
     const part = turn.tool ? toolCall(turns, i, journal) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
@@ -37,7 +43,7 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
       return
     }
     entries.push({
-      id, role: 'assistant', speaker: answeredBy ? heading(answeredBy) : agent, detail: answeredBy ? 'after a handoff' : model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
+      id, role: 'assistant', speaker: answeredBy ? heading(answeredBy) : agent, detail: answeredBy ? 'after a handoff' : purpose === 'plan' ? 'plans its work' : model && `with ${model}`, at: turn.at, usage: usage(metadata(turn)),
       parts: [...(thoughts ? [{ type: 'reasoning' as const, text: thoughts }] : []), part, ...fileParts(turn, files)],
       link: run ? { label: 'Run', href: `/runs/${encodeURIComponent(run)}` } : undefined,
     })

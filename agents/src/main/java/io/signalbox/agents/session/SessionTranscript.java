@@ -44,8 +44,10 @@ final class SessionTranscript {
                   received.message(),
                   Optional.empty(),
                   withFiles(context, exchange.messageContext().attachments())));
-      case SessionEvent.ModelReplied replied ->
-          updated.addAll(modelEntries(replied.answer(), at, withUsage(context, replied)));
+      case SessionEvent.ModelReplied replied -> {
+        exchange.purpose(replied.call()).ifPresent(it -> context.put("purpose", it));
+        updated.addAll(modelEntries(replied.answer(), at, withUsage(context, replied)));
+      }
       case SessionEvent.ToolSettled settled ->
           updated.add(
               entry(

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionView.Entry;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SessionTranscriptTest {
@@ -46,6 +47,19 @@ class SessionTranscriptTest {
     assertThat(transcript.getLast().metadata().path("attachments"))
         .isEqualTo(json("['chart.png (image/png)']"));
     assertThat(transcript.get(1).metadata().has("attachments")).isFalse();
+  }
+
+  @Test
+  void aSummaryIsMarkedAsOne() {
+    var asked = new SessionEvent.ModelAsked("k1", 2, Optional.of("summary"), false);
+    SessionState summarised =
+        waiting
+            .after(asked, NOW)
+            .after(new SessionEvent.ModelReplied("k1", 2, text("So far.")), NOW);
+
+    assertThat(summarised.transcript())
+        .extracting(it -> it.metadata().path("purpose").asText())
+        .containsExactly("", "", "summary");
   }
 
   private static SessionEvent reply(String result) {
