@@ -83,13 +83,17 @@ final class PdfBoxShapes {
         : outlined.stream().filter(this::standsAlone).map(it -> toBox(it, toText)).toList();
   }
 
-  /** Squares that touch side by side are the cells of a grid or of a color scale. */
+  /**
+   * Squares that touch side by side are the cells of a grid or a color scale, or the bars of a
+   * chart.
+   */
   private boolean standsAlone(Rectangle2D square) {
     return outlined.stream()
         .noneMatch(
             it ->
-                Math.abs(it.getY() - square.getY()) < 1
-                    && Math.abs(Math.abs(it.getX() - square.getX()) - square.getWidth()) < 1);
+                Math.abs(it.getCenterY() - square.getCenterY()) < square.getHeight() / 2
+                    && Math.abs(Math.abs(it.getX() - square.getX()) - square.getWidth())
+                        < square.getWidth() / 4);
   }
 
   private CheckBox toBox(Rectangle2D square, Function<Point2D, Point2D.Float> toText) {

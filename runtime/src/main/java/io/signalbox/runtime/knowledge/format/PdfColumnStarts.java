@@ -43,7 +43,7 @@ final class PdfColumnStarts {
     TreeSet<Float> rows = baselines.get(ColumnStart.of(glyph));
     float step = MAX_ROW_STEP * glyph.size();
     return rows != null
-        && last.text().codePoints().anyMatch(Character::isLetterOrDigit)
+        && (last.text().isBlank() || last.text().codePoints().anyMatch(Character::isLetterOrDigit))
         && Math.abs(glyph.left() - last.right()) > 0.02 * glyph.size()
         && !rows.subSet(glyph.y() - step, glyph.y() + step).isEmpty();
   }

@@ -27,7 +27,8 @@ final class PdfReadingOrder {
   private PdfReadingOrder() {}
 
   static List<PdfFragment> repair(List<PdfFragment> drawn) {
-    List<PdfFragment> ordered = isShuffledTable(drawn) ? fromTop(drawn) : gatherRows(drawn);
+    List<PdfFragment> ordered =
+        isShuffledTable(drawn) ? fromTop(drawn) : gatherRows(PdfStrayCells.restore(drawn));
     int start = 0;
     for (int i = 1; i <= ordered.size(); i++) {
       if (i == ordered.size()

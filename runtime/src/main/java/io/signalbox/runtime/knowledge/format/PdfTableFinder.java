@@ -22,12 +22,15 @@ final class PdfTableFinder {
       PdfFragment first = band.first();
       float step = band.top() - bands.get(i - 1).bottom();
       PdfBand lastRow = bands.get(end - 1);
-      // A line that runs across the columns is running text.
+      // A line that runs across the columns is running text, as is a long one below a title.
       boolean prose =
           band.cells().size() == 1
               && first.text().length() > 50
               && first.left() < lastRow.cells().getFirst().right()
-              && first.right() > lastRow.cells().get(1).right();
+              && (first.right() > lastRow.cells().get(1).right()
+                  || (end == start + 1
+                      && lastRow.cells().size() == 2
+                      && first.text().length() > 80));
       if (first.angle() != lastRow.first().angle()
           || step < -4 * first.size()
           || step > (band.hasData() ? 20 : 4.5) * first.size()

@@ -157,7 +157,14 @@ final class PdfTableHeaders {
   private static boolean lacksHeader(TableSections.TableSection section) {
     return section.rows().size() >= MIN_REPORTED_ROWS
         && section.titles().stream().allMatch(it -> it.filled() < 2)
-        && section.header().stream().anyMatch(it -> it.filled() > 2 && it.hasFigures());
+        && (section.header().stream().anyMatch(it -> it.filled() > 2 && it.hasFigures())
+            || namesFewColumns(section));
+  }
+
+  /** A letterhead above a table can be taken for its header. */
+  private static boolean namesFewColumns(TableSections.TableSection section) {
+    int widest = section.rows().stream().mapToInt(TableRow::filled).max().orElse(0);
+    return widest > 3 && 2 * section.header().stream().mapToInt(TableRow::filled).sum() < widest;
   }
 
   private static int width(Table table) {

@@ -69,6 +69,8 @@ class PdfFormsTest {
     String last = draw("100 455 MMMMMMMMMMMMi", "200 455 Rome", "300 455 3");
 
     assertThat(read(ROWS + last)).contains("| MMMMMMMMMMMMi | Rome | 3 |");
+    assertThat(read(ROWS + last.replace("MMi", "Mii ")))
+        .contains("| MMMMMMMMMMMii | Rome | 3 |");
   }
 
   @Test
@@ -105,6 +107,38 @@ class PdfFormsTest {
 
     assertThat(GeneratedPdf.read(folder, header.replace("10 Tf", "13 Tf") + text).headings())
         .containsOnly("");
+  }
+
+  @Test
+  void aFigureThatIsDrawnAfterItsTableReturnsToItsRow() throws IOException {
+    String page =
+        ROWS
+            + draw("100 455 Ali", "200 455 Rome", "100 440 All", "200 440 World", "300 440 6")
+            + draw("300 455 3");
+
+    assertThat(read(page)).endsWith("| Ali | Rome | 3 |\n| All | World | 6 |");
+  }
+
+  @Test
+  void aParagraphBetweenATitleWithACodeAndATableIsNoRow() throws IOException {
+    String page =
+        draw("100 540 Salaries", "520 540 SAL", "100 520 " + "It is so. ".repeat(9) + "See:")
+            + ROWS;
+
+    assertThat(read(page)).startsWith("Salaries SAL").contains("| Name | City | Sum |");
+  }
+
+  @Test
+  void aTableWhoseHeaderNamesFewOfItsColumnsIsListed() throws IOException {
+    StringBuilder page = new StringBuilder(draw("100 500 February", "500 500 Commission"));
+    for (int y = 485; y > 420; y -= 15) {
+      for (int x = 100; x <= 500; x += 100) {
+        page.append(draw(x + " " + y + " Word"));
+      }
+    }
+
+    assertThat(GeneratedPdf.read(folder, page.toString()).skipped())
+        .containsExactly("header of a table on page 1");
   }
 
   private String read(String... pages) throws IOException {
