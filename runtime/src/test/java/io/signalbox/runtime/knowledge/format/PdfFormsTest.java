@@ -69,8 +69,7 @@ class PdfFormsTest {
     String last = draw("100 455 MMMMMMMMMMMMi", "200 455 Rome", "300 455 3");
 
     assertThat(read(ROWS + last)).contains("| MMMMMMMMMMMMi | Rome | 3 |");
-    assertThat(read(ROWS + last.replace("MMi", "Mii ")))
-        .contains("| MMMMMMMMMMMii | Rome | 3 |");
+    assertThat(read(ROWS + last.replace("MMi", "Mii "))).contains("| MMMMMMMMMMMii | Rome | 3 |");
   }
 
   @Test
