@@ -57,12 +57,12 @@ export default function DraftCard({ owner, isNew, edit }: { owner: Owner; isNew:
         </FormDialog>
       )}
     </>}>
+      <SaveWarnings saved={{ name: 'The draft', warnings: draft.warnings }} />
       {(!publishable || requirements.length > 0) && (
         <Notice tone={publishable ? 'success' : 'warning'}>
           <p>{publishable ? 'The draft can be published.' : <><b>The draft cannot be published yet.</b> {!isExplainedBelow && detail}</>}</p>
         </Notice>
       )}
-      <SaveWarnings saved={{ name: 'The draft', warnings: draft.warnings }} />
       {requirements.length > 0 && <RequirementList owner={owner} requirements={requirements} />}
       <Table label="Changes of the draft" rows={changes} of={({ pointer }) => pointer} empty="The draft is the same as the live version." columns={[
         { name: 'Field', show: ({ pointer }) => describeField(pointer) },

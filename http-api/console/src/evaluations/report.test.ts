@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { mayEvaluate, mayReadCase } from './access'
-import { describeCounts, exactPercent, isRewording, omitEvaluation, parsePassRate, percent } from './report'
+import { describeCounts, exactPercent, hasOtherText, isRewording, omitEvaluation, parsePassRate, percent } from './report'
 
 test('one failure among many trials is not rounded away', () => {
   expect([0, 0.001, 0.5, 0.999, 1].map(percent)).toEqual(['0%', '1%', '50%', '99%', '100%'])
@@ -36,4 +36,10 @@ test('a skipped trial is not counted among those that did not pass', () => {
   const trials = { total: 3, pending: 0, running: 0, passed: 2, failed: 0, error: 0, skipped: 1 }
   expect(describeCounts(trials)).toBe('2 of 2 trials passed, and 1 was skipped')
   expect(describeCounts({ ...trials, passed: 0, skipped: 3 })).toBe('No trial was run')
+})
+
+test('replies without a tool call are shown if their texts differ', () => {
+  const reply = (text: string) => ({ model: 'm', toolCalls: [], text, latencyMs: 1 })
+  expect(hasOtherText({ turn: 1, outcome: 'same', recorded: reply('Hello.'), candidate: reply('I cannot help.') })).toBe(true)
+  expect(hasOtherText({ turn: 1, outcome: 'same', recorded: reply('Hello.'), candidate: reply('Hello.') })).toBe(false)
 })

@@ -44,7 +44,7 @@ class EvaluationsJourney {
                 .json()
                 .at("/added/0/name")
                 .asText())
-        .isEqualTo("desk." + run.substring(0, 8));
+        .isEqualTo("desk." + run.substring(run.length() - 8));
     admin.put(path + "/required-suite", "suite: desk").expect(200);
     int sent = GATEWAY.outside().received("/refund").size();
     String draft = "subject: {kind: crew, name: desk}";

@@ -175,8 +175,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
   }
 
   /**
-   * Returns the name of a thread, or that of a run's crew or agent with the start of a generated
-   * ID.
+   * Returns the name of a thread, or that of a run's crew or agent with the end of a generated ID.
    */
   private Optional<String> findReadableName(ApiCall call, Recording recording) {
     String id = recording.source().id();
@@ -196,7 +195,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
                   .map(it -> recording.input().path(it).asText(""))
                   .filter(it -> !it.isEmpty() && GENERATED_ID.matcher(id).matches())
                   .findFirst()
-                  .map(it -> it + "." + id.substring(0, 8));
+                  .map(it -> it + "." + id.substring(id.length() - 8));
           default -> Optional.empty();
         };
     return name.map(it -> it.toLowerCase(Locale.ROOT)).filter(PLAIN_NAME.asMatchPredicate());

@@ -233,7 +233,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
         .or(
             () ->
                 Optional.of(
-                        "It had %d %s, and %d are required. Run `%s`."
+                        "The evaluation had %d %s, and %d are required. Run `%s`."
                             .formatted(
                                 repeats,
                                 repeats == 1 ? "repeat" : "repeats",
