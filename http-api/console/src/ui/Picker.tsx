@@ -64,7 +64,13 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
     setSearch(undefined)
   }
   const matches = matchChoices(choices, search, allowCustom)
-  const onlyMatch = search?.trim() && matches.length === 1 ? matches[0] : undefined
+  const endSearch = (key: string): boolean => {
+    const picksOnlyMatch = key === 'Enter' && !!search?.trim() && matches.length === 1
+    if (picksOnlyMatch) onPick(matches[0]!.value)
+    else if (key !== 'Escape') return false
+    setSearch(undefined)
+    return true
+  }
   // The default trigger also opens the list when a choice replaces the text, so Enter would never close it.
   return (
     <ComboBox className={css.picker!} items={matches} allowsEmptyCollection menuTrigger="manual"
@@ -72,7 +78,7 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
       isInvalid={!!error} validationBehavior="aria">
       <Label>{label} {optional && <span>optional</span>}</Label>
       {children}
-      <SearchInput placeholder={placeholder ?? (allowCustom ? 'Choose or type' : 'Choose')} chooseOnlyMatch={onlyMatch && (() => { onPick(onlyMatch.value); setSearch(undefined) })} />
+      <SearchInput placeholder={placeholder ?? (allowCustom ? 'Choose or type' : 'Choose')} endSearch={endSearch} />
       {hint && <Text slot="description" className="quiet">{hint}</Text>}
       {error && <Text slot="errorMessage" className={css.error}>{error}</Text>}
       <Popover className={css.popover!} maxHeight={280} offset={4}>
@@ -89,18 +95,18 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
   )
 }
 
-function SearchInput({ placeholder, chooseOnlyMatch }: { placeholder: string; /** It is defined while the search has exactly one match. */ chooseOnlyMatch: (() => void) | undefined }) {
+/** `endSearch` returns whether it has handled a key in the open list: Enter chooses the only match, and Escape discards the typed text. */
+function SearchInput({ placeholder, endSearch }: { placeholder: string; endSearch: (key: string) => boolean }) {
   const state = useContext(ComboBoxStateContext)
-  const chooseOnEnter = (event: KeyboardEvent) => {
-    if (event.key !== 'Enter' || event.nativeEvent.isComposing || !chooseOnlyMatch || !state?.isOpen) return
+  const handleKey = (event: KeyboardEvent) => {
+    if (!state?.isOpen || event.nativeEvent.isComposing || !endSearch(event.key)) return
     event.preventDefault()
     event.stopPropagation()
-    chooseOnlyMatch()
     state.setOpen(false)
   }
   return (
     <div className={css.field}>
-      <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} onChange={() => state?.open(null, 'input')} onKeyDownCapture={chooseOnEnter} />
+      <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} onChange={() => state?.open(null, 'input')} onKeyDownCapture={handleKey} />
       <Down size={16} aria-hidden />
     </div>
   )
