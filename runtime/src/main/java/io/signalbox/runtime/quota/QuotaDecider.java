@@ -96,7 +96,7 @@ final class QuotaDecider {
         QuotaCounter counter = baseState.counter(id.text());
         Optional<Violation> violation =
             BudgetLimitChecker.check(budget, id, counter, bill.needed().orElse(bill.most()), now)
-                .or(() -> checkCounterLimit(id.text()));
+                .or(() -> checkCounterLimit(budget, id.text()));
         if (violation.isPresent()) {
           return refusal(budget, budget.onLimit(), violation.get());
         }
@@ -156,15 +156,19 @@ final class QuotaDecider {
         .toList();
   }
 
-  /** Refuses a call that would need too many counters, so that no call goes uncounted. */
-  private Optional<Violation> checkCounterLimit(String id) {
-    return state.counters().containsKey(id) || state.counters().size() < bounds.counters()
+  /**
+   * Refuses a call that would need too many counters, so that no call goes uncounted. Evaluations
+   * leave half of the counters to real work.
+   */
+  private Optional<Violation> checkCounterLimit(Budget budget, String id) {
+    int limit = bounds.counters() / (EvaluationRuns.describe(budget).isPresent() ? 2 : 1);
+    return state.counters().containsKey(id) || state.counters().size() < limit
         ? Optional.empty()
         : Optional.of(
             new Violation(
                 ErrorCode.BUDGET_EXCEEDED,
                 "the tenant has %d counters already (signalbox.runtime.quota.counters)"
-                    .formatted(bounds.counters()),
+                    .formatted(limit),
                 Optional.of(RECHECK_DELAY)));
   }
 

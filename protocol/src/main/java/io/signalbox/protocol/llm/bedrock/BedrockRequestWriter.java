@@ -179,7 +179,7 @@ final class BedrockRequestWriter {
   /** Notes a cache point after the array's last element. */
   private void mark(ArrayNode array, Optional<CacheMarker> marker) {
     int position = array.size();
-    if (marker.isPresent() && !takesCachePointAfter(array.get(position - 1))) {
+    if (marker.isPresent() && !takesCachePointAfter(array)) {
       losses.report("cache_control");
       return;
     }
@@ -192,9 +192,11 @@ final class BedrockRequestWriter {
         });
   }
 
-  private boolean takesCachePointAfter(JsonNode block) {
+  private boolean takesCachePointAfter(ArrayNode content) {
+    JsonNode block = content.get(content.size() - 1);
     if (model.isNova()) {
-      return block.has("text");
+      // A message's results come first.
+      return block.has("text") && !content.get(0).has("toolResult");
     }
     return model.takesCachePoints()
         && !block.has("reasoningContent")

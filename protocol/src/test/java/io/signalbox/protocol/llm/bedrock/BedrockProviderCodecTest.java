@@ -145,6 +145,15 @@ class BedrockProviderCodecTest {
   }
 
   @Test
+  void novaGetsNoCachePointBesideAResult() {
+    String results = "{type:'tool_result',tool_use_id:'t1'}," + marked("b", MARK);
+    Prompt prompt = prompt("@,@", TOOLS, messages(text("a"), CALL, results));
+
+    assertThat(encode(NOVA, prompt).findValues("cachePoint")).isEmpty();
+    assertThat(encode(CLAUDE, prompt).findValues("cachePoint")).hasSize(1);
+  }
+
+  @Test
   void aFailedCallIsMarkedForEveryModel() {
     Prompt prompt =
         prompt(

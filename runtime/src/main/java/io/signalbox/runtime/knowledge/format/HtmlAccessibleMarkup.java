@@ -20,7 +20,10 @@ final class HtmlAccessibleMarkup {
   private static final Evaluator ICON = QueryParser.parse("i, span, svg, [role=img]");
   private static final Pattern ICON_CLASS =
       Pattern.compile(
-          "(?<=\\b(?:fa|bi|mdi|icon|glyphicon)-)(?:check|tick|times|xmark|x|close|cross|minus|ban)\\b");
+          "(?<=\\b(?:fa|bi|mdi|icon|glyphicon)-)(?:check|tick|times|xmark|x|close|cross|minus|ban)"
+              + "(?=(?:-circle|-square|-fill|-lg|-bold){0,2}(?:\\s|$))");
+
+  private static final int MAX_WRAPPERS = 8;
 
   private HtmlAccessibleMarkup() {}
 
@@ -47,11 +50,19 @@ final class HtmlAccessibleMarkup {
       if (!cells.isEmpty()) {
         Element target = body.appendElement("tr");
         for (Element cell : cells) {
-          target
-              .appendElement(cell.attr("role").endsWith("header") ? "th" : "td")
-              .attr("colspan", cell.attr("aria-colspan"))
-              .attr("rowspan", cell.attr("aria-rowspan"))
-              .appendChild(cell.removeAttr("role"));
+          Element place =
+              target
+                  .appendElement(cell.attr("role").endsWith("header") ? "th" : "td")
+                  .attr("colspan", cell.attr("aria-colspan"))
+                  .attr("rowspan", cell.attr("aria-rowspan"));
+          // The elements around a cell can strike it through or link it.
+          List<Element> around =
+              cell.parents().stream().takeWhile(it -> it != element).limit(MAX_WRAPPERS).toList();
+          for (Element it : around.reversed()) {
+            place =
+                place.appendChild(it.shallowClone().removeAttr("role").removeAttr("id")).child(0);
+          }
+          place.appendChild(cell.removeAttr("role"));
         }
       }
     }

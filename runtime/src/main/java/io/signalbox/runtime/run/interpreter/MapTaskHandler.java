@@ -38,6 +38,9 @@ final class MapTaskHandler {
             task.concurrency().orElse(context.bounds.beyond().mapConcurrency()),
             context.bounds.beyond().maxConcurrency());
     int running = execution.children().size();
+    if (running > 0 && !CrewFailureRules.waitingFailures(context.state()).isEmpty()) {
+      return; // A crew that is about to fault starts no further turn.
+    }
     for (int index = work.next(); index < total && running < allowed; index++, running++) {
       long id = context.nextSeq();
       context.record(new RunEvent.ItemStarted(id, execution.id(), task.body().pointer(), index));

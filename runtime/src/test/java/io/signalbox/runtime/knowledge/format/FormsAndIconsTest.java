@@ -45,9 +45,12 @@ class FormsAndIconsTest {
         """
         <html><div role=table><p>Sizes</p>
         <div role=row><span role=columnheader>Min</span><span role=columnheader>Max</span></div>
-        <div role=row><span role=cell>10</span><span role=cell>25</span></div></div>""";
+        <div role=row><span role=cell>10</span><span role=cell>25</span></div>
+        <del><div role=row><span role=cell>5</span><span role=cell><i class=fa-x-twitter></i></span></div></del></div>""";
 
-    assertThat(read(bytes(page))).contains("Sizes", "Min | Max", "10 | 25");
+    assertThat(read(bytes(page)))
+        .contains("Sizes", "Min | Max", "10 | 25", "~~5~~")
+        .doesNotContain("✗");
   }
 
   @Test

@@ -12,6 +12,8 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.crew.CrewCompiler;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -33,11 +35,14 @@ class CrewFailureRulesTest {
   }
 
   private static String turnOf(RunSimulator run, String agent) {
+    return turnsOf(run, agent).getLast();
+  }
+
+  private static List<String> turnsOf(RunSimulator run, String agent) {
     return run.facts(RunEvent.CallDispatched.class).stream()
         .filter(it -> it.kind() == CallKind.AGENT && it.target().equals(agent))
-        .toList()
-        .getLast()
-        .key();
+        .map(RunEvent.CallDispatched::key)
+        .toList();
   }
 
   private static void reply(RunSimulator run, String agent) {
@@ -66,6 +71,23 @@ class CrewFailureRulesTest {
     assertThat(run.facts(RunEvent.TaskCancelled.class)).isEmpty();
     assertThat(run.state.context().at("/tasks/y/by").asText()).isEqualTo("b");
     assertThat(run.state.context().path("tokens").asInt()).isEqualTo(110);
+  }
+
+  @Test
+  void noFurtherStepStartsAfterAFailure() {
+    RunSimulator run =
+        start("{\"process\": \"hierarchical\", \"manager\": \"b\", \"members\": [\"a\"]}");
+    run.succeed(run.lastSent().key(), 1, "{\"by\": \"crew\", \"position\": 2}");
+    String steps = String.join(",", Collections.nCopies(12, "{\"to\": \"a\", \"task\": \"Go\"}"));
+    String plan = "{\"by\": \"b\", \"position\": 2, \"data\": {\"steps\": [%s]}}".formatted(steps);
+    run.succeed(turnOf(run, "b"), 1, plan);
+    List<String> started = turnsOf(run, "a");
+    fail(run, "a", 400);
+    for (String key : started.subList(0, started.size() - 1)) {
+      run.succeed(key, 1, "{\"by\": \"a\", \"position\": 3}");
+    }
+    assertThat(turnsOf(run, "a")).hasSizeBetween(2, 11).isEqualTo(started);
+    assertThat(run.status()).isEqualTo(RunStatus.FAULTED);
   }
 
   @Test
