@@ -71,12 +71,12 @@ record MemoryRecallScenarios(Client client, StubOpenAiModel model) {
   }
 
   void earlierQuestionsDoNotDisplaceAStatement() throws Exception {
-    crews().put("agents/keeper", "{model: openai/m, memory: [agent], record: agent, recall: 1}");
+    crews().put("agents/reminder", "{model: openai/m, memory: [agent], record: agent, recall: 1}");
     model.answers(_ -> StubOpenAiModel.says("Sure."));
-    crews().reply("keeper", "fact", "My locker code is FACT-6.");
+    crews().reply("reminder", "fact", "My locker code is FACT-6.");
     List<String> askings = List.of(QUESTION, "Remind me what my locker code is.", QUESTION);
     for (int i = 0; i < askings.size(); i++) {
-      crews().reply("keeper", "k" + i, askings.get(i));
+      crews().reply("reminder", "k" + i, askings.get(i));
       assertThat(model.lastPrompt()).contains("FACT-6");
     }
   }
