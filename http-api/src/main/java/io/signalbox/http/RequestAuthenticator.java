@@ -49,9 +49,7 @@ final class RequestAuthenticator {
    */
   static void authorize(Optional<Principal> principal, RequestRouter.Match match) {
     String permission = match.endpoint().permission(match.path());
-    if (principal.isPresent()
-        && match.endpoint().access() != Access.EVERYBODY
-        && !principal.get().rights().allowsInAnyNamespace(permission)) {
+    if (principal.isPresent() && !match.endpoint().admits(principal.get(), match.path())) {
       throw refuse(principal.get(), permission);
     }
   }

@@ -3,11 +3,13 @@ package io.signalbox.http;
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ContentReadings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.http.core.RequestOwner;
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.llm.error.ModelErrors;
@@ -229,7 +231,8 @@ final class RequestPipeline {
       RequestBodyBudget.Reservation reservation) {
     return CompletableFuture.completedStage(principal)
         .thenAccept(caller -> RequestAuthenticator.authorize(caller, match))
-        .thenCompose(_ -> readCall(request, match, principal))
+        .thenApply(_ -> principal.map(it -> RequestOwner.applyHeaders(request, it)))
+        .thenCompose(caller -> readCall(request, match, caller))
         .thenCompose(
             call -> {
               reservation.shrinkTo(call.body().size());
@@ -274,7 +277,12 @@ final class RequestPipeline {
         .thenApply(
             body ->
                 new ApiCall(
-                    request, match.endpoint(), match.path(), principal, body, Optional.empty()));
+                    request.addAttribute(ContentReadings.KEY, new ContentReadings()),
+                    match.endpoint(),
+                    match.path(),
+                    principal,
+                    body,
+                    Optional.empty()));
   }
 
   private CompletionStage<HttpResponse> errorResponse(HttpRequest request, Throwable failure) {

@@ -2678,7 +2678,7 @@ paths:
     put:
       operationId: putAccessSettings
       summary: Change the access settings
-      description: Switches the default role `member` on or off. Requires `admin:role:write`, and takes effect on every node within 2 s.
+      description: Switches the default role `member` or the separation of teams on or off. An absent field keeps its value. Requires `admin:role:write`, and takes effect on every node within 2 s.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}
       responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
@@ -3539,7 +3539,7 @@ components:
       properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     Me:
       type: object
-      required: [principal, name, tenant, roles, permissions, localAdmin, operator]
+      required: [principal, name, tenant, roles, permissions, localAdmin, operator, administrator, auditor, separation, teams]
       properties:
         principal: {type: string, examples: ["user:carol"]}
         name: {type: string, description: The principal without its type prefix., examples: [carol]}
@@ -3555,6 +3555,11 @@ components:
               permission: {type: string, examples: ["*", "run:start", "tool:jira.*:call"]}
         localAdmin: {type: boolean, description: "Whether the caller is the single user of local mode, who may approve their own requests."}
         operator: {type: boolean, description: Whether the caller operates the gateway for all tenants.}
+        administrator: {type: boolean, description: "Whether the caller has `admin:role:write`, and therefore controls the work of all teams."}
+        auditor: {type: boolean, description: "Whether the caller has `admin:audit:read`, and therefore reads the content of all teams."}
+        separation: {enum: ["off", teams], description: Whether the tenant separates teams.}
+        team: {type: string, description: "The team that pays for the caller's requests. The header `Signalbox-Team` chooses another of its teams."}
+        teams: {type: array, items: {type: object, required: [name, lead], properties: {name: {type: string}, lead: {type: boolean}}}}
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
         notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
     WaysToSignIn:
@@ -3931,8 +3936,8 @@ components:
     AccessSettings:
       type: object
       additionalProperties: false
-      required: [memberDefault]
       properties:
+        separation: {enum: ["off", teams], description: "With `teams`, the owner of a thing limits who sees and changes it. It is `off` until it is changed."}
         memberDefault: {type: boolean, description: Whether keys without an exclusive role have the built-in role `member`. It is true until it is changed.}
     Role:
       type: object

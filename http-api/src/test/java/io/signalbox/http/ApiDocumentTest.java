@@ -56,6 +56,7 @@ class ApiDocumentTest {
                 .filter(
                     it ->
                         it.access() == HttpEndpoint.Access.KEY
+                            || it.access() == HttpEndpoint.Access.OWN
                             || it.access() == HttpEndpoint.Access.ADMIN)
                 .map(it -> it.permission(Map.of()))
                 .filter(it -> !grantable.contains(it)))

@@ -2,10 +2,14 @@ package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -59,6 +63,55 @@ public record ApiCall(
         () ->
             new IllegalStateException(
                 endpoint.pattern() + " is a public endpoint and has no caller."));
+  }
+
+  /** Returns whether the caller lacks the endpoint's permission and sees only its own data. */
+  public boolean isLimitedToOwn() {
+    return endpoint.access() == HttpEndpoint.Access.OWN
+        && !caller().rights().allowsInAnyNamespace(endpoint.permission(path));
+  }
+
+  /** Returns whose things the caller may see and change. */
+  public Visibility visibility() {
+    return isLimitedToOwn() ? Visibility.ownOnly(caller()) : Visibility.of(caller());
+  }
+
+  /**
+   * Requires access to content, and notes the reading. Content that the caller may not read is
+   * reported as missing, and a change that it may not make is refused with 403.
+   *
+   * @param kind the word for the content, such as {@code thread}
+   * @param missing the problem for content of that kind that does not exist
+   */
+  public void require(
+      Owner owner, AccessLevel needed, String kind, String id, Supplier<ProblemException> missing) {
+    AccessLevel level = visibility().accessTo(owner);
+    if (level.allows(needed)) {
+      if (needed.allows(AccessLevel.READ)) {
+        noteReading(owner, kind, id);
+      }
+    } else if (level.allows(AccessLevel.READ)) {
+      throw ProblemException.notOwner(
+          "The %s %s belongs to %s. You may read it, but not make this change. Ask its owner."
+              .formatted(kind, id, owner.principal()));
+    } else {
+      throw missing.get();
+    }
+  }
+
+  /** Notes that the response contains the owner's content. Only another person's is recorded. */
+  public void noteReading(Owner owner, String kind, String id) {
+    if (visibility().auditsReadingOf(owner)) {
+      request
+          .getAttribute(ContentReadings.KEY)
+          .orElseThrow(() -> new IllegalStateException("The request cannot record readings."))
+          .add(new ContentReadings.Reading(owner.principal(), kind, id));
+    }
+  }
+
+  /** Returns the same request for an end user, or fails if the name is invalid. */
+  public ApiCall forEndUser(String name) {
+    return withPrincipal(RequestOwner.forEndUser(caller(), name));
   }
 
   public String tenant() {

@@ -1,5 +1,6 @@
 package io.signalbox.http.core;
 
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ public record HttpEndpoint(
     EVERYBODY,
     /** An authenticated caller with the endpoint's permission. */
     KEY,
+    /** Any authenticated caller. One without the endpoint's permission sees only its own data. */
+    OWN,
     /** A caller with the role {@code admin}. */
     ADMIN
   }
@@ -78,6 +81,24 @@ public record HttpEndpoint(
    */
   public HttpEndpoint anyAuthenticated() {
     return new HttpEndpoint(method, pattern, Access.EVERYBODY, handler, named, isUrgent);
+  }
+
+  /**
+   * Admits a caller without the permission, for which {@link ApiCall#visibility} then covers only
+   * its own data. An administrative permission must be named with its prefix.
+   */
+  public HttpEndpoint ownWithoutPermission() {
+    return new HttpEndpoint(method, pattern, Access.OWN, handler, named, isUrgent);
+  }
+
+  /** Returns whether the principal may send requests to the endpoint in at least one namespace. */
+  public boolean admits(Principal principal, Map<String, String> path) {
+    String permission = permission(path);
+    return switch (access) {
+      case OPEN, EVERYBODY -> true;
+      case OWN -> principal.scopes().map(it -> it.allowsInAnyNamespace(permission)).orElse(true);
+      case KEY, ADMIN -> principal.rights().allowsInAnyNamespace(permission);
+    };
   }
 
   public HttpEndpoint admin() {

@@ -78,6 +78,13 @@ public final class ProblemException extends RuntimeException {
         .withCode(ErrorCode.PERMISSION_DENIED);
   }
 
+  /** Refuses a request because of whose thing it concerns, and not for lack of a permission. */
+  public static ProblemException notOwner(String detail) {
+    return of(403, "not-allowed", detail)
+        .withMember("rule", TextNode.valueOf("owner"))
+        .withCode(ErrorCode.PERMISSION_DENIED);
+  }
+
   /** Rejects a request that affects all tenants and therefore requires an operator. */
   public static ProblemException notOperator() {
     return of(

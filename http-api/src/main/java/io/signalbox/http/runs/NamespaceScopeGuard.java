@@ -85,7 +85,9 @@ public final class NamespaceScopeGuard {
    * fails with 404.
    */
   public CompletionStage<Void> check(ApiCall call) {
-    if (call.principal().isEmpty() || call.endpoint().access() == Access.EVERYBODY) {
+    if (call.principal().isEmpty()
+        || call.endpoint().access() == Access.EVERYBODY
+        || call.isLimitedToOwn()) {
       return completedStage(null);
     }
     Permissions rights = call.caller().rights();
@@ -137,12 +139,14 @@ public final class NamespaceScopeGuard {
 
   /** Returns whether the caller has the endpoint's permission in every namespace. */
   static boolean isAllowedEverywhere(ApiCall call) {
-    return call.caller().rights().allowsInAllNamespaces(call.endpoint().permission(call.path()));
+    return call.isLimitedToOwn()
+        || call.caller().rights().allowsInAllNamespaces(call.endpoint().permission(call.path()));
   }
 
   /** Returns whether the caller has the endpoint's permission in this namespace. */
   public static boolean canSee(ApiCall call, String namespace) {
-    return call.caller().rights().allowsIn(namespace, call.endpoint().permission(call.path()));
+    return call.isLimitedToOwn()
+        || call.caller().rights().allowsIn(namespace, call.endpoint().permission(call.path()));
   }
 
   /**

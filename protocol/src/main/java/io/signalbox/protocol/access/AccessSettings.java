@@ -1,11 +1,15 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 /**
  * A tenant's settings for access control, which the catalog stores as one resource.
  *
  * @param memberDefault whether keys without an exclusive role have the built-in role {@code member}
+ * @param separated whether owners limit what callers see and change
  */
-public record AccessSettings(boolean memberDefault) {
+public record AccessSettings(
+    boolean memberDefault, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean separated) {
   /** The resource kind under which the settings are stored. */
   public static final String KIND = "access-settings";
 

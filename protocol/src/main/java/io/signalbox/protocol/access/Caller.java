@@ -16,13 +16,15 @@ import java.util.Set;
  *     none
  * @param delegated the rights of the authors of the workflows that led to the run, which are a
  *     further limit; absent if there is none
+ * @param ownedBy the owner of the work, unless it follows from {@code id}; use {@link #owner}
  */
 public record Caller(
     String id,
     Optional<Set<String>> roles,
     Optional<Behalf> behalf,
     Optional<Permissions> scopes,
-    Optional<Permissions> delegated) {
+    Optional<Permissions> delegated,
+    Optional<Owner> ownedBy) {
   public Caller {
     roles = roles.map(Set::copyOf);
   }
@@ -43,7 +45,7 @@ public record Caller(
       Optional<Set<String>> roles,
       Optional<Behalf> behalf,
       Optional<Permissions> scopes) {
-    this(id, roles, behalf, scopes, Optional.empty());
+    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty());
   }
 
   /** Creates a caller without scopes. */
@@ -65,7 +67,18 @@ public record Caller(
   public Caller limitedTo(Optional<Permissions> limit) {
     return limit.isEmpty()
         ? this
-        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit));
+        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit), ownedBy);
+  }
+
+  /** Returns the owner of the caller's work, who also pays for it. */
+  public Owner owner() {
+    return ownedBy.orElseGet(() -> Owner.of(id));
+  }
+
+  /** Returns a caller whose work belongs to this owner. */
+  public Caller withOwner(Owner owner) {
+    Optional<Owner> stored = Optional.of(owner).filter(it -> !it.equals(Owner.of(id)));
+    return new Caller(id, roles, behalf, scopes, delegated, stored);
   }
 
   private static Optional<Permissions> intersect(

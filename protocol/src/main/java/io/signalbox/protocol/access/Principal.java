@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ import java.util.Set;
  * @param onBehalfOf the principal for which it acts; it then has only the permissions that both
  *     have
  * @param scopes the limit that its credential sets, which {@code granted} already includes
+ * @param membership its teams, and the team and end user of its request
  */
 public record Principal(
     String tenant,
@@ -20,9 +22,12 @@ public record Principal(
     boolean localAdmin,
     Optional<Permissions> granted,
     Optional<Caller.Behalf> onBehalfOf,
-    Optional<Permissions> scopes) {
+    Optional<Permissions> scopes,
+    Membership membership) {
   public Principal {
     roles = Set.copyOf(roles);
+    // Nodes of earlier versions send no membership.
+    membership = Objects.requireNonNullElse(membership, Membership.NONE);
   }
 
   /** Creates a principal whose permissions have not been resolved to roles and scopes. */
@@ -33,7 +38,7 @@ public record Principal(
       boolean localAdmin,
       Optional<Permissions> granted,
       Optional<Caller.Behalf> onBehalfOf) {
-    this(tenant, id, roles, localAdmin, granted, onBehalfOf, Optional.empty());
+    this(tenant, id, roles, localAdmin, granted, onBehalfOf, Optional.empty(), Membership.NONE);
   }
 
   /** Creates a principal whose roles have their built-in permissions. */
@@ -58,7 +63,27 @@ public record Principal(
 
   /** Returns the identity that is recorded in runs that the principal starts. */
   public Caller caller() {
-    return new Caller(id, Optional.of(roles), onBehalfOf, scopes);
+    return new Caller(id, Optional.of(roles), onBehalfOf, scopes).withOwner(owner());
+  }
+
+  /** Returns the owner of everything that the principal's request creates. */
+  public Owner owner() {
+    return new Owner(id, membership.payingTeam().or(() -> TeamNames.of(id)), membership.endUser());
+  }
+
+  /** Returns a copy with another membership. */
+  public Principal with(Membership other) {
+    return new Principal(tenant, id, roles, localAdmin, granted, onBehalfOf, scopes, other);
+  }
+
+  /** Returns whether the principal may change roles, and could therefore grant itself anything. */
+  public boolean administers() {
+    return rights().allowsInAllNamespaces("admin:role:write");
+  }
+
+  /** Returns whether the principal may read the audit log. */
+  public boolean audits() {
+    return rights().allowsInAllNamespaces("admin:audit:read");
   }
 
   /** Whether an approver entry ({@code role:NAME} or {@code user:ID}) names this principal. */

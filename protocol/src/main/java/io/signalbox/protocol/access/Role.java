@@ -25,6 +25,9 @@ public record Role(String name, String description, Set<Grant> grants, List<Stri
    */
   public static final String EXTERNAL = "external";
 
+  /** The role that lets its holders work on approvals while teams are separated. */
+  public static final String APPROVER = "approver";
+
   /**
    * The role of those who operate the gateway for all tenants. It exists only in the tenant {@code
    * default}, and only operators can assign it.

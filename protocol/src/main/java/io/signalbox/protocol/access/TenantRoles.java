@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.google.common.collect.Sets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,11 +20,25 @@ import java.util.stream.Stream;
  * @param exclusive the names of the roles that are exclusive or ever were, including deleted ones
  * @param restricted the principals that an exclusive role lists as members or ever listed
  * @param memberDefault whether principals without an exclusive role are members by default
+ * @param teams the teams, each of which gives its members a role
  */
 public record TenantRoles(
-    Map<String, Role> roles, Set<String> exclusive, Set<String> restricted, boolean memberDefault) {
+    Map<String, Role> roles,
+    Set<String> exclusive,
+    Set<String> restricted,
+    boolean memberDefault,
+    Teams teams) {
   /** Contains only the built-in roles. */
   public static final TenantRoles BUILT_IN = new TenantRoles(Map.of());
+
+  /** What a team's members may do while teams are separated. Owners then limit it to their own. */
+  private static final Set<Grant> TEAMWORK =
+      grants(
+          "agent:* approval:* blob:read change:read incident:search mcp:* memory:* model-call:read"
+              + " openapi-service:* run:* schedule:read searche:* suite:* summary:read thread:read tool:read"
+              + " tool:write usage:read workflow:*");
+
+  private static final Set<Grant> APPROVING = grants("approval:* change:read summary:read");
 
   public TenantRoles {
     roles = Map.copyOf(roles);
@@ -38,7 +53,7 @@ public record TenantRoles(
 
   /** Creates the roles of a tenant that has never changed one and keeps the member default. */
   public TenantRoles(Map<String, Role> roles) {
-    this(roles, Set.of(), Set.of(), true);
+    this(roles, Set.of(), Set.of(), true, Teams.NONE);
   }
 
   /** One stored version of a role, which is deleted if the role was deleted afterwards. */
@@ -61,7 +76,7 @@ public record TenantRoles(
         roles.put(role.name(), role);
       }
     }
-    return new TenantRoles(roles, exclusive, restricted, memberDefault);
+    return new TenantRoles(roles, exclusive, restricted, memberDefault, Teams.NONE);
   }
 
   /**
@@ -70,11 +85,22 @@ public record TenantRoles(
    * Role#RESTRICTED} in their place.
    */
   public Set<String> rolesOf(String principal, Set<String> explicit) {
+    return rolesOf(principal, explicit, teams.of(principal, Set.of()));
+  }
+
+  /**
+   * Returns the roles of a principal whose teams are known. A service with an exclusive role gets
+   * nothing from its team, because that role lists all that the service may do.
+   */
+  public Set<String> rolesOf(String principal, Set<String> explicit, Set<String> memberOf) {
     Set<String> all = new HashSet<>(explicit);
     roles.values().stream()
         .filter(role -> role.members().contains(principal))
         .forEach(role -> all.add(role.name()));
-    if (restricted.contains(principal) && !restricts(all)) {
+    if (principal.startsWith(Owner.PERSON_PREFIX) || Collections.disjoint(all, exclusive)) {
+      memberOf.stream().filter(teams.defined()::containsKey).map(Teams::roleOf).forEach(all::add);
+    }
+    if ((restricted.contains(principal) || teams.limits(principal, memberOf)) && !restricts(all)) {
       all.add(Role.RESTRICTED);
     }
     return all;
@@ -90,7 +116,10 @@ public record TenantRoles(
       Role role = roles.get(name);
       if (role != null) {
         grants.addAll(role.grants());
+      } else if (name.equals(Role.APPROVER) && teams.separated()) {
+        grants.addAll(APPROVING);
       }
+      teams.findByRole(name).ifPresent(it -> grants.addAll(grantsOf(it)));
     }
     return new Permissions(List.of(grants));
   }
@@ -116,6 +145,16 @@ public record TenantRoles(
     boolean hasGrants =
         names.stream().map(roles::get).anyMatch(role -> role != null && !role.grants().isEmpty());
     return hasGrants ? Set.of(Grant.ENDPOINT_ACCESS) : Set.of();
+  }
+
+  private Set<Grant> grantsOf(Team team) {
+    return Sets.union(team.grants(), teams.separated() ? TEAMWORK : Set.of(Grant.ENDPOINT_ACCESS));
+  }
+
+  private static Set<Grant> grants(String permissions) {
+    return Stream.of(permissions.split(" "))
+        .map(it -> new Grant("*", it))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns whether holders of these roles are members only because that is the default. */

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.quota;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.signalbox.protocol.access.TeamNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
@@ -136,6 +137,11 @@ public sealed interface RunEvent {
       implements RunEvent {
     public RunStarted {
       labels = Map.copyOf(labels);
+    }
+
+    /** Returns the run's owner. */
+    public Owner owner() {
+      return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
     }
 
     /** Creates the event for a definition without secrets. */

@@ -1,12 +1,15 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Resolves a principal's roles to its current permissions in its tenant. All methods are pure. */
 final class PrincipalResolver {
@@ -18,7 +21,14 @@ final class PrincipalResolver {
    */
   static Principal resolve(Principal authenticated, TenantRules rules) {
     TenantRoles tenantRoles = rules.accessRules().roles();
-    Set<String> roles = tenantRoles.rolesOf(authenticated.id(), authenticated.roles());
+    Teams teams = tenantRoles.teams();
+    Membership membership = teams.resolve(authenticated.id(), authenticated.membership());
+    // Only a team decides who its members are, so a credential cannot name the team's role.
+    Set<String> explicit =
+        authenticated.roles().stream()
+            .filter(it -> teams.findByRole(it).isEmpty())
+            .collect(Collectors.toSet());
+    Set<String> roles = tenantRoles.rolesOf(authenticated.id(), explicit, membership.teams());
     Permissions permissions =
         authenticated.localAdmin() ? Permissions.ALL : tenantRoles.rights(roles);
     return new Principal(
@@ -28,7 +38,8 @@ final class PrincipalResolver {
         authenticated.localAdmin(),
         Optional.of(authenticated.granted().map(permissions::intersect).orElse(permissions)),
         authenticated.onBehalfOf(),
-        authenticated.granted());
+        authenticated.granted(),
+        membership);
   }
 
   /**
@@ -46,6 +57,7 @@ final class PrincipalResolver {
         false,
         Optional.of(by.rights().intersect(tenantRoles.rights(roles))),
         Optional.of(new Caller.Behalf(other, roles)),
-        by.scopes());
+        by.scopes(),
+        by.membership());
   }
 }

@@ -2,6 +2,8 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Reads a tenant's roles from all their stored versions, because a role that was emptied or deleted
  * still restricts its holders. An unreadable role grants nothing, and unreadable settings switch
- * the member default off.
+ * the member default off and separation on. The teams are read in the same way.
  */
 final class RoleHistoryReader {
   private RoleHistoryReader() {}
@@ -33,21 +35,24 @@ final class RoleHistoryReader {
   static TenantRoles read(Connection connection, String tenant) throws SQLException {
     List<TenantRoles.Version> history = new ArrayList<>();
     Set<String> unreadable = new HashSet<>();
-    boolean memberDefault = true;
+    List<Teams.Version> teams = new ArrayList<>();
+    AccessSettings settings = new AccessSettings(true, false);
     try (PreparedStatement statement =
         connection.prepareStatement(
             "select kind, name, body, deleted_at is not null from resource"
-                + " where tenant = ? and kind in ('role', ?) order by ordinal")) {
+                + " where tenant = ? and kind in ('role', 'team', ?) order by ordinal")) {
       statement.setString(1, tenant);
       statement.setString(2, AccessSettings.KIND);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           String name = rows.getString(2);
           if (rows.getString(1).equals(AccessSettings.KIND)) {
-            memberDefault =
-                parse(tenant, rows, AccessSettings.class)
-                    .filter(AccessSettings::memberDefault)
-                    .isPresent();
+            settings =
+                parse(tenant, rows, AccessSettings.class).orElse(new AccessSettings(false, true));
+          } else if (rows.getString(1).equals(Team.KIND)) {
+            boolean deleted = rows.getBoolean(4);
+            parse(tenant, rows, Team.class)
+                .ifPresent(it -> teams.add(new Teams.Version(it, deleted)));
           } else {
             Optional<Role> role = parse(tenant, rows, Role.class);
             if (role.isEmpty()) {
@@ -61,9 +66,14 @@ final class RoleHistoryReader {
         }
       }
     }
-    TenantRoles roles = TenantRoles.of(history, memberDefault);
+    TenantRoles roles = TenantRoles.of(history, settings.memberDefault());
     unreadable.addAll(roles.exclusive());
-    return new TenantRoles(roles.roles(), unreadable, roles.restricted(), memberDefault);
+    return new TenantRoles(
+        roles.roles(),
+        unreadable,
+        roles.restricted(),
+        settings.memberDefault(),
+        new Teams(teams, settings.separated()));
   }
 
   private static <T> Optional<T> parse(String tenant, ResultSet row, Class<T> type)

@@ -2,7 +2,7 @@ package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.quota.TeamNames;
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.UsageQuery;

@@ -8,6 +8,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import java.util.Comparator;
@@ -41,6 +42,15 @@ public record CurrentCallerRoutes(ModuleClients modules) {
                     .put("namespace", it.namespace())
                     .put("permission", it.permission()));
     body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
+    body.put("administrator", principal.administers()).put("auditor", principal.audits());
+    Membership membership = principal.membership();
+    body.put("separation", AccessSettingsRoutes.separationName(membership.separated()));
+    principal.owner().team().ifPresent(it -> body.put("team", it));
+    ArrayNode teams = body.putArray("teams");
+    membership.teams().stream()
+        .sorted()
+        .forEach(
+            it -> teams.addObject().put("name", it).put("lead", membership.led().contains(it)));
     return MemberDefaultNotice.loadRoles(modules, call)
         .thenApply(
             tenantRoles ->

@@ -126,8 +126,7 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
                 () -> ProblemException.notFound("There is no route " + target.uri() + "."));
     Map<String, String> path = match(endpoint, target).orElseThrow();
     String permission = endpoint.permission(path);
-    if (endpoint.access() != HttpEndpoint.Access.EVERYBODY
-        && !call.caller().rights().allowsInAnyNamespace(permission)) {
+    if (!endpoint.admits(call.caller(), path)) {
       throw ProblemException.notPermitted(permission);
     }
     ByteString bytes = ByteString.fromString(body.map(JsonNode::toString).orElse(""));

@@ -1,8 +1,8 @@
 package io.signalbox.http.rest.support;
 
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.Budget;
-import io.signalbox.protocol.quota.TeamNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -159,5 +160,10 @@ public record RunStartInfo(
         Optional.of(progress),
         inherited,
         replay);
+  }
+
+  /** Returns the run's owner. */
+  public Owner owner() {
+    return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
   }
 }

@@ -1,4 +1,4 @@
-package io.signalbox.protocol.quota;
+package io.signalbox.protocol.access;
 
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,0 +1,51 @@
+package io.signalbox.protocol.access;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The teams of an authenticated principal, and the one for whom its request is made.
+ *
+ * @param groups its groups at the identity provider
+ * @param teams the teams to which it belongs, including those that it leads
+ * @param led the teams that it leads
+ * @param namedTeam the team that its key or its request names as the payer
+ * @param endUser the end user for whom the request is made
+ * @param separated whether its tenant separates teams
+ */
+public record Membership(
+    Set<String> groups,
+    Set<String> teams,
+    Set<String> led,
+    Optional<String> namedTeam,
+    Optional<String> endUser,
+    boolean separated) {
+  /** The membership of a principal whose teams have not been resolved. */
+  public static final Membership NONE = claimed(Set.of(), Optional.empty());
+
+  public Membership {
+    groups = Set.copyOf(groups);
+    teams = Set.copyOf(teams);
+    led = Set.copyOf(led);
+  }
+
+  /** Returns what a credential says, from which {@link Teams#resolve} derives the rest. */
+  public static Membership claimed(Set<String> groups, Optional<String> namedTeam) {
+    return new Membership(groups, Set.of(), Set.of(), namedTeam, Optional.empty(), false);
+  }
+
+  /** Returns the team that pays: the named one, or else the first in alphabetical order. */
+  public Optional<String> payingTeam() {
+    return namedTeam.or(() -> teams.stream().sorted().findFirst());
+  }
+
+  /** Returns a copy that names the paying team. */
+  public Membership paidBy(String team) {
+    return new Membership(groups, teams, led, Optional.of(team), endUser, separated);
+  }
+
+  /** Returns a copy for a request that is made for this end user. */
+  public Membership forEndUser(String name) {
+    return new Membership(groups, teams, led, namedTeam, Optional.of(name), separated);
+  }
+}

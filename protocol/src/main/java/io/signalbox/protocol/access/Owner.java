@@ -1,0 +1,33 @@
+package io.signalbox.protocol.access;
+
+import java.util.Optional;
+
+/**
+ * The one to whom a stored thing belongs, and who pays for it.
+ *
+ * @param principal for example {@code user:carol} or {@code service:support/chatbot}
+ * @param team the team that pays
+ * @param endUser the name of somebody for whom the principal acted; it is private to the team
+ */
+public record Owner(String principal, Optional<String> team, Optional<String> endUser) {
+  /** The prefix of the principals that are people. */
+  public static final String PERSON_PREFIX = "user:";
+
+  /** Owns everything for which no principal is recorded. No credential has this principal. */
+  public static final Owner ADMINISTRATORS = of("administrators");
+
+  /** Returns the owner that follows from a principal alone. Only a service then has a team. */
+  public static Owner of(String principal) {
+    return new Owner(principal, TeamNames.of(principal), Optional.empty());
+  }
+
+  /** Returns whether the owner is a person, whose content is private even within its team. */
+  public boolean isPerson() {
+    return principal.startsWith(PERSON_PREFIX);
+  }
+
+  /** Returns the same principal and team without the end user. */
+  public Owner withoutEndUser() {
+    return new Owner(principal, team, Optional.empty());
+  }
+}

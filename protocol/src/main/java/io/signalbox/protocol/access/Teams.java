@@ -1,0 +1,114 @@
+package io.signalbox.protocol.access;
+
+import com.google.common.collect.ImmutableSetMultimap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The teams of a tenant, indexed by their members and groups. A member holds the role {@code
+ * team:NAME}, through which it has the team's permissions. Instances are immutable.
+ */
+public final class Teams {
+  /** The teams of a tenant that has never defined one and does not separate them. */
+  public static final Teams NONE = new Teams(List.of(), false);
+
+  private static final String ROLE_PREFIX = "team:";
+
+  private final Map<String, Team> byName;
+  private final ImmutableSetMultimap<String, String> byMember;
+  private final ImmutableSetMultimap<String, String> byGroup;
+  private final Set<String> limitedTeams = new HashSet<>();
+  private final Set<String> limitedPrincipals = new HashSet<>();
+  private final boolean separated;
+
+  /** One stored version of a team, which is deleted if the team was deleted afterwards. */
+  public record Version(Team team, boolean deleted) {}
+
+  /** Derives the teams from every version that was ever stored, oldest first. */
+  public Teams(List<Version> history, boolean separated) {
+    Map<String, Team> current = new HashMap<>();
+    for (Version version : history) {
+      Team team = version.team();
+      if (!team.models().isEmpty() || !team.tools().isEmpty()) {
+        limitedTeams.add(team.name());
+      }
+      if (limitedTeams.contains(team.name())) {
+        team.listed().forEach(limitedPrincipals::add);
+      }
+      if (!version.deleted()) {
+        current.put(team.name(), team);
+      }
+    }
+    ImmutableSetMultimap.Builder<String, String> members = ImmutableSetMultimap.builder();
+    ImmutableSetMultimap.Builder<String, String> groups = ImmutableSetMultimap.builder();
+    for (Team team : current.values()) {
+      team.listed().forEach(it -> members.put(it, team.name()));
+      team.groups().forEach(it -> groups.put(it, team.name()));
+    }
+    this.byName = Map.copyOf(current);
+    this.byMember = members.build();
+    this.byGroup = groups.build();
+    this.separated = separated;
+  }
+
+  /** Returns the role that the members of a team hold. */
+  public static String roleOf(String team) {
+    return ROLE_PREFIX + team;
+  }
+
+  /** Returns the teams that are currently defined, by name. */
+  public Map<String, Team> defined() {
+    return byName;
+  }
+
+  /** Returns whether owners limit what callers see and change. */
+  public boolean separated() {
+    return separated;
+  }
+
+  /** Returns the teams of a principal. A service's own team need not be defined. */
+  public Set<String> of(String principal, Set<String> groups) {
+    return Stream.of(
+            TeamNames.of(principal).stream(),
+            byMember.get(principal).stream(),
+            groups.stream().flatMap(it -> byGroup.get(it).stream()))
+        .flatMap(it -> it)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Completes what a credential says with the principal's current teams. */
+  public Membership resolve(String principal, Membership claimed) {
+    Set<String> teams = of(principal, claimed.groups());
+    Set<String> led =
+        teams.stream()
+            .map(byName::get)
+            .filter(it -> it != null && it.leads().contains(principal))
+            .map(Team::name)
+            .collect(Collectors.toSet());
+    Optional<String> named = claimed.namedTeam().or(() -> TeamNames.of(principal));
+    return new Membership(claimed.groups(), teams, led, named, claimed.endUser(), separated);
+  }
+
+  /** Returns the defined team whose members hold this role. */
+  public Optional<Team> findByRole(String role) {
+    return role.startsWith(ROLE_PREFIX)
+        ? Optional.ofNullable(byName.get(role.substring(ROLE_PREFIX.length())))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether the principal is no member by default, because it is or was in a team that
+   * names its models or tools. Leaving a team or deleting it therefore never grants more.
+   */
+  boolean limits(String principal, Set<String> teams) {
+    return separated
+        && (limitedPrincipals.contains(principal)
+            || teams.stream().anyMatch(limitedTeams::contains));
+  }
+}
