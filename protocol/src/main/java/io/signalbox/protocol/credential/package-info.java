@@ -1,4 +1,4 @@
-/** Finds and masks credentials that definitions contain in plain text. */
+/** Finds and masks credentials that definitions and content contain in plain text. */
 @NullMarked
 package io.signalbox.protocol.credential;
 

@@ -1,5 +1,6 @@
 package io.signalbox.agents.guardrail.pii;
 
+import io.signalbox.protocol.credential.SecretDetector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class PiiScanner {
 
   private static final Map<String, PiiDetector> DETECTORS_BY_KIND =
       Map.of(
-          "secret", new SecretDetector(),
+          "secret", PiiScanner::findSecrets,
           "card", new PaymentCardDetector(),
           "iban", new IbanDetector(),
           "national-id", new NationalIdDetector(),
@@ -51,6 +52,12 @@ public final class PiiScanner {
       }
     }
     return removeOverlaps(hits);
+  }
+
+  private static List<DetectorMatch> findSecrets(String text) {
+    return SecretDetector.find(text).stream()
+        .map(it -> new DetectorMatch("secret", it.rule(), it.start(), it.end(), it.score()))
+        .toList();
   }
 
   private static PiiDetector detector(String kind, String region) {

@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail.pii;
+package io.signalbox.protocol.credential;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Detects credentials by their issuers' formats, with checksums where a format has one, and by the
  * randomness of values that are labelled as passwords.
  */
-final class SecretDetector implements PiiDetector {
+public final class SecretDetector {
   /** Distinctive token formats. If a pattern has a group, the group is the secret. */
   private static final Map<String, Pattern> FORMATS =
       Map.ofEntries(
@@ -106,22 +106,24 @@ final class SecretDetector implements PiiDetector {
     return Map.entry(rule, Pattern.compile("(?<![A-Za-z0-9_])(?:" + format + ")(?![A-Za-z0-9_])"));
   }
 
-  @Override
-  public List<DetectorMatch> find(String text) {
-    List<DetectorMatch> hits = new ArrayList<>();
+  private SecretDetector() {}
+
+  /** Returns the matches, which may overlap. It takes time linear in the length of the text. */
+  public static List<SecretMatch> find(String text) {
+    List<SecretMatch> hits = new ArrayList<>();
     CandidateRegions tokens = CandidateRegions.around(TOKEN, 0, text);
     FORMATS.forEach((rule, format) -> findFormat(tokens, rule, format, hits));
     findAll(KEY_BLOCK, text, "private-key", hits);
     Matcher jwt = JWT.matcher(text);
     while (jwt.find()) {
       if (TokenChecksums.hasJwtHeader(jwt.group())) {
-        hits.add(new DetectorMatch("secret", "jwt", jwt.start(), jwt.end(), 1));
+        hits.add(new SecretMatch("jwt", jwt.start(), jwt.end(), 1));
       }
     }
     Matcher info = USER_INFO.matcher(text);
     while (info.find()) {
       if (!SecretHeuristics.isPlaceholder(info.group(1))) {
-        hits.add(new DetectorMatch("secret", "password-in-url", info.start(1), info.end(1), 0.95));
+        hits.add(new SecretMatch("password-in-url", info.start(1), info.end(1), 0.95));
       }
     }
     LabelledSecretFinder.find(text, hits);
@@ -129,7 +131,7 @@ final class SecretDetector implements PiiDetector {
   }
 
   private static void findFormat(
-      CandidateRegions tokens, String rule, Pattern format, List<DetectorMatch> hits) {
+      CandidateRegions tokens, String rule, Pattern format, List<SecretMatch> hits) {
     tokens.forEachMatch(
         format,
         matcher -> {
@@ -138,8 +140,7 @@ final class SecretDetector implements PiiDetector {
           if (!SecretHeuristics.isPlaceholder(value)) {
             boolean checksumValid = TokenChecksums.isValid(rule, value);
             hits.add(
-                new DetectorMatch(
-                    "secret",
+                new SecretMatch(
                     rule,
                     grouped ? matcher.start(1) : matcher.start(),
                     grouped ? matcher.end(1) : matcher.end(),
@@ -148,10 +149,10 @@ final class SecretDetector implements PiiDetector {
         });
   }
 
-  private static void findAll(Pattern pattern, String text, String rule, List<DetectorMatch> hits) {
+  private static void findAll(Pattern pattern, String text, String rule, List<SecretMatch> hits) {
     Matcher matcher = pattern.matcher(text);
     while (matcher.find()) {
-      hits.add(new DetectorMatch("secret", rule, matcher.start(), matcher.end(), 1));
+      hits.add(new SecretMatch(rule, matcher.start(), matcher.end(), 1));
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail.pii;
+package io.signalbox.protocol.credential;
 
 import java.util.List;
 import java.util.regex.Matcher;
@@ -35,21 +35,19 @@ final class LabelledSecretFinder {
 
   private LabelledSecretFinder() {}
 
-  static void find(String text, List<DetectorMatch> hits) {
+  static void find(String text, List<SecretMatch> hits) {
     findLabelled(ASSIGNMENT, text, "named-secret", hits);
     findLabelled(IN_PROSE, text, "said-secret", hits);
     Matcher header = HEADER.matcher(text);
     while (header.find()) {
       if (!SecretHeuristics.isPlaceholder(header.group(1))) {
-        hits.add(
-            new DetectorMatch(
-                "secret", "authorization-header", header.start(1), header.end(1), 0.95));
+        hits.add(new SecretMatch("authorization-header", header.start(1), header.end(1), 0.95));
       }
     }
     Matcher aws = AWS.matcher(text);
     while (aws.find()) {
       if (SecretHeuristics.entropy(aws.group(1)) > 4.2 && !isHex(aws.group(1))) {
-        hits.add(new DetectorMatch("secret", "aws-secret-key", aws.start(1), aws.end(1), 0.9));
+        hits.add(new SecretMatch("aws-secret-key", aws.start(1), aws.end(1), 0.9));
       }
     }
   }
@@ -59,7 +57,7 @@ final class LabelledSecretFinder {
   }
 
   private static void findLabelled(
-      Pattern pattern, String text, String rule, List<DetectorMatch> hits) {
+      Pattern pattern, String text, String rule, List<SecretMatch> hits) {
     Matcher matcher = pattern.matcher(text);
     while (matcher.find()) {
       int group = matcher.group(1) != null ? 1 : 2;
@@ -72,7 +70,7 @@ final class LabelledSecretFinder {
       if (trimmed.length() >= 6
           && looksRandom(trimmed)
           && !SecretHeuristics.isPlaceholder(trimmed)) {
-        hits.add(new DetectorMatch("secret", rule, matcher.start(group), end, 0.85));
+        hits.add(new SecretMatch(rule, matcher.start(group), end, 0.85));
       }
     }
   }

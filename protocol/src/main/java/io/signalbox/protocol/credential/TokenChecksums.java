@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail.pii;
+package io.signalbox.protocol.credential;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.json.UntrustedJson;

@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail.pii;
+package io.signalbox.protocol.credential;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
  * The parts of a text in which a detector's formats can occur. A detector with dozens of formats
  * searches only these, which skips most of any prose.
  */
-record CandidateRegions(String text, List<Region> regions) {
+public record CandidateRegions(String text, List<Region> regions) {
   /** The characters from {@code start} to before {@code end}. */
-  record Region(int start, int end) {}
+  public record Region(int start, int end) {}
 
   /** Returns the matches of the clue, each widened by the margin, and joined where they touch. */
-  static CandidateRegions around(Pattern clue, int margin, String text) {
+  public static CandidateRegions around(Pattern clue, int margin, String text) {
     List<Region> regions = new ArrayList<>();
     Matcher found = clue.matcher(text);
     while (found.find()) {
@@ -30,7 +30,7 @@ record CandidateRegions(String text, List<Region> regions) {
   }
 
   /** Passes on the format's matches in text order. The format can look beyond a region's ends. */
-  void forEachMatch(Pattern format, Consumer<MatchResult> action) {
+  public void forEachMatch(Pattern format, Consumer<MatchResult> action) {
     if (regions.isEmpty()) {
       return;
     }

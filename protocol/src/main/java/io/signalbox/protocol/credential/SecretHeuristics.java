@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail.pii;
+package io.signalbox.protocol.credential;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
