@@ -44,7 +44,7 @@ export default function SignInPage() {
       <div className={css.board}>
         <Logo size={44} />
         <h1>Signalbox</h1>
-        {others.map(({ name, label, start }) => <ExternalLink key={name} look="main" href={start}>{label}</ExternalLink>)}
+        {others.map(({ name, label, start }) => <ExternalLink key={name} look="main" href={`${start}&to=${encodeURIComponent(target().slice(PREFIX.length))}`}>{label}</ExternalLink>)}
         {others.length === 0 ? form : ways?.key && <details><summary>Use an API key instead</summary>{form}</details>}
       </div>
     </main>

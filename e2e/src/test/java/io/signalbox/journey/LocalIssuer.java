@@ -86,7 +86,11 @@ final class LocalIssuer implements AutoCloseable {
           return token
               .apply(form)
               .map(it -> Said.json(200, Json.object().put("id_token", it).toString()))
-              .orElseGet(() -> Said.json(400, "{\"error\": \"invalid_grant\"}"));
+              .orElseGet(
+                  () ->
+                      Said.json(
+                          400,
+                          "{\"error\": \"invalid_grant\", \"error_description\": \"The code has expired.\"}"));
         });
   }
 

@@ -49,9 +49,13 @@ class SignInJourney {
   }
 
   private Way begin() throws Exception {
+    return begin("");
+  }
+
+  private Way begin(String query) throws Exception {
     JsonNode way = anybody.get("/v1/session/ways").expect(200).json().at("/oidc/0");
     assertThat(way.path("label").asText()).isEqualTo("Sign in with Acme");
-    Client.Reply sent = anybody.get(way.path("start").asText()).expect(303);
+    Client.Reply sent = anybody.get(way.path("start").asText() + query).expect(303);
     URI there = URI.create(sent.header("Location"));
     assertThat(there.toString()).startsWith(ISSUER.name() + "/authorize?");
     assertThat(sent.header("Set-Cookie")).contains("HttpOnly", "SameSite=Lax");
@@ -136,5 +140,31 @@ class SignInJourney {
     knows(way, other.asks("nonce"), "eve");
     assertThat(comeBack(state, "eve", way.cookie()).problem(401).path("rule").asText())
         .isEqualTo("token:nonce");
+  }
+
+  @Test
+  void aFailedSignInShowsTheIssuersOwnReason() throws Exception {
+    Way way = begin();
+    knows(way, way.asks("nonce"), "ada");
+    assertThat(
+            comeBack(way.asks("state"), "other", way.cookie()).problem(401).path("detail").asText())
+        .contains("invalid_grant: The code has expired.");
+    String refused = "/v1/session/return?error=access_denied&error_description=Not+assigned";
+    assertThat(anybody.get(refused).problem(401).path("detail").asText())
+        .contains("access_denied: Not assigned");
+  }
+
+  @Test
+  void aSignInReturnsToTheRequestedPageOfThisSiteOnly() throws Exception {
+    Map<String, String> pages =
+        Map.of(
+            "%2Flogin%3Fcode%3DB",
+            "/login?code=B", "%2F%2Fexample.com", "/", "%2F%5Cexample.com", "/");
+    for (Map.Entry<String, String> page : pages.entrySet()) {
+      Way way = begin("&to=" + page.getKey());
+      knows(way, way.asks("nonce"), "bob");
+      assertThat(comeBack(way.asks("state"), "bob", way.cookie()).expect(303).header("Location"))
+          .isEqualTo(page.getValue());
+    }
   }
 }

@@ -212,8 +212,9 @@ class TokenJourney {
 
   @Test
   void aTokenThatIsTooLongIsRefusedBeforeItIsRead() throws Exception {
-    String token = ISSUER.token(ISSUER.claims("long", "ops").claim("x", "y".repeat(6000)).build());
-    assertThat(token.length()).isGreaterThan(8192 - 200);
+    String token =
+        ISSUER.token(ISSUER.claims("long", "ops").claim("x", "y".repeat(25_000)).build());
+    assertThat(token.length()).isGreaterThan(32_768);
     int status = as(token).get("/v1/runs").status();
     assertThat(status).isIn(401, 431);
   }

@@ -13,7 +13,9 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,6 +32,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 final class ConsoleSessionRoutes {
   private static final String CALLBACK_PATH = "/v1/session/return";
   private static final String OIDC_STATE_COOKIE = "signalbox-way";
+
+  /** In the cookie, the page to open after the sign-in follows this character. */
+  private static final String PAGE_SEPARATOR = "~";
 
   /** Covers three requests to an issuer, each of which has its own timeout. */
   private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
@@ -79,6 +84,10 @@ final class ConsoleSessionRoutes {
     String issuer =
         call.query("issuer")
             .orElseThrow(() -> ProblemException.invalid("The query parameter issuer is required."));
+    String page =
+        call.query("to")
+            .map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8))
+            .orElse("");
     return access
         .ask(
             Reply.class,
@@ -87,7 +96,8 @@ final class ConsoleSessionRoutes {
         .thenApply(
             reply -> {
               if (reply instanceof Reply.Redirect(String target, String signInState)) {
-                return redirect(target, oidcStateCookie(call, signInState) + "; Max-Age=600");
+                return redirect(
+                    target, oidcStateCookie(call, signInState + page) + "; Max-Age=600");
               }
               throw RequestAuthenticator.rejection(reply);
             });
@@ -108,12 +118,18 @@ final class ConsoleSessionRoutes {
   }
 
   private CompletionStage<ApiResponse> completeOidcSignIn(ApiCall call) {
-    String signInState = ConsoleSessionCookie.read(call.request(), OIDC_STATE_COOKIE).orElse("");
+    String[] kept =
+        ConsoleSessionCookie.read(call.request(), OIDC_STATE_COOKIE)
+            .orElse("")
+            .split(PAGE_SEPARATOR, 2);
+    String signInState = kept[0];
     String state = call.query("state").orElse("");
     String code = call.query("code").orElse("");
     if (code.isEmpty()) {
       throw RequestAuthenticator.rejection(
-          new Reply.Rejected("session:issuer", "The issuer did not return an authorization code."));
+          IssuerError.rejection(
+              IssuerError.describe(
+                  call.query("error").orElse(""), call.query("error_description").orElse(""))));
     }
     return access
         .ask(
@@ -126,12 +142,22 @@ final class ConsoleSessionRoutes {
             reply -> {
               if (reply instanceof Reply.SessionStarted(String session)) {
                 return redirect(
-                    "/",
+                    kept.length == 2 ? consolePage(kept[1]) : "/",
                     cookie.setCookieValue(call.request(), session),
                     oidcStateCookie(call, "") + "; Max-Age=0");
               }
               throw RequestAuthenticator.rejection(reply);
             });
+  }
+
+  /** Accepts only a path of this site, so that a link cannot lead elsewhere after the sign-in. */
+  private static String consolePage(String encoded) {
+    try {
+      String page = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+      return page.matches("/[a-z][!-~]*") ? page : "/";
+    } catch (IllegalArgumentException _) {
+      return "/";
+    }
   }
 
   private String redirectUri(ApiCall call) {

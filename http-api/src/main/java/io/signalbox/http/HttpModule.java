@@ -268,6 +268,7 @@ public final class HttpModule {
               parsing {
                 max-content-length = %d
                 max-uri-length = %d
+                max-header-value-length = %d
                 error-handler = "%s"
               }
             }
@@ -278,6 +279,7 @@ public final class HttpModule {
                     settings.connections(),
                     settings.modelBodyLimit(),
                     settings.targetLimit(),
+                    RequestAuthenticator.MAX_CREDENTIAL_LENGTH,
                     MalformedRequestHandler.class.getName()));
     ServerSettings server =
         ServerSettings.create(overrides.withFallback(system.settings().config()));

@@ -29,7 +29,9 @@ final class RequestAuthenticator {
   private static final String INVALID_TOKEN_PARAMETER = ", error=\"invalid_token\"";
   private static final List<String> MODEL_KEY_HEADERS =
       List.of("x-api-key", "x-goog-api-key", "api-key");
-  private static final int MAX_CREDENTIAL_LENGTH = 8192;
+
+  /** A token of Entra ID with its maximum of 200 groups has about 12 KB, and more with names. */
+  static final int MAX_CREDENTIAL_LENGTH = 32_768;
 
   private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
 

@@ -125,7 +125,7 @@ paths:
       description: Redirects the browser to an OpenID Connect issuer.
       tags: [session]
       security: []
-      parameters: [{name: issuer, in: query, required: true, description: The name of an issuer listed by `GET /v1/session/ways`., schema: {type: string}}]
+      parameters: [{name: issuer, in: query, required: true, description: The name of an issuer listed by `GET /v1/session/ways`., schema: {type: string}}, {name: to, in: query, description: The path of the console page to open afterwards., schema: {type: string}}]
       responses: {"303": {description: A redirect to the issuer.}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/return:
     get:
@@ -134,7 +134,7 @@ paths:
       description: The OpenID Connect redirect URI. It signs the browser in and redirects it to the console.
       tags: [session]
       security: []
-      parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}]
+      parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}, {name: error, in: query, schema: {type: string}}, {name: error_description, in: query, schema: {type: string}}]
       responses: {"303": {description: A redirect to the console.}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/ways:
     get:

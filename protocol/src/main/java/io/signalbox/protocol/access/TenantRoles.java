@@ -132,15 +132,14 @@ public record TenantRoles(
    */
   public Set<Grant> impliedGrants(Set<String> names) {
     boolean explicit = names.contains(Role.MEMBER);
-    if (names.contains(Role.EXTERNAL) && !explicit) {
-      return Set.of();
-    }
-    Role member = roles.get(Role.MEMBER);
-    if (member != null) {
-      return member.grants();
-    }
-    if (explicit || (memberDefault && !restricts(names))) {
-      return Set.of(Grant.ORDINARY);
+    if (explicit || !names.contains(Role.EXTERNAL)) {
+      Role member = roles.get(Role.MEMBER);
+      if (member != null) {
+        return member.grants();
+      }
+      if (explicit || (memberDefault && !restricts(names))) {
+        return Set.of(Grant.ORDINARY);
+      }
     }
     boolean hasGrants =
         names.stream().map(roles::get).anyMatch(role -> role != null && !role.grants().isEmpty());

@@ -7,6 +7,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.IssuerError;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -128,6 +129,9 @@ public final class OidcAuthenticator {
       return new Reply.Rejected(rejected.rule(), rejected.reason());
     }
     log.warn("Signing in at an issuer failed: {}", String.valueOf(cause));
+    if (cause instanceof OidcDiscovery.RefusedException refused) {
+      return IssuerError.rejection(String.valueOf(refused.getMessage()));
+    }
     return new Reply.Refused(
         new Refusal.TooBusy(
                 "The issuer is not available for sign-in at the moment. Retry later.", RETRY_AFTER)

@@ -3,6 +3,7 @@ package io.signalbox.runtime.oidc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Maps the claims of a valid token to a principal. All methods are pure. */
 final class OidcClaimMapper {
@@ -34,17 +37,62 @@ final class OidcClaimMapper {
               + issuer.principalClaim()
               + " must have 1 to 255 characters of ASCII, without spaces");
     }
+    requireMappedClaims(issuer, claims);
     Set<String> roles = new HashSet<>(mappedValues(issuer.roles(), claims));
     roles.add(Role.EXTERNAL);
     return new Principal(
-        tenant(issuer, claims),
-        issuer.principalKind() + ":" + id,
-        roles,
-        false,
-        issuer.namespaces().claim().isPresent()
-            ? Optional.of(namespacePermissions(issuer.namespaces(), claims))
-            : Optional.empty(),
-        Optional.empty());
+            tenant(issuer, claims),
+            issuer.principalKind() + ":" + id,
+            roles,
+            false,
+            issuer.namespaces().claim().isPresent()
+                ? Optional.of(namespacePermissions(issuer.namespaces(), claims))
+                : Optional.empty(),
+            Optional.empty())
+        .with(Membership.claimed(groups(issuer, claims), Optional.empty()));
+  }
+
+  /**
+   * Keycloak writes a group as a path, which also matches without its first slash. The last part of
+   * a longer path does not, because subgroups of different groups can have the same name.
+   */
+  private static Set<String> groups(OidcIssuer issuer, JsonNode claims) {
+    return issuer.groupsClaim().stream()
+        .map(it -> claimValue(claims, it))
+        .flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it))
+        .filter(it -> it.isTextual() || it.isIntegralNumber())
+        .map(JsonNode::asText)
+        .filter(it -> it.indexOf(0) < 0)
+        .flatMap(it -> it.startsWith("/") ? Stream.of(it, it.substring(1)) : Stream.of(it))
+        .collect(Collectors.toSet());
+  }
+
+  /** Refuses a token that would lose roles or namespaces because its issuer left a claim out. */
+  private static void requireMappedClaims(OidcIssuer issuer, JsonNode claims)
+      throws TokenRejectedException {
+    List<Optional<String>> mapped =
+        List.of(
+            issuer.roles().claim().filter(_ -> !issuer.roles().values().isEmpty()),
+            issuer.namespaces().claim(),
+            issuer.tenants().claim());
+    for (Optional<String> claim : mapped) {
+      if (claim.isPresent() && isLeftOut(claims, claim.get())) {
+        throw new TokenRejectedException(
+            "overage",
+            "its issuer left out the claim "
+                + claim.get()
+                + ", as Entra ID does for a user with more than 200 groups. Have the issuer send"
+                + " only the groups that are assigned to the application, or map app roles instead");
+      }
+    }
+  }
+
+  /** Returns whether the token has an overage marker in place of the claim. */
+  static boolean isLeftOut(JsonNode claims, String claim) {
+    String name = claim.startsWith("/") ? claim.substring(1) : claim;
+    return claimValue(claims, claim).isMissingNode()
+        && (claims.path("_claim_names").has(name)
+            || (name.equals("groups") && claims.path("hasgroups").asBoolean()));
   }
 
   private static String tenant(OidcIssuer issuer, JsonNode claims) throws TokenRejectedException {

@@ -2,6 +2,8 @@ package io.signalbox.runtime.oidc;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import java.io.IOException;
@@ -63,7 +65,9 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
       // arrive.
       return pending.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new IOException(String.valueOf(e.getCause()), e);
+      throw e.getCause() instanceof UncheckedIOException failure
+          ? failure.getCause()
+          : new IOException(String.valueOf(e.getCause()), e);
     } catch (TimeoutException e) {
       throw new IOException(uri + " does not answer within " + settings.timeout(), e);
     } catch (InterruptedException e) {
@@ -76,9 +80,6 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
 
   private String readBody(URI uri, HttpResponse<InputStream> response) {
     try (InputStream in = response.body()) {
-      if (response.statusCode() != 200) {
-        throw new UncheckedIOException(new IOException(uri + " answers " + response.statusCode()));
-      }
       byte[] bytes =
           in.readNBytes((int) Math.min(Integer.MAX_VALUE - 8, settings.maxResponseBytes() + 1));
       if (bytes.length > settings.maxResponseBytes()) {
@@ -86,9 +87,37 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
             new IOException(
                 uri + " answers with more than " + settings.maxResponseBytes() + " bytes"));
       }
-      return new String(bytes, StandardCharsets.UTF_8);
+      String body = new String(bytes, StandardCharsets.UTF_8);
+      if (response.statusCode() != 200) {
+        throw failure(uri, response.statusCode(), body);
+      }
+      return body;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static IOException failure(URI uri, int status, String body) {
+    JsonNode error;
+    try {
+      error = parseJson(body, uri);
+    } catch (IOException _) {
+      error = MissingNode.getInstance();
+    }
+    String said =
+        IssuerError.describe(
+            error.path("error").asText(), error.path("error_description").asText());
+    return (status == 400 || status == 401) && !said.isEmpty()
+        ? new RefusedException(said)
+        : new IOException((uri + " answers " + status + " " + said).strip());
+  }
+
+  /** The issuer refused a request, and would refuse it again. The message is the issuer's own. */
+  static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    RefusedException(String message) {
+      super(message);
     }
   }
 }

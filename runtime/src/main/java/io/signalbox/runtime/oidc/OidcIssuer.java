@@ -29,6 +29,7 @@ public record OidcIssuer(
     String principalClaim,
     String principalKind,
     Mapping roles,
+    Optional<String> groupsClaim,
     Mapping namespaces,
     Optional<Client> client) {
   private static final Set<JWSAlgorithm> SUPPORTED_ALGORITHMS =
@@ -127,6 +128,7 @@ public record OidcIssuer(
         principalClaim,
         principalKind,
         roles,
+        groupsClaim,
         namespaces,
         client);
   }
@@ -170,6 +172,7 @@ public record OidcIssuer(
         config.getString("principal.claim"),
         config.getString("principal.kind"),
         Mapping.from(config.getConfig("roles")),
+        optionalString(config, "groups.claim"),
         Mapping.from(config.getConfig("namespaces")),
         Client.from(config.getConfig("sign-in"), config.getString("issuer")));
   }

@@ -63,6 +63,7 @@ class TokenSettingsTest {
                 "service",
                 new OidcIssuer.Mapping(
                     Optional.of("/r"), Map.of("a", Set.of("admin"), "b", Set.of("c", "d"))),
+                Optional.of("groups"),
                 new OidcIssuer.Mapping(Optional.of("ns"), Map.of()),
                 Optional.of(
                     new OidcIssuer.Client("gate", "s", "Acme", List.of("openid", "groups")))));

@@ -1,0 +1,26 @@
+package io.signalbox.protocol.access;
+
+import com.google.common.base.Ascii;
+
+/** Reports an error of an OpenID Connect issuer (RFC 6749) in the issuer's own words. */
+public final class IssuerError {
+  private static final int MAX_LENGTH = 600;
+
+  private IssuerError() {}
+
+  /** Returns the error and its description as one line, which is empty if both are. */
+  public static String describe(String error, String description) {
+    String text =
+        error.isEmpty() || description.isEmpty() ? error + description : error + ": " + description;
+    return Ascii.truncate(text.replaceAll("[\\p{Cntrl}\\s]+", " ").strip(), MAX_LENGTH, "...");
+  }
+
+  /** Returns the rejection of a sign-in for which the issuer gave this reason. */
+  public static AccessCommand.Reply.Rejected rejection(String reason) {
+    return new AccessCommand.Reply.Rejected(
+        "session:issuer",
+        reason.isEmpty()
+            ? "The issuer did not return an authorization code."
+            : "The issuer refused the sign-in with \"" + reason + "\".");
+  }
+}
