@@ -5,6 +5,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -121,6 +122,10 @@ final class Fakes {
               world,
               it.tenant(),
               FakeBackendState.resource("tool", "", it.tool().name(), "1", it.body(), ""));
+      case CatalogCommand.As it -> answer(world, it.command());
+      case CatalogCommand.GetOwners _ -> new CatalogReply.Owners(DefinitionOwners.NONE);
+      case CatalogCommand.ListOwned _ -> new CatalogReply.Owned(List.of());
+      case CatalogCommand.Claim _, CatalogCommand.SetOwner _ -> new CatalogReply.Exists();
       case CatalogCommand.Trial _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));
       case CatalogCommand.Stage _ ->

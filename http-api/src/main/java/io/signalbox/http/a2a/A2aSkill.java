@@ -39,9 +39,7 @@ record A2aSkill(CatalogResource resource) {
 
   static List<A2aSkill> listVisible(ModuleClients modules, ApiCall call) {
     return Stream.of("agent", "workflow")
-        .flatMap(
-            kind ->
-                Blocking.await(new CatalogLister(modules, call.tenant()).listAll(kind)).stream())
+        .flatMap(kind -> Blocking.await(new CatalogLister(modules, call).listAll(kind)).stream())
         .map(A2aSkill::new)
         .filter(it -> it.isVisibleTo(call))
         .toList();
@@ -56,7 +54,7 @@ record A2aSkill(CatalogResource resource) {
           new A2aSkill(
               Blocking.await(
                       modules
-                          .catalog()
+                          .catalogFor(call)
                           .ask(
                               CatalogReply.Found.class,
                               replyTo ->

@@ -50,9 +50,10 @@ public final class ModuleClient<Q, A> {
     this.scheduler = scheduler;
   }
 
-  /** Returns a client that passes every command through the function before it sends it. */
+  /** Returns a client that passes every command through the function after its own. */
   public ModuleClient<Q, A> wrapping(UnaryOperator<Q> function) {
-    return new ModuleClient<>(target, refusalOf, timeout, scheduler, function);
+    return new ModuleClient<>(
+        target, refusalOf, timeout, scheduler, it -> function.apply(wrap.apply(it)));
   }
 
   /** Sends a command and returns the reply, which must have the given type. */

@@ -68,7 +68,7 @@ public final class CrewRoutes {
       ApiCall call, Optional<String> name, int limit, Optional<String> cursor) {
     return Blocking.await(
         modules
-            .catalog()
+            .catalogFor(call)
             .ask(
                 CatalogReply.Page.class,
                 replyTo ->
@@ -118,7 +118,7 @@ public final class CrewRoutes {
     definition.remove(List.of("name", "version", "digest", "createdAt", WorkflowWarnings.FIELD));
     return Blocking.await(
         modules
-            .catalog()
+            .catalogFor(call)
             .ask(
                 CatalogReply.Saved.class,
                 DEPLOY_TIMEOUT,

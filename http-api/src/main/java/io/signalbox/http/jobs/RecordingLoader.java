@@ -167,8 +167,7 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
     recording.toolSteps().forEach(it -> names.add(it.tool()));
     Map<String, Recording.Tool> tools = new TreeMap<>();
     recording.tools().forEach(it -> tools.put(it.name(), it));
-    for (CatalogResource it :
-        Blocking.await(new CatalogLister(modules, call.tenant()).listAll("tool"))) {
+    for (CatalogResource it : Blocking.await(new CatalogLister(modules, call).listAll("tool"))) {
       JsonNode body = it.body();
       boolean isWanted =
           names.stream().anyMatch(name -> RecordedToolNames.refersTo(name, it.name()))

@@ -73,7 +73,7 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
   }
 
   private Stream<String> names(ApiCall call, ModelApi api) {
-    CatalogLister catalog = new CatalogLister(modules, call.tenant());
+    CatalogLister catalog = new CatalogLister(modules, call);
     ModelCallRules rules = authorizer.rules(call);
     Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it);
     Stream<String> models =

@@ -77,7 +77,7 @@ final class McpCatalog {
   /** Finds a registered tool by name. */
   CompletionStage<CatalogResource> tool(ApiCall call, String name) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Found.class,
             replyTo -> new CatalogCommand.Get(call.tenant(), "tool", name, replyTo))
@@ -271,6 +271,6 @@ final class McpCatalog {
   }
 
   private CompletionStage<List<CatalogResource>> listAll(ApiCall call, String kind) {
-    return new CatalogLister(modules, call.tenant()).listAll(kind);
+    return new CatalogLister(modules, call).listAll(kind);
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.http.runs;
 
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -9,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists a tenant's deployed resources of one kind, up to 5,000. */
-public record CatalogLister(ModuleClients modules, String tenant) {
+/** Lists the deployed resources of one kind that a caller may use, up to 5,000. */
+public record CatalogLister(ModuleClients modules, ApiCall call) {
   private static final int PAGE_SIZE = 500;
   private static final int MAX_PAGES = 10;
 
@@ -22,14 +23,19 @@ public record CatalogLister(ModuleClients modules, String tenant) {
   private CompletionStage<List<CatalogResource>> listFrom(
       String kind, Optional<String> cursor, List<CatalogResource> found, int page) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Page.class,
             replyTo ->
                 kind.equals("workflow")
                     ? new CatalogCommand.ListWorkflows(
-                        tenant, Optional.empty(), Optional.empty(), PAGE_SIZE, cursor, replyTo)
-                    : new CatalogCommand.List(tenant, kind, PAGE_SIZE, cursor, replyTo))
+                        call.tenant(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        PAGE_SIZE,
+                        cursor,
+                        replyTo)
+                    : new CatalogCommand.List(call.tenant(), kind, PAGE_SIZE, cursor, replyTo))
         .thenCompose(
             it -> {
               found.addAll(it.items());

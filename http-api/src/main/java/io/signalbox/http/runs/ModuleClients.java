@@ -1,12 +1,17 @@
 package io.signalbox.http.runs;
 
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** The clients for the other modules, configured with the HTTP module's request timeout. */
 public record ModuleClients(
@@ -20,5 +25,24 @@ public record ModuleClients(
   /** Returns the same clients with another one for the catalog. */
   public ModuleClients withCatalog(ModuleClient<CatalogCommand, CatalogReply> other) {
     return new ModuleClients(other, events, views, access, links, runs, blobInliner);
+  }
+
+  /** Returns the catalog as the caller sees it, without the definitions of other teams. */
+  public ModuleClient<CatalogCommand, CatalogReply> catalogFor(ApiCall call) {
+    return catalog.wrapping(it -> new CatalogCommand.As(call.caller(), it));
+  }
+
+  /** Returns the current owners of the definitions of the caller's tenant. */
+  public CompletionStage<DefinitionOwners> owners(ApiCall call) {
+    return catalogFor(call)
+        .ask(CatalogReply.Owners.class, to -> new CatalogCommand.GetOwners(call.tenant(), to))
+        .thenApply(CatalogReply.Owners::owners);
+  }
+
+  /** Returns the existing definitions that a principal has created. */
+  public CompletionStage<List<ResourceId>> definitionsOf(String tenant, String principal) {
+    return catalog
+        .ask(CatalogReply.Owned.class, to -> new CatalogCommand.ListOwned(tenant, principal, to))
+        .thenApply(CatalogReply.Owned::items);
   }
 }

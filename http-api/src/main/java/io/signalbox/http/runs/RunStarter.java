@@ -170,7 +170,7 @@ public final class RunStarter {
   private CompletionStage<CatalogReply.Found> findWorkflow(
       ApiCall call, StartRequest startRequest) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Found.class,
             replyTo ->

@@ -110,7 +110,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
           Blocking.await(
               expressions
                   .modules()
-                  .catalog()
+                  .catalogFor(call)
                   .ask(
                       CatalogReply.Exists.class,
                       to -> new CatalogCommand.HasTool(call.tenant(), tool, to)));

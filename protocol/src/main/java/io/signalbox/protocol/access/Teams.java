@@ -1,12 +1,15 @@
 package io.signalbox.protocol.access;
 
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Sets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +29,7 @@ public final class Teams {
   private final Set<String> limitedTeams = new HashSet<>();
   private final Set<String> limitedPrincipals = new HashSet<>();
   private final boolean separated;
+  private final Function<String, Set<Grant>> definitionGrants;
 
   /** One stored version of a team, which is deleted if the team was deleted afterwards. */
   public record Version(Team team, boolean deleted) {}
@@ -55,6 +59,28 @@ public final class Teams {
     this.byMember = members.build();
     this.byGroup = groups.build();
     this.separated = separated;
+    this.definitionGrants = _ -> Set.of();
+  }
+
+  private Teams(Teams other, Function<String, Set<Grant>> definitionGrants) {
+    this.byName = other.byName;
+    this.byMember = other.byMember;
+    this.byGroup = other.byGroup;
+    this.separated = other.separated;
+    this.limitedTeams.addAll(other.limitedTeams);
+    this.limitedPrincipals.addAll(other.limitedPrincipals);
+    this.definitionGrants = definitionGrants;
+  }
+
+  /** Returns a copy whose members may also call what their teams own, while teams are separated. */
+  public Teams with(DefinitionOwners owners) {
+    Map<String, Set<Grant>> known = new ConcurrentHashMap<>();
+    return separated ? new Teams(this, it -> known.computeIfAbsent(it, owners::grantsOf)) : this;
+  }
+
+  /** Returns the permissions of a team's members for models and tools. */
+  Set<Grant> grantsOf(Team team) {
+    return Sets.union(team.grants(), definitionGrants.apply(team.name()));
   }
 
   /** Returns the role that the members of a team hold. */

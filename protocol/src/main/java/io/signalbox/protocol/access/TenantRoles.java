@@ -106,6 +106,11 @@ public record TenantRoles(
     return all;
   }
 
+  /** Returns a copy in which the members of a team may also call what the team owns. */
+  public TenantRoles with(DefinitionOwners owners) {
+    return new TenantRoles(roles, exclusive, restricted, memberDefault, teams.with(owners));
+  }
+
   /** Returns the explicit and implied permissions of the given roles. */
   public Permissions rights(Set<String> names) {
     if (names.contains(Role.ADMIN)) {
@@ -147,7 +152,8 @@ public record TenantRoles(
   }
 
   private Set<Grant> grantsOf(Team team) {
-    return Sets.union(team.grants(), teams.separated() ? TEAMWORK : Set.of(Grant.ENDPOINT_ACCESS));
+    return Sets.union(
+        teams.grantsOf(team), teams.separated() ? TEAMWORK : Set.of(Grant.ENDPOINT_ACCESS));
   }
 
   private static Set<Grant> grants(String permissions) {

@@ -51,6 +51,11 @@ public record Visibility(Owner caller, Set<String> teams, Set<String> led, Reach
     return new Visibility(principal.owner(), Set.of(), principal.membership().led(), Reach.TEAMS);
   }
 
+  /** Returns what a definition of this owner sees, which is what a member of its team sees. */
+  public static Visibility ofTeam(Owner owner) {
+    return new Visibility(owner, owner.team().map(Set::of).orElse(Set.of()), Set.of(), Reach.TEAMS);
+  }
+
   /** Returns the access to calls, threads, jobs, runs, sessions, memories and recordings. */
   public AccessLevel accessTo(Owner owner) {
     if (isOtherEndUser(owner)) {

@@ -3,6 +3,7 @@ package io.signalbox.protocol.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
@@ -11,6 +12,7 @@ import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Instant;
 import java.util.Map;
@@ -201,6 +203,35 @@ public sealed interface CatalogCommand {
       return command.replyTo();
     }
   }
+
+  /**
+   * Executes a command for a caller. Definitions that the caller may not use do not exist for it,
+   * only their owners may change them, and a new one is recorded as the caller's.
+   */
+  record As(Principal caller, CatalogCommand command) implements CatalogCommand {
+    @Override
+    public ActorRef<CatalogReply> replyTo() {
+      return command.replyTo();
+    }
+  }
+
+  /** Gets the owners of all definitions. The reply is {@link CatalogReply.Owners}. */
+  record GetOwners(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
+
+  /** Lists the existing definitions of a principal. The reply is {@link CatalogReply.Owned}. */
+  record ListOwned(String tenant, String principal, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
+
+  /**
+   * Reserves the name of a definition that is stored outside the catalog, for the caller of the
+   * enclosing {@link As}. The reply is {@link CatalogReply.Exists}.
+   */
+  record Claim(String tenant, ResourceId id, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
+
+  /** Shares or transfers a definition. The reply is {@link CatalogReply.Exists}. */
+  record SetOwner(String tenant, ResourceId id, Ownership ownership, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {}
 
   /** Encrypts and stores the value of a secret. */
   record PutSecret(String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo)

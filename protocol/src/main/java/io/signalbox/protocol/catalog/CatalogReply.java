@@ -3,9 +3,11 @@ package io.signalbox.protocol.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.reference.ReferenceGraph;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -101,6 +103,16 @@ public sealed interface CatalogReply {
 
   /** An imported service and its pinned OpenAPI document, as text or as an object. */
   record PinnedService(CatalogResource resource, JsonNode document) implements CatalogReply {}
+
+  /** The owners of a tenant's definitions. */
+  record Owners(DefinitionOwners owners) implements CatalogReply {}
+
+  /** The definitions of one principal, ordered by kind and name. */
+  record Owned(List<ResourceId> items) implements CatalogReply {
+    public Owned {
+      items = List.copyOf(items);
+    }
+  }
 
   /** The resource exists. */
   record Exists() implements CatalogReply {}

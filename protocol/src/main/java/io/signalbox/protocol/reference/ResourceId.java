@@ -21,6 +21,7 @@ public record ResourceId(String kind, String name) {
   public static final String ROLE = "role";
   public static final String ROUTE = "model-route";
   public static final String SECRET = "secret";
+  public static final String SUITE = "suite";
   public static final String TOOL = "tool";
   public static final String WORKFLOW = "workflow";
 

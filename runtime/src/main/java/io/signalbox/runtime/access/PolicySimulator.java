@@ -159,6 +159,7 @@ final class PolicySimulator {
         policies = policies.with(compiled.policy().get());
       }
     }
-    return rules.with(new AccessRules(rules.accessRules().roles(), policies));
+    return rules.with(
+        new AccessRules(rules.accessRules().roles(), policies, rules.accessRules().owners()));
   }
 }

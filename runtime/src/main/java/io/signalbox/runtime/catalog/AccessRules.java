@@ -1,10 +1,17 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.policy.condition.PolicySet;
 
-/** A tenant's access rules: its roles and policies. */
-public record AccessRules(TenantRoles roles, PolicySet policies) {
+/** A tenant's access rules: its roles, its policies and the owners of its definitions. */
+public record AccessRules(TenantRoles roles, PolicySet policies, DefinitionOwners owners) {
+
+  /** Creates rules for a tenant whose definitions have no owners. */
+  public AccessRules(TenantRoles roles, PolicySet policies) {
+    this(roles, policies, DefinitionOwners.NONE);
+  }
+
   /** Contains only the built-in roles and no policies. */
   public static final AccessRules BUILT_IN = new AccessRules(TenantRoles.BUILT_IN, PolicySet.NONE);
 }

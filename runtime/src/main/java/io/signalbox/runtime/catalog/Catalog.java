@@ -6,6 +6,7 @@ import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.Behavior;
@@ -53,7 +54,8 @@ public record Catalog(
             new AuthorRightsMonitor(database, catalogs, reader),
             new WorkflowCredentialCache(database),
             new ReferenceGraphLoader(database, builtins, builtIn),
-            builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()));
+            builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()),
+            Optional.empty());
     return new Catalog(
         CatalogActor.create(service),
         new DefinitionCache(database, reader, builtIn, catalogs),

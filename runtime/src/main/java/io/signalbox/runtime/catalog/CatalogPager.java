@@ -50,6 +50,7 @@ final class CatalogPager {
       String tenant,
       Optional<String> namespace,
       Optional<String> name,
+      Optional<List<String>> visible,
       int limit,
       Optional<String> cursor)
       throws SQLException {
@@ -70,12 +71,22 @@ final class CatalogPager {
           values.add(it);
         },
         () -> sql.append(ONLY_LATEST));
+    visible.ifPresent(
+        it -> {
+          sql.append(" and r.namespace || '/' || r.name = any (?)");
+          values.add(it.toArray(String[]::new));
+        });
     return page(rows(connection, sql, values, limit), pageSize(limit));
   }
 
   /** Lists the latest version of each resource of a kind. */
   CatalogReply latestByName(
-      Connection connection, String tenant, String kind, int limit, Optional<String> cursor)
+      Connection connection,
+      String tenant,
+      String kind,
+      Optional<List<String>> visible,
+      int limit,
+      Optional<String> cursor)
       throws SQLException {
     boolean tools = kind.equals("tool");
     if (tools && cursor.isPresent() && cursor.get().matches("b\\d{1,6}")) {
@@ -87,7 +98,12 @@ final class CatalogPager {
       return invalidCursor(cursor);
     }
     StringBuilder sql = new StringBuilder(select()).append(ONLY_LATEST);
-    List<Object> values = List.of(tenant, kind, before.get());
+    List<Object> values = new ArrayList<>(List.of(tenant, kind, before.get()));
+    visible.ifPresent(
+        it -> {
+          sql.append(" and r.name = any (?)");
+          values.add(it.toArray(String[]::new));
+        });
     List<Row> rows = rows(connection, sql, values, limit);
     return tools && rows.size() <= pageSize(limit)
         ? appendBuiltins(

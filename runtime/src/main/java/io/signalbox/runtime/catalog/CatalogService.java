@@ -4,6 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -12,6 +13,7 @@ import io.signalbox.protocol.catalog.CatalogReply.Page;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -27,7 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Executes catalog commands outside the actor. */
+/**
+ * Executes catalog commands outside the actor. It is longer than 300 lines because one switch
+ * dispatches every command.
+ *
+ * @param guard present while a command is executed for a caller
+ */
 record CatalogService(
     Database database,
     DefinitionReader reader,
@@ -39,13 +46,70 @@ record CatalogService(
     AuthorRightsMonitor authors,
     WorkflowCredentialCache credentials,
     ReferenceGraphLoader references,
-    Set<String> builtinTools) {
+    Set<String> builtinTools,
+    Optional<OwnerGuard> guard) {
   CatalogService {
     builtinTools = Set.copyOf(builtinTools);
   }
 
+  /** Returns the same service with another database and guard. */
+  CatalogService with(Database other, Optional<OwnerGuard> otherGuard) {
+    return new CatalogService(
+        other,
+        reader,
+        builtIn,
+        catalogs,
+        lookup,
+        pages,
+        dryRuns,
+        authors,
+        credentials,
+        references,
+        builtinTools,
+        otherGuard);
+  }
+
+  /** Returns whether a definition does not exist for the caller. */
+  boolean hides(ResourceId id) {
+    return guard.filter(it -> it.hides(id)).isPresent();
+  }
+
+  private Optional<List<String>> visibleNames(String kind) {
+    return guard.flatMap(it -> it.visibleNames(kind));
+  }
+
+  private Work<CatalogReply> owning(ResourceId id, Work<CatalogReply> work) {
+    return guard.map(it -> it.owning(id, work)).orElse(work);
+  }
+
   CompletionStage<CatalogReply> handle(CatalogCommand command) {
+    return guard
+        .flatMap(it -> OwnerCommands.refuse(it, command))
+        .map(CatalogService::completed)
+        .orElseGet(() -> execute(command));
+  }
+
+  private CompletionStage<CatalogReply> execute(CatalogCommand command) {
     return switch (command) {
+      case CatalogCommand.As it -> new OwnerCommands(this).execute(it);
+      case CatalogCommand.GetOwners _ ->
+          completed(new CatalogReply.Owners(guard.orElseThrow().owners()));
+      case CatalogCommand.ListOwned it -> new OwnerCommands(this).listOwned(it);
+      case CatalogCommand.Claim it ->
+          change(it.tenant(), owning(it.id(), _ -> new CatalogReply.Exists()));
+      case CatalogCommand.SetOwner it ->
+          change(it.tenant(), guard.orElseThrow().transferring(it.id(), it.ownership()));
+      case CatalogCommand.Put it when it.kind().equals(Team.KIND) && database.commits() ->
+          change(
+                  it.tenant(),
+                  connection ->
+                      ResourceRepository.put(
+                          connection, it.tenant(), it.kind(), it.name(), it.body()))
+              .thenCompose(
+                  reply ->
+                      new OwnerCommands(this)
+                          .load(it.tenant(), Optional.empty())
+                          .thenApply(_ -> reply));
       case CatalogCommand.DeployWorkflow it -> deploy(it);
       case CatalogCommand.ValidateWorkflow it ->
           catalogs
@@ -82,9 +146,11 @@ record CatalogService(
               "agent",
               AgentAndToolValidator.validate(it.agent()),
               it.tenant(),
-              connection ->
-                  SafeguardCheck.putAgent(
-                      connection, it, catalogs.current(it.tenant()).rules().tools().values()));
+              owning(
+                  new ResourceId(ResourceId.AGENT, it.agent().name()),
+                  connection ->
+                      SafeguardCheck.putAgent(
+                          connection, it, catalogs.current(it.tenant()).rules().tools().values())));
       case CatalogCommand.ListAgentVersions it ->
           database.call(connection -> AgentVersionTable.list(connection, it));
       case CatalogCommand.GetReferences it -> references.load(it.tenant());
@@ -93,21 +159,24 @@ record CatalogService(
               "tool",
               AgentAndToolValidator.validate(it.tool(), builtinTools),
               it.tenant(),
-              connection ->
-                  OpenApiServiceRepository.unlessImported(
-                      connection,
-                      it.tenant(),
-                      it.tool().name(),
-                      _ -> SafeguardCheck.putTool(connection, it)));
+              owning(
+                  new ResourceId(ResourceId.TOOL, it.tool().name()),
+                  connection ->
+                      OpenApiServiceRepository.unlessImported(
+                          connection,
+                          it.tenant(),
+                          it.tool().name(),
+                          _ -> SafeguardCheck.putTool(connection, it))));
       case CatalogCommand.PutOpenApiService it ->
           change(
               it.tenant(),
-              connection -> OpenApiServiceRepository.put(connection, it, builtinTools));
+              owning(
+                  new ResourceId(ResourceId.OPENAPI_SERVICE, it.name()),
+                  connection -> OpenApiServiceRepository.put(connection, it, builtinTools)));
       case CatalogCommand.GetOpenApiService it ->
           database.call(
               connection -> OpenApiServiceRepository.find(connection, it.tenant(), it.name()));
-      case CatalogCommand.PutCrew it ->
-          new CrewDeployer(database, builtinTools, this::deploy, _ -> false).put(it);
+      case CatalogCommand.PutCrew it -> new CrewDeployer(this, this::deploy, _ -> false).put(it);
       case CatalogCommand.Stage it -> new DraftStager(this, it.isRunnable()).stage(it.command());
       case CatalogCommand.Trial it -> CatalogTrial.run(this, it);
       case CatalogCommand.PutMcpServer it ->
@@ -166,7 +235,13 @@ record CatalogService(
       case CatalogCommand.List it ->
           database.call(
               connection ->
-                  pages.latestByName(connection, it.tenant(), it.kind(), it.limit(), it.cursor()));
+                  pages.latestByName(
+                      connection,
+                      it.tenant(),
+                      it.kind(),
+                      visibleNames(it.kind()),
+                      it.limit(),
+                      it.cursor()));
       case CatalogCommand.ListVersions it ->
           database.call(
               connection ->
@@ -194,8 +269,12 @@ record CatalogService(
                     findings ->
                         change(
                             it.tenant(),
-                            connection ->
-                                WorkflowDeployer.deploy(connection, it, definition, findings))));
+                            owning(
+                                ResourceId.workflow(
+                                    definition.ref().namespace(), definition.ref().name()),
+                                connection ->
+                                    WorkflowDeployer.deploy(
+                                        connection, it, definition, findings)))));
   }
 
   /** Continues with a valid definition that the caller may deploy, and refuses all others. */
@@ -265,7 +344,13 @@ record CatalogService(
     return database.call(
         connection ->
             pages.workflows(
-                connection, it.tenant(), it.namespace(), it.name(), it.limit(), it.cursor()));
+                connection,
+                it.tenant(),
+                it.namespace(),
+                it.name(),
+                visibleNames(ResourceId.WORKFLOW),
+                it.limit(),
+                it.cursor()));
   }
 
   private CompletionStage<CatalogReply> validate(
@@ -276,7 +361,7 @@ record CatalogService(
   }
 
   /** Applies a change, and delays the reply until the change is visible on every node. */
-  private CompletionStage<CatalogReply> change(String tenant, Work<CatalogReply> work) {
+  CompletionStage<CatalogReply> change(String tenant, Work<CatalogReply> work) {
     return database
         .call(work)
         .thenCompose(

@@ -17,28 +17,14 @@ record CatalogTrial(CatalogService service, List<CatalogResource> staged) {
 
   /** Returns the reply that the command would get if the staged resources were stored. */
   static CompletionStage<CatalogReply> run(CatalogService real, CatalogCommand.Trial trial) {
-    CatalogService rollingBack =
-        new CatalogService(
-            real.database().withoutCommits(),
-            real.reader(),
-            real.builtIn(),
-            real.catalogs(),
-            real.lookup(),
-            real.pages(),
-            real.dryRuns(),
-            real.authors(),
-            real.credentials(),
-            real.references(),
-            real.builtinTools());
+    CatalogService rollingBack = real.with(real.database().withoutCommits(), real.guard());
     return new CatalogTrial(rollingBack, trial.staged()).handle(trial.command());
   }
 
   private CompletionStage<CatalogReply> handle(CatalogCommand command) {
     return switch (command) {
       case CatalogCommand.PutCrew it ->
-          new CrewDeployer(
-                  service.database(), service.builtinTools(), service::handle, this::offers)
-              .put(it);
+          new CrewDeployer(service, service::handle, this::offers).put(it);
       case CatalogCommand.Get it ->
           find(it.kind(), it.name())
               .<CompletionStage<CatalogReply>>map(

@@ -13,6 +13,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogReply.Refused;
 import io.signalbox.protocol.catalog.CatalogReply.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.crew.CrewCompiler;
 import io.signalbox.runtime.crew.CrewDependency;
@@ -24,7 +25,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -38,8 +38,7 @@ import java.util.function.Predicate;
  * @param isStaged accepts the dependencies that count as present although they are not stored
  */
 record CrewDeployer(
-    Database database,
-    Set<String> builtinTools,
+    CatalogService service,
     Function<DeployWorkflow, CompletionStage<CatalogReply>> deploy,
     Predicate<CrewDependency> isStaged) {
   private static final YAMLMapper YAML =
@@ -59,6 +58,7 @@ record CrewDeployer(
   /** Deploys the crew as the version that the function derives from it and from the live one. */
   CompletionStage<CatalogReply> put(
       PutCrew command, BiFunction<CrewCompiler, Optional<CatalogResource>, String> version) {
+    Database database = service.database();
     return CompletableFuture.supplyAsync(
             () -> new CrewCompiler(command.name(), command.definition()), database.threads())
         .thenCompose(
@@ -110,10 +110,13 @@ record CrewDeployer(
 
   private boolean exists(Connection connection, String tenant, CrewDependency dependency)
       throws SQLException {
+    if (service.hides(new ResourceId(dependency.kind(), dependency.name()))) {
+      return false;
+    }
     if (dependency.kind().equals("crew")) {
       return findWorkflow(connection, tenant, dependency.name()).isPresent();
     }
-    return (dependency.kind().equals("tool") && builtinTools.contains(dependency.name()))
+    return (dependency.kind().equals("tool") && service.builtinTools().contains(dependency.name()))
         || ResourceRepository.findLatest(
                 connection, tenant, dependency.kind(), "", dependency.name())
             .isPresent();

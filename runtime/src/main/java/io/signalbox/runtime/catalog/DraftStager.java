@@ -26,7 +26,7 @@ record DraftStager(CatalogService service, boolean isRunnable) {
     return switch (command) {
       case CatalogCommand.PutAgent it -> CompletableFuture.completedStage(stageAgent(it));
       case CatalogCommand.PutCrew it ->
-          new CrewDeployer(service.database(), service.builtinTools(), this::stageCrew, _ -> false)
+          new CrewDeployer(service, this::stageCrew, _ -> false)
               .put(it, (crew, _) -> draftVersion(it, crew));
       default -> throw new IllegalArgumentException("Only agents and crews have drafts.");
     };

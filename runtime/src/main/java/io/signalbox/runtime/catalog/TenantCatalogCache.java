@@ -1,6 +1,8 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -263,8 +265,9 @@ final class TenantCatalogCache {
       }
     }
     tools.putAll(builtins);
-    AccessRules accessRules =
-        new AccessRules(RoleHistoryReader.read(connection, tenant), new PolicySet(policies));
+    TenantRoles roles = RoleHistoryReader.read(connection, tenant);
+    DefinitionOwners owners = new OwnerTable(connection, tenant).read(tools, agents, roles.teams());
+    AccessRules accessRules = new AccessRules(roles.with(owners), new PolicySet(policies), owners);
     return new Snapshot(
         new TenantRules(
             version,

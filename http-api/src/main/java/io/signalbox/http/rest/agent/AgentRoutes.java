@@ -103,7 +103,7 @@ public final class AgentRoutes {
         .thenCompose(
             _ ->
                 modules
-                    .catalog()
+                    .catalogFor(call)
                     .ask(
                         CatalogReply.Saved.class,
                         replyTo ->

@@ -78,7 +78,7 @@ public final class OpenApiServiceRoutes {
 
   private CompletionStage<PinnedService> load(ApiCall call, String name) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             PinnedService.class,
             replyTo -> new CatalogCommand.GetOpenApiService(call.tenant(), name, replyTo));
@@ -110,7 +110,7 @@ public final class OpenApiServiceRoutes {
 
   private CompletionStage<ApiResponse> store(ApiCall call, String name, OpenApiImport.Prepared it) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Saved.class,
             STORE_TIMEOUT,

@@ -139,7 +139,7 @@ public final class ToolRoutes {
 
   private CompletionStage<ApiResponse> store(ApiCall call, ToolDefinition tool) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Saved.class,
             replyTo ->
@@ -293,7 +293,7 @@ public final class ToolRoutes {
     ObjectNode input = Json.object().put("tool", name);
     input.set("arguments", arguments);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Exists.class,
             replyTo -> new CatalogCommand.HasTool(call.tenant(), name, replyTo))

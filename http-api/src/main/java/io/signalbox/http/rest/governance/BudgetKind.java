@@ -54,7 +54,7 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
     if (scopes.findErrors(budget.scope()).isEmpty()) {
       return CompletableFuture.completedStage(name);
     }
-    return new CatalogLister(context.resources().modules(), context.call().tenant())
+    return new CatalogLister(context.resources().modules(), context.call())
         .listAll(ProviderDefinition.KIND)
         .thenAccept(
             stored -> {

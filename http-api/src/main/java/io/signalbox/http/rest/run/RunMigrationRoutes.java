@@ -80,7 +80,7 @@ public final class RunMigrationRoutes {
   private CompletionStage<PinnedVersion> resolveVersion(
       ApiCall call, RunView view, String version) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Found.class,
             to ->

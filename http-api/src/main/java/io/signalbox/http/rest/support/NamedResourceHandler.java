@@ -44,7 +44,7 @@ public final class NamedResourceHandler {
 
   public CompletionStage<CatalogResource> find(ApiCall call, String name) {
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Found.class,
             replyTo -> new CatalogCommand.Get(call.tenant(), kind, name, replyTo))
@@ -71,7 +71,7 @@ public final class NamedResourceHandler {
   public CompletionStage<CatalogReply.Page> findPage(ApiCall call) {
     int limit = QueryParameters.limit(call);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Page.class,
             replyTo ->
@@ -84,7 +84,7 @@ public final class NamedResourceHandler {
     String name = ResourceNames.validOrNotFound(kind, call.path("name"));
     int limit = QueryParameters.limit(call);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Page.class,
             replyTo ->
@@ -101,7 +101,7 @@ public final class NamedResourceHandler {
   public CompletionStage<ApiResponse> delete(ApiCall call) {
     String name = ResourceNames.requireValid(kind, call.path("name"));
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Deleted.class,
             replyTo -> new CatalogCommand.Delete(call.tenant(), kind, name, replyTo))

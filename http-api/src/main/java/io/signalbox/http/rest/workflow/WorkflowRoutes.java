@@ -66,7 +66,7 @@ public final class WorkflowRoutes {
   private CompletionStage<ApiResponse> deploy(ApiCall call) {
     String text = definitionText(call);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Saved.class,
             DEPLOY_TIMEOUT,
@@ -80,7 +80,7 @@ public final class WorkflowRoutes {
   private CompletionStage<ApiResponse> check(ApiCall call) {
     String text = definitionText(call);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Validated.class,
             DEPLOY_TIMEOUT,
@@ -149,7 +149,7 @@ public final class WorkflowRoutes {
       ApiCall call, Optional<String> namespace, Optional<String> name) {
     int limit = QueryParameters.limit(call);
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Page.class,
             replyTo ->
@@ -172,7 +172,7 @@ public final class WorkflowRoutes {
     String namespace = ResourceNames.validOrNotFound("workflow", call.path("namespace"));
     String name = ResourceNames.validOrNotFound("workflow", call.path("name"));
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Found.class,
             replyTo ->
@@ -215,7 +215,7 @@ public final class WorkflowRoutes {
     String namespace = ResourceNames.requireValid("workflow", call.path("namespace"));
     String name = ResourceNames.requireValid("workflow", call.path("name"));
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.Deleted.class,
             replyTo ->

@@ -1,0 +1,109 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.access.Ownership;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.storage.Database.Work;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Applies the owners of definitions to the catalog commands of one caller.
+ *
+ * @param owners the owners when the command arrived; a change reads the stored owner again
+ */
+record OwnerGuard(Principal caller, DefinitionOwners owners) {
+
+  /** MCP clients address agents and workflows as tools with these prefixes. */
+  private static final Pattern RESERVED_TOOL = Pattern.compile("(agent|workflow|crew)[._].*");
+
+  boolean hides(ResourceId id) {
+    return !owners.allowsUse(Visibility.of(caller), id);
+  }
+
+  Optional<List<String>> visibleNames(String kind) {
+    return owners.namesWith(AccessLevel.METADATA, Visibility.of(caller), kind);
+  }
+
+  /** Refuses a change early, before its checks can reveal something about the stored definition. */
+  Optional<CatalogReply> refuseChange(ResourceId id) {
+    return refuseChange(id, owners.find(id));
+  }
+
+  /**
+   * Returns the work with the check of the owner before it, and the record of the owner after it.
+   */
+  Work<CatalogReply> owning(ResourceId id, Work<CatalogReply> work) {
+    if (!DefinitionOwners.KINDS.contains(id.kind())) {
+      return work;
+    }
+    return connection -> {
+      OwnerTable table = new OwnerTable(connection, caller.tenant());
+      Optional<Ownership> stored = table.lockAndFind(id);
+      Optional<Ownership> current = stored.or(() -> owners.find(id));
+      Optional<CatalogReply> refusal = refuseChange(id, current);
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
+      Ownership fresh = Ownership.ofNew(caller);
+      // Without separation, the name of a deleted definition is free, as it always was.
+      boolean isFree =
+          current.isEmpty()
+              || (!owners.teams().separated()
+                  && !current.get().equals(fresh)
+                  && !table.listLive().contains(id));
+      Ownership next = isFree ? fresh : current.get();
+      CatalogReply reply = work.execute(connection);
+      if (!(reply instanceof CatalogReply.Refused) && !stored.equals(Optional.of(next))) {
+        table.put(id, next);
+      }
+      return reply;
+    };
+  }
+
+  /** Returns the work that replaces the owner, if the caller may still change the definition. */
+  Work<CatalogReply> transferring(ResourceId id, Ownership next) {
+    return connection -> {
+      OwnerTable table = new OwnerTable(connection, caller.tenant());
+      Optional<CatalogReply> refusal =
+          refuseChange(id, table.lockAndFind(id).or(() -> owners.find(id)));
+      if (refusal.isEmpty()) {
+        table.put(id, next);
+      }
+      return refusal.orElseGet(CatalogReply.Exists::new);
+    };
+  }
+
+  private Optional<CatalogReply> refuseChange(ResourceId id, Optional<Ownership> current) {
+    Visibility visibility = Visibility.of(caller);
+    boolean isAllowed =
+        current
+            .map(it -> visibility.accessToDefinition(it.owner(), it.shared()) == AccessLevel.FULL)
+            .orElseGet(() -> visibility.overseesAll() || !capturesCalls(id));
+    return isAllowed
+        ? Optional.empty()
+        : Optional.of(new CatalogReply.Refused(DefinitionOwners.nameTaken(id)));
+  }
+
+  /** Returns whether a new tool could receive the calls that others mean for another tool. */
+  private boolean capturesCalls(ResourceId id) {
+    // Models see shop.weather as shop_weather, and a tool that really has that name would win.
+    String dotted = id.name().replaceFirst("_", ".");
+    ResourceId twin = new ResourceId(ResourceId.TOOL, dotted);
+    return id.kind().equals(ResourceId.TOOL)
+        && (RESERVED_TOOL.matcher(id.name()).matches()
+            || (owners.find(twin).isPresent() && refuseChange(twin).isPresent())
+            || Stream.of(id.name(), dotted)
+                .anyMatch(
+                    it ->
+                        InternalTools.find(it).isPresent()
+                            || owners.isGrantedToOthers(caller.owner().team(), it)));
+  }
+}
