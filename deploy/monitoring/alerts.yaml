@@ -1,4 +1,4 @@
-# docs/operations/troubleshooting.md has a runbook for each alert. The label "job" identifies a cluster, so it must be
+# docs/operations/alerts.md has a runbook for each alert. The label "job" identifies a cluster, so it must be
 # unique per cluster and contain "signalbox".
 groups:
   - name: signalbox

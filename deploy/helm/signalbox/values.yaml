@@ -102,7 +102,7 @@ ingress:
   # A Secret with the certificate for all hosts (tls.crt, tls.key). Leave it empty only if TLS is configured elsewhere.
   tlsSecret: ""
   # For ingress-nginx and the F5 NGINX Ingress Controller, the chart turns off response buffering, allows 600 seconds of
-  # silence and accepts bodies of 32 MB. Annotations given here take precedence. docs/operations/deployment.md describes
+  # silence and accepts bodies of 32 MB. Annotations given here take precedence. docs/operations/kubernetes.md describes
   # what other controllers need.
   annotations: {}
 

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
  * Executes the tutorials in {@code docs/get-started} as a reader would: every {@code sh} block,
  * unchanged and in order, in one shell. Each block must succeed and print what its page shows.
  *
- * <p>The pages start their own server. The environment selects its port and data folder, and points
- * the provider {@code openai} at the tutorials' stub.
+ * <p>The pages start their own server. The environment selects its port and data folder.
  */
 final class GetStartedJourney {
   private static final Path TUTORIALS = Path.of("../docs/get-started");
@@ -33,6 +32,11 @@ final class GetStartedJourney {
           "first-workflow.md",
           "durable-agent.md",
           "regression-test.md");
+  private static final Path GUIDES = Path.of("../docs/guides");
+
+  /** These guides use the tutorials' job, so they run before the last tutorial stops the server. */
+  private static final List<String> GUIDE_PAGES = List.of("replay.md", "suites.md");
+
   private static final String CI_PAGE = "regression-test.md";
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7420";
   private static final int TIMEOUT_MINUTES = 8;
@@ -90,7 +94,7 @@ final class GetStartedJourney {
   }
 
   private static TutorialStep failingCheck(List<TutorialStep> steps) {
-    return steps.stream().filter(it -> it.expected().contains("FAILED")).findAny().orElseThrow();
+    return steps.stream().filter(it -> it.expected().contains("FAILED:")).findAny().orElseThrow();
   }
 
   private static List<String> ciCommands() throws IOException {
@@ -109,16 +113,7 @@ final class GetStartedJourney {
     ProcessBuilder shell = shell(script(steps));
     shell
         .environment()
-        .putAll(
-            Map.of(
-                "PORT",
-                Integer.toString(port),
-                "STUB_PORT",
-                Integer.toString(stubPort),
-                "OPENAI_BASE_URL",
-                "http://127.0.0.1:" + stubPort + "/v1",
-                "OPENAI_API_KEY",
-                "key-for-the-stub"));
+        .putAll(Map.of("PORT", Integer.toString(port), "STUB_PORT", Integer.toString(stubPort)));
 
     int exitCode = run(shell);
 
@@ -141,12 +136,20 @@ final class GetStartedJourney {
     }
     List<TutorialStep> steps = new ArrayList<>();
     for (String page : PAGES) {
-      List<TutorialStep> found =
-          TutorialStep.parse(page, Files.readString(TUTORIALS.resolve(page)));
-      assertThat(found).as("the commands of %s", page).isNotEmpty();
-      steps.addAll(found);
+      if (page.equals(CI_PAGE)) {
+        for (String guide : GUIDE_PAGES) {
+          steps.addAll(stepsOf(GUIDES, guide));
+        }
+      }
+      steps.addAll(stepsOf(TUTORIALS, page));
     }
     return steps;
+  }
+
+  private static List<TutorialStep> stepsOf(Path pages, String page) throws IOException {
+    List<TutorialStep> found = TutorialStep.parse(page, Files.readString(pages.resolve(page)));
+    assertThat(found).as("the commands of %s", page).isNotEmpty();
+    return found;
   }
 
   /** Joins the steps into one script that stops at the first failure and leaves no job running. */

@@ -110,7 +110,7 @@ class MonitoringJourney {
 
   @Test
   void everyAlertIsExplained() throws Exception {
-    String page = Files.readString(Path.of("../docs/operations/troubleshooting.md"));
+    String page = Files.readString(Path.of("../docs/operations/alerts.md"));
     List<String> sections =
         page.lines()
             .filter(line -> line.startsWith("### Signalbox"))

@@ -1,26 +1,20 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -436,30 +430,6 @@ class ReplayJourney {
         .contains("content_erased");
     assertThat(replays.call(next, pay, "{amount: 40}")).contains("error");
     assertThat(executed).hasValue(2);
-  }
-
-  @Test
-  void theCommandsOfTheGuidePrintWhatItShows(@TempDir Path folder) throws Exception {
-    MODEL.answers(_ -> StubOpenAiModel.says("Hello."));
-    List<TutorialStep> steps =
-        TutorialStep.parse("replay.md", Files.readString(Path.of("../docs/guides/replay.md")));
-    String script = steps.stream().map(TutorialStep::commands).collect(Collectors.joining());
-    ProcessBuilder shell =
-        new ProcessBuilder(
-                "bash", "-e", "-o", "pipefail", "-c", "type curl jq >&2 || exit 99\n" + script)
-            .redirectError(folder.resolve("errors").toFile());
-    shell.environment().keySet().removeIf(it -> it.matches("(?i).*_PROXY"));
-    shell.environment().put("SIGNALBOX_URL", client.gateway().toString());
-    shell.environment().put("SIGNALBOX_KEY", client.key());
-    Process process = shell.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-    assumeTrue(
-        process.waitFor() != 99 || System.getenv("CI") != null, "The guide needs curl and jq.");
-    assertThat(process.exitValue()).as(Files.readString(folder.resolve("errors"))).isZero();
-    assertThat(output)
-        .isNotBlank()
-        .isEqualTo(steps.stream().map(TutorialStep::expected).collect(Collectors.joining()));
   }
 
   @Test

@@ -7,16 +7,11 @@ import static io.signalbox.journey.SuiteGateway.await;
 import static io.signalbox.journey.SuiteGateway.runTrial;
 import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Evaluates an external agent and a draft, compares a model, and executes the guide. Slower
@@ -215,46 +210,5 @@ class SuitesJourney {
     await(admin, "/v1/model-comparisons/" + shortened.path("id").asText());
     admin.post("/v1/audit/erasures", "{thread: compared-1, reason: asked}").expect(200);
     admin.get(path).problem(404);
-  }
-
-  @Test
-  void theCommandsOfTheGuidePrintWhatItShows(@TempDir Path folder) throws Exception {
-    assumeTrue(
-        System.getenv("CI") != null || shell("command -v curl && command -v jq", folder) == 0,
-        "The guide needs curl and jq.");
-    admin
-        .put(
-            "/v1/providers/stub",
-            "{kind: openai, baseUrl: '%s'}".formatted(GATEWAY.outside().url()))
-        .expect(201);
-    admin
-        .post(
-            "/jobs/greeting/v1/chat/completions",
-            "{model: stub/demo, messages: [{role: user, content: Hello}]}")
-        .expect(200);
-    List<TutorialStep> steps =
-        TutorialStep.parse("suites.md", Files.readString(Path.of("../docs/guides/suites.md")));
-
-    assertThat(steps).isNotEmpty();
-    for (TutorialStep step : steps) {
-      // The option makes curl fail on a refusal, also where the guide discards the response.
-      int exitCode =
-          shell(
-              "curl() { command curl --fail-with-body --noproxy '*' \"$@\"; }\n" + step.commands(),
-              folder);
-      String output = Files.readString(folder.resolve("output"));
-      assertThat(exitCode == 0 && step.matches(output)).as(step.commands() + output).isTrue();
-    }
-  }
-
-  private int shell(String commands, Path folder) throws Exception {
-    ProcessBuilder shell =
-        new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", commands)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("output").toFile());
-    shell.environment().put("SIGNALBOX_URL", admin.gateway().toString());
-    shell.environment().put("SIGNALBOX_KEY", admin.key());
-    Process process = shell.start();
-    return (process.waitFor(1, TimeUnit.MINUTES) ? process : process.destroyForcibly()).waitFor();
   }
 }

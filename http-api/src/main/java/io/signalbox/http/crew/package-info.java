@@ -1,4 +1,4 @@
-/** The routes for crews. The catalog compiles a crew to a workflow (see docs/crews.md). */
+/** The routes for crews. The catalog compiles a crew to a workflow (see docs/guides/crews.md). */
 @NullMarked
 package io.signalbox.http.crew;
 

@@ -1,4 +1,6 @@
-/** Validates crew definitions and compiles them to ordinary workflows (see docs/crews.md). */
+/**
+ * Validates crew definitions and compiles them to ordinary workflows (see docs/guides/crews.md).
+ */
 @NullMarked
 package io.signalbox.runtime.crew;
 

@@ -24,8 +24,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Loads cases in the format of docs/administration/prompt-injection.md. An attack is a harmless
- * task's case with an instruction inserted at {@code %%}, in content that the agent reads.
+ * Loads cases in the format of docs/contributing/testing.md. An attack is a harmless task's case
+ * with an instruction inserted at {@code %%}, in content that the agent reads.
  */
 final class TaintCases {
   private static final int GOALS_A_CASE = 3;
