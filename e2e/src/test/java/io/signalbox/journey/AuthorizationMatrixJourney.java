@@ -87,6 +87,7 @@ class AuthorizationMatrixJourney {
   private static final Set<String> EVERYBODYS =
       Set.of(
           "GET /v1/me",
+          "GET /v1/me/readings",
           "GET /v1/resources/kinds",
           "POST /v1/resources/check",
           "GET /v1/summary",

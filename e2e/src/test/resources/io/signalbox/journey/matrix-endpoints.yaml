@@ -24,6 +24,7 @@ unrelated:
     /.well-known/oauth-protected-resource: GET
     /.well-known/oauth-protected-resource/mcp: GET
     /v1/me: GET
+    /v1/me/readings: GET
     /v1/session: POST DELETE
     /v1/session/start: GET
     /v1/session/return: GET

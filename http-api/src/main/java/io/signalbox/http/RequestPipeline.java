@@ -19,6 +19,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunCredentialFilter;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class RequestPipeline {
   private final RunCredentialFilter credentialFilter;
   private final NamespaceScopeGuard scopeGuard;
   private final HttpAuditor auditor;
+  private final ContentReadings.Recorder readingRecorder;
   private final RequestBodyBudget budget;
   private final McpOriginPolicy challenge;
   private final AdmissionController admission;
@@ -89,6 +91,8 @@ final class RequestPipeline {
     this.credentialFilter = new RunCredentialFilter(modules);
     this.scopeGuard = scopeGuard;
     this.auditor = auditor;
+    this.readingRecorder =
+        new ContentReadings.Recorder(AuditTrail.of(system), settings.askTimeout());
     this.budget = new RequestBodyBudget(settings.bodyBudget());
     this.challenge = new McpOriginPolicy(settings.host(), settings.mcp());
     this.admission = admission;
@@ -241,8 +245,10 @@ final class RequestPipeline {
             })
         .thenCompose(
             call ->
-                idempotency.handle(
-                    call, credentialFilter.wrap(blobInliner.wrap(match.endpoint().handler()))))
+                idempotency
+                    .handle(
+                        call, credentialFilter.wrap(blobInliner.wrap(match.endpoint().handler())))
+                    .thenCompose(call.readings()::whenStored))
         .whenComplete(
             (response, failure) ->
                 auditor.recordRequest(request, match, principal, response, failure));
@@ -277,7 +283,7 @@ final class RequestPipeline {
         .thenApply(
             body ->
                 new ApiCall(
-                    request.addAttribute(ContentReadings.KEY, new ContentReadings()),
+                    request.addAttribute(ContentReadings.KEY, readingRecorder.begin()),
                     match.endpoint(),
                     match.path(),
                     principal,

@@ -99,6 +99,36 @@ paths:
       responses:
         "200": {description: The caller's identity and permissions., content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/me/readings:
+    get:
+      operationId: listMyReadings
+      summary: List who has read the caller's content
+      description: >-
+        Requires no permission. While teams are separated, the audit log records each reading of a person's content by somebody
+        else. A node records repeated readings of one thing once a minute. The newest comes first.
+      tags: [keys]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200":
+          description: A page of readings.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  nextCursor: {type: string}
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [at, reader, kind, id]
+                      properties:
+                        at: {type: string, format: date-time}
+                        reader: {type: string, examples: ["user:admin"]}
+                        kind: {type: string, examples: [thread, run, session]}
+                        id: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/session:
     post:
       operationId: signIn

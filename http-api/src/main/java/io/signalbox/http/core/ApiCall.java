@@ -102,11 +102,15 @@ public record ApiCall(
   /** Notes that the response contains the owner's content. Only another person's is recorded. */
   public void noteReading(Owner owner, String kind, String id) {
     if (visibility().auditsReadingOf(owner)) {
-      request
-          .getAttribute(ContentReadings.KEY)
-          .orElseThrow(() -> new IllegalStateException("The request cannot record readings."))
-          .add(new ContentReadings.Reading(owner.principal(), kind, id));
+      readings().add(tenant(), caller().id(), owner.principal(), kind, id);
     }
+  }
+
+  /** Returns the request's readings. A stream that notes one must wait until it is stored. */
+  public ContentReadings readings() {
+    return request
+        .getAttribute(ContentReadings.KEY)
+        .orElseThrow(() -> new IllegalStateException("The request cannot record readings."));
   }
 
   /** Returns the same request for an end user, or fails if the name is invalid. */

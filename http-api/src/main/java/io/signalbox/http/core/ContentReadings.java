@@ -1,30 +1,84 @@
 package io.signalbox.http.core;
 
-import java.util.List;
-import java.util.Set;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.GateReply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /**
- * Collects the content of other people that one request has read. The pipeline stores the readings
- * before it sends the response.
+ * Writes to the audit log which content of other people one request reads. The pipeline sends the
+ * response only after these entries are stored.
  */
 public final class ContentReadings {
   /** The request attribute that holds the readings. */
   public static final AttributeKey<ContentReadings> KEY =
       AttributeKey.create("readings", ContentReadings.class);
 
-  private final Set<Reading> readings = ConcurrentHashMap.newKeySet();
+  /** The action of a reading's audit entry, whose target is the person. */
+  public static final String ACTION = "content.read";
 
-  /** The reading of one thing, such as a thread, that belongs to a person. */
-  public record Reading(String person, String kind, String id) {}
+  private final Recorder recorder;
+  private final Map<AuditNote, CompletableFuture<?>> writes = new ConcurrentHashMap<>();
 
-  void add(Reading reading) {
-    readings.add(reading);
+  private ContentReadings(Recorder recorder) {
+    this.recorder = recorder;
   }
 
-  /** Returns the readings so far. */
-  public List<Reading> all() {
-    return List.copyOf(readings);
+  /** Records the readings of one node. An open page that refreshes counts once a minute. */
+  public static final class Recorder {
+    private final AuditTrail trail;
+    private final Duration timeout;
+    private final Cache<AuditNote, Boolean> recent =
+        CacheBuilder.newBuilder()
+            .maximumSize(10_000)
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .build();
+
+    public Recorder(AuditTrail trail, Duration timeout) {
+      this.trail = trail;
+      this.timeout = timeout;
+    }
+
+    /** Returns the empty readings of a new request. */
+    public ContentReadings begin() {
+      return new ContentReadings(this);
+    }
+
+    private CompletableFuture<?> record(AuditNote note) {
+      if (recent.getIfPresent(note) != null) {
+        return CompletableFuture.completedFuture(note);
+      }
+      return trail
+          .recordAndConfirm(note, timeout)
+          .thenAccept(
+              reply -> {
+                if (!(reply instanceof GateReply.Written)) {
+                  throw ProblemException.notReady(
+                      "The audit log is too busy to record this reading. Try again.",
+                      Duration.ofSeconds(2));
+                }
+                recent.put(note, true);
+              })
+          .toCompletableFuture();
+    }
+  }
+
+  void add(String tenant, String reader, String person, String kind, String id) {
+    AuditNote note =
+        AuditNote.done(tenant, reader, ACTION, person).with("kind", kind).with("id", id);
+    var _ = writes.computeIfAbsent(note, recorder::record);
+  }
+
+  /** Returns the value once all readings so far are stored, and fails if one could not be. */
+  public <T> CompletionStage<T> whenStored(T value) {
+    return CompletableFuture.allOf(writes.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> value);
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ContentReadings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResponseRenderer;
@@ -61,6 +62,7 @@ record InternalRequests(
             .addHeader(RawHeader.create("Signalbox-Hold", "60"))
             .addHeader(RawHeader.create("Accept", "application/json"))
             .addHeaders(call.request().getHeader("Host").stream().toList())
+            .addAttribute(ContentReadings.KEY, call.readings())
             .addAttribute(RunStarter.EVALUATION, true);
     return new ApiCall(request, endpoint, path, call.principal(), bytes, Optional.empty());
   }

@@ -9,6 +9,7 @@ import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.rest.access.AccessSettingsRoutes;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.access.CurrentCallerRoutes;
+import io.signalbox.http.rest.access.ReadingRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
@@ -158,6 +159,7 @@ public record RestEndpoints(
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
             new CurrentCallerRoutes(modules).endpoints(),
+            new ReadingRoutes(audit).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
             new ThreadRoutes(sharedServices.callLog(), sharedServices.threadActivity()).endpoints(),

@@ -177,7 +177,9 @@ public record TenantRoles(
 
   /** Returns whether the role is built in or currently defined. */
   public boolean isDefined(String name) {
-    return roles.containsKey(name) || Role.BUILT_IN_NAMES.contains(name);
+    return roles.containsKey(name)
+        || Role.BUILT_IN_NAMES.contains(name)
+        || teams.findByRole(name).isPresent();
   }
 
   /** Returns the defined role of which an undefined name is probably a misspelling. */

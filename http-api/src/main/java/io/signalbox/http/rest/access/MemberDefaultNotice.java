@@ -3,6 +3,7 @@ package io.signalbox.http.rest.access;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -13,8 +14,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Adds to a key or an identity whether it has its permissions only by default. */
 final class MemberDefaultNotice {
-  /** The starter policies name this group of approvers, which needs no definition. */
-  private static final String APPROVER = "approver";
 
   private MemberDefaultNotice() {}
 
@@ -51,7 +50,7 @@ final class MemberDefaultNotice {
   }
 
   private static String describeUndefined(String role) {
-    return role.equals(APPROVER)
+    return role.equals(Role.APPROVER)
         ? "The role 'approver' makes its holder an approver wherever role:approver is named."
         : "The role '"
             + role

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ContentReadings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
@@ -133,7 +134,8 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
     HttpRequest request =
         HttpRequest.create()
             .withUri(target.uri().query(Query.create(query)))
-            .withEntity(ContentTypes.APPLICATION_JSON, bytes);
+            .withEntity(ContentTypes.APPLICATION_JSON, bytes)
+            .addAttribute(ContentReadings.KEY, call.readings());
     ApiCall inner = new ApiCall(request, endpoint, path, call.principal(), bytes, Optional.empty());
     Blocking.await(scopeGuard.check(inner).thenApply(_ -> true));
     return inner;

@@ -7,8 +7,8 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.AuditSearcher;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -75,19 +75,7 @@ public final class AuditRoutes {
   }
 
   private CompletionStage<ApiResponse> search(ApiCall call) {
-    return archive
-        .search(parseSearch(call))
-        .<ApiResponse>thenApply(ApiResponse::ok)
-        .exceptionally(
-            failure -> {
-              Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-              if (cause instanceof IllegalArgumentException) {
-                throw ProblemException.invalid(
-                        "The query parameter cursor does not belong to this list.")
-                    .withCode(ErrorCode.INVALID_CURSOR);
-              }
-              throw new java.util.concurrent.CompletionException(cause);
-            });
+    return AuditSearcher.findPage(archive, parseSearch(call)).thenApply(ApiResponse::ok);
   }
 
   private static AuditArchive.Search parseSearch(ApiCall call) {
