@@ -2,6 +2,7 @@ package io.signalbox.agents;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
@@ -31,7 +32,8 @@ public final class UnavailableAgentServices {
           away(IncidentSearch.class),
           away(PolicyLinter.class),
           away(ReplayStore.class),
-          away(RecordingReader.class));
+          away(RecordingReader.class),
+          away(PersonDirectory.class));
 
   private UnavailableAgentServices() {}
 

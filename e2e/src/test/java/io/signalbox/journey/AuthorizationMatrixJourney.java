@@ -88,6 +88,8 @@ class AuthorizationMatrixJourney {
       Set.of(
           "GET /v1/me",
           "GET /v1/me/readings",
+          "GET /v1/me/keys",
+          "GET /v1/teams",
           "GET /v1/resources/kinds",
           "POST /v1/resources/check",
           "GET /v1/summary",
@@ -108,7 +110,9 @@ class AuthorizationMatrixJourney {
   private record Route(String method, String pattern, boolean open) {
     /** Jobs and tasks are their caller's own, whatever anybody's rights. */
     boolean isPersonal() {
-      return pattern.startsWith("/jobs") || pattern.startsWith("/a2a");
+      return pattern.startsWith("/v1/me/keys")
+          || pattern.startsWith("/jobs")
+          || pattern.startsWith("/a2a");
     }
 
     /** Returns the status of a permitted GET. On the Responses API it refuses the WebSocket. */
@@ -183,6 +187,10 @@ class AuthorizationMatrixJourney {
     }
     Client.Reply reply = ask(anybody.as(ACME.token("nora")), route, seeds);
     tellsNothing(soft, "without the right", route, seeds, reply);
+    if (route.toString().matches("(POST|DELETE) /v1/me/keys.*|GET /v1/teams/.*")) {
+      soft.assertThat(reply.status()).as("only its own: %s", route).isIn(201, 404);
+      return;
+    }
     if (EVERYBODYS.contains(route.toString())) {
       soft.assertThat(reply.status()).as("without any right: %s", route).isEqualTo(200);
       return;

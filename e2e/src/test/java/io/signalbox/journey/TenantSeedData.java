@@ -93,6 +93,7 @@ final class TenantSeedData {
         "policies",
         "policy",
         "description: " + MARKER + "\nrules: [{effect: deny, tools: [" + MARKER + "-nothing]}]");
+    put(admin, "teams", "team", "members: ['user:" + MARKER + "-person']");
     put(admin, "taint-rules", "taint", "description: " + MARKER + "\nonSteered: block");
     put(
         admin,
@@ -233,6 +234,9 @@ final class TenantSeedData {
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
     it.values.put("openapi-services/name", MARKER + "-api");
+    it.values.put("teams/name", MARKER + "-team");
+    it.values.put("people/id", "user:" + MARKER + "-person");
+    it.values.put("me/id", key);
     it.plantSuite(admin, outside);
     return it;
   }
@@ -423,6 +427,8 @@ final class TenantSeedData {
           case "PUT /v1/budgets/{name}" -> "{scope: 'tool:own', limits: {calls: 1}}";
           case "POST /v1/freezes" -> "{scope: 'tool:own', reason: why}";
           case "POST /v1/keys" -> "{principal: 'service:own'}";
+          case "POST /v1/me/keys" -> "{name: own}";
+          case "PUT /v1/teams/{name}" -> "{description: own}";
           case "POST /v1/revocations" -> "{principal: 'user:own'}";
           case "POST /v1/keys/{id}/rotate" -> "{overlap: PT1H}";
           case "PUT /v1/guardrails/{name}" ->

@@ -128,6 +128,13 @@ unrelated:
     /v1/keys: GET POST
     /v1/keys/{id}: DELETE
     /v1/keys/{id}/rotate: POST
+    /v1/me/keys: GET POST
+    /v1/me/keys/{id}: DELETE
+    /v1/teams: GET
+    /v1/teams/{name}: GET PUT DELETE
+    /v1/people: GET
+    /v1/people/{id}: GET DELETE
+    /v1/people/{id}/enable: POST
     /v1/revocations: GET POST
     /v1/roles: GET
     /v1/roles/{name}: GET PUT DELETE

@@ -12,6 +12,7 @@ import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
+import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
@@ -102,6 +103,7 @@ final class ApiEndpoints {
                         new McpOriginPolicy(settings.host(), settings.mcp()),
                         LiveExchanges.of(system))
                     .endpoints(),
+                new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf).endpoints(),
                 new ConsoleSessionRoutes(
                         modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
                     .endpoints())

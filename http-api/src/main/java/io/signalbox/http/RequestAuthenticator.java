@@ -95,7 +95,8 @@ final class RequestAuthenticator {
         || ConsoleSessionCookie.read(request).isPresent();
   }
 
-  private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
+  /** Returns the key, token or session that the request presents, or fails with 401. */
+  static String credentialOf(HttpRequest request) {
     Optional<String> header =
         request
             .getHeader("Authorization")
@@ -112,6 +113,11 @@ final class RequestAuthenticator {
           "A credential may have at most " + MAX_CREDENTIAL_LENGTH + " characters.",
           INVALID_TOKEN_PARAMETER);
     }
+    return credential;
+  }
+
+  private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
+    String credential = credentialOf(request);
     return access
         .ask(
             AccessCommand.Reply.class,

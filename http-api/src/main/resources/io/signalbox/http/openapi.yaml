@@ -41,7 +41,8 @@ tags:
   - {name: a2a, description: "The Agent2Agent (A2A) protocol, versions 1.0 and 0.3."}
   - {name: memory}
   - {name: secrets, description: These operations require the `admin` role.}
-  - {name: keys, description: These operations require the `admin` role.}
+  - {name: keys, description: "API keys. Administrators manage all of them, leads those of their teams, and people their own."}
+  - {name: people, description: Teams and the people in them.}
   - {name: audit, description: These operations require the `admin` role.}
 
 paths:
@@ -2540,7 +2541,7 @@ paths:
     post:
       operationId: createKey
       summary: Create an API key
-      description: The secret is returned only once. Repeating the request with the same `Idempotency-Key` returns the key without its secret.
+      description: The secret is returned only once. Repeating the request with the same `Idempotency-Key` returns the key without its secret. A lead may create keys without roles for `service:TEAM` and `service:TEAM/NAME`.
       tags: [keys]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -2552,7 +2553,9 @@ paths:
               additionalProperties: false
               required: [principal]
               properties:
-                principal: {type: string, pattern: "^(user|service|agent):[A-Za-z0-9._@-]{1,128}$"}
+                principal: {type: string, pattern: "^(user|service|agent):[A-Za-z0-9._@/-]{1,128}$"}
+                name: {type: string, maxLength: 100}
+                team: {type: string, description: The team that pays for a person's key. The key works only while the person belongs to it.}
                 roles: {type: array, items: {type: string}}
                 scopes: {type: array, description: Restricts the key to a subset of its principal's permissions., items: {$ref: "#/components/schemas/Permission"}}
                 expires: {type: string, format: date-time}
@@ -2568,13 +2571,99 @@ paths:
     get:
       operationId: listKeys
       summary: List API keys
-      description: Lists all keys without their secrets.
+      description: Lists keys without their secrets, newest first. A lead sees the keys that its teams pay for. An unknown parameter is refused.
       tags: [keys]
+      parameters:
+        - {name: principal, in: query, schema: {type: string}}
+        - {name: team, in: query, description: The team that pays for the key., schema: {type: string}}
+        - {name: q, in: query, description: "A part of the key's ID, name or principal.", schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 500}}
+        - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200":
-          description: The keys.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}}}}}
+        "200": {description: A page of keys., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/me/keys:
+    get:
+      operationId: listOwnKeys
+      summary: List your own keys
+      description: Lists the keys of the caller's principal, newest first. It needs no permission.
+      tags: [keys]
+      parameters:
+        - {name: team, in: query, description: The team that pays for the key., schema: {type: string}}
+        - {name: q, in: query, description: "A part of the key's ID, name or principal.", schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 500}}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200": {description: A page of keys., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: createOwnKey
+      summary: Create a personal key
+      description: >-
+        Creates a key in the caller's name, who must be a person. The key follows the person's teams and mapped roles, and has no
+        administrative permission. A key that is created with another key has that key's roles and scopes, expires no later, and is
+        revoked with it. A person can have 20 personal keys.
+      tags: [keys]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name]
+              properties:
+                name: {type: string, maxLength: 100}
+                team: {type: string, description: The team that pays. It is required if the person belongs to several.}
+                expires: {type: string, format: date-time}
+      responses:
+        "201": {description: The key and its secret., content: {application/json: {schema: {allOf: [{$ref: "#/components/schemas/Key"}], properties: {secret: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/me/keys/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    delete: {operationId: revokeOwnKey, summary: Revoke one of your own keys, description: Also revokes the personal keys that were created with it., tags: [keys], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/teams:
+    get: {operationId: listTeams, summary: List teams, description: "A caller without `admin:team:read` gets its own teams.", tags: [people], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of teams., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Team"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/teams/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get: {operationId: getTeam, summary: Get a team, description: "A caller without `admin:team:read` finds only its own teams.", tags: [people], responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put:
+      operationId: putTeam
+      summary: Create or update a team
+      description: A lead of the team may change `members`, `memberBudget` and `allowances`, and must send the other fields unchanged.
+      tags: [people]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}
+      responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, "201": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while a policy or a guardrail names the team, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team even if rules then stop applying to its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/people:
+    get:
+      operationId: listPeople
+      summary: List people
+      description: Lists, by ID, the people who have signed in, were provisioned, hold a key or are listed by a team. A lead sees the people of its teams.
+      tags: [people]
+      parameters:
+        - {name: q, in: query, description: "A part of the ID, the name or the e-mail address.", schema: {type: string}}
+        - {name: team, in: query, schema: {type: string}}
+        - {name: status, in: query, schema: {enum: [active, disabled]}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses: {"200": {description: A page of people., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Person"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/people/{id}:
+    parameters: [{name: id, in: path, required: true, description: "A principal such as `user:carol`.", schema: {type: string}}]
+    get: {operationId: getPerson, summary: Get a person, description: An administrator also gets what the person owns., tags: [people], responses: {"200": {description: The person., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete:
+      operationId: offboardPerson
+      summary: Offboard a person
+      description: >-
+        Disables the person and ends their keys, tokens, console sessions, streams and approval links on every node within 2 s. The
+        person needs no record. Definitions, schedules and active runs stay, and are listed. You cannot offboard yourself or `user:admin`.
+      tags: [people]
+      parameters: [{name: reason, in: query, description: The reason for the audit log., schema: {type: string}}]
+      responses: {"200": {description: The person and what they owned., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/people/{id}/enable:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    post: {operationId: enablePerson, summary: Enable a person again, description: "The person can sign in again. Earlier keys, tokens and links stay invalid.", tags: [people], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], responses: {"200": {description: The person., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/keys/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     delete: {operationId: revokeKey, summary: Revoke an API key, description: The key can no longer be used to authenticate., tags: [keys], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
@@ -5595,10 +5684,52 @@ components:
         revokedAt: {type: string, format: date-time}
         by: {type: string}
         reason: {type: string}
+    Team:
+      type: object
+      properties:
+        warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
+        name: {type: string}
+        description: {type: string}
+        members: {type: array, items: {type: string}, description: "Principals such as `user:carol`. The keys of `service:NAME` and `service:NAME/...` belong to the team without being listed."}
+        leads: {type: array, items: {type: string}, description: The people who manage the team. They are members too.}
+        groups: {type: array, items: {type: string}, description: The identity provider's groups whose people are members.}
+        models: {type: array, items: {type: string}, description: "Patterns of the models and routes that members may call, such as `anthropic/*`."}
+        tools: {type: array, items: {type: string}, description: "Patterns of the tools that members may call, such as `tracker.*`."}
+        budget: {type: string, description: "The dollars that the team may spend, such as `2000/month`."}
+        memberBudget: {type: string, description: The dollars that each person may spend.}
+        allowances: {type: object, additionalProperties: {type: string}, description: The amounts that replace `memberBudget` for single people.}
+        version: {type: string}
+    Person:
+      type: object
+      required: [id, status, teams, leads, groups, roles]
+      properties:
+        id: {type: string}
+        status: {enum: [active, disabled]}
+        displayName: {type: string}
+        email: {type: string}
+        teams: {type: array, items: {type: string}}
+        leads: {type: array, items: {type: string}, description: The teams that the person leads.}
+        groups: {type: array, items: {type: string}, description: The groups at the identity provider. A lead gets an empty list.}
+        roles: {type: array, items: {type: string}, description: The roles to which the last token was mapped. A lead gets an empty list.}
+        lastSignInAt: {type: string, format: date-time}
+        disabledAt: {type: string, format: date-time}
+        owned:
+          type: object
+          required: [keys, definitions, schedules, runs, truncated]
+          properties:
+            keys: {type: array, items: {type: object, required: [id], properties: {id: {type: string}, name: {type: string}}}}
+            definitions: {type: array, items: {type: object, required: [kind, name], properties: {kind: {type: string}, name: {type: string}}}}
+            schedules: {type: array, items: {type: object, required: [id], properties: {id: {type: string}}}}
+            runs: {type: array, description: The runs that have not ended., items: {type: object, required: [id], properties: {id: {type: string}, status: {type: string}}}}
+            truncated: {type: boolean, description: Whether a list has reached its limit of 500.}
     Key:
       type: object
       required: [id, principal, roles, createdAt]
       properties:
+        name: {type: string}
+        team: {type: string, description: The team that pays.}
+        personal: {type: boolean, description: Whether its holder created it.}
+        lastUsedAt: {type: string, format: date-time, description: "The last use, to within a minute."}
         warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         id: {type: string}
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}

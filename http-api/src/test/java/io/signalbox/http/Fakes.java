@@ -390,7 +390,10 @@ final class Fakes {
                                 it.roles(),
                                 FakeBackendState.T,
                                 it.expires(),
-                                it.scopes()),
+                                it.scopes(),
+                                it.label(),
+                                false,
+                                Optional.empty()),
                             "s3cret"));
             case AccessCommand.RotateKey it ->
                 it.replyTo()

@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
@@ -21,6 +22,7 @@ import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 
 /** Reports conversations and memory as unavailable, for tests without a database. */
 public final class UnavailableAgentServices {
@@ -37,7 +39,8 @@ public final class UnavailableAgentServices {
           away(IncidentSearch.class),
           away(PolicyLinter.class),
           away(ReplayStore.class),
-          away(RecordingReader.class));
+          away(RecordingReader.class),
+          away(PersonDirectory.class));
 
   public static final SuiteServices SUITES =
       new SuiteServices(
@@ -54,6 +57,9 @@ public final class UnavailableAgentServices {
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, method, _) -> {
+              if (type == PersonDirectory.class && method.getName().equals("find")) {
+                return Optional.empty();
+              }
               if (method.getReturnType() == HeldReplyStore.class) {
                 return away(HeldReplyStore.class);
               }

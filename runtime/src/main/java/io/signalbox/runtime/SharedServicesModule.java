@@ -12,6 +12,7 @@ import io.signalbox.protocol.memory.TextReranker;
 import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
 import io.signalbox.runtime.activity.StoredContentSearch;
@@ -115,7 +116,8 @@ public final class SharedServicesModule {
         new StoredContentSearch(stores),
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
-        new JournalRecordingReader(stores, journals, checkpoints));
+        new JournalRecordingReader(stores, journals, checkpoints),
+        new JdbcPersonDirectory(system, database));
   }
 
   /** Creates the stores of suites, evaluations and drafts. */

@@ -65,6 +65,7 @@ class AccessTest {
             new Reply.Authenticated(
                 new Principal("acme", "user:carol", Set.of("compliance", "dev"), false)));
     assertThat(((Reply.Keys) ask(actor, to -> new AccessCommand.ListKeys("acme", to))).items())
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastUsedAt")
         .containsExactly(created.key());
     assertThat(count("select count(*) from api_key where secret_hash like '%sbk_%'")).isZero();
 
@@ -110,7 +111,7 @@ class AccessTest {
     for (int i = 0; i < 200; i++) {
       assertThat(probe.receiveMessage(TIMEOUT)).isInstanceOf(Reply.Authenticated.class);
     }
-    assertThat(asked.get()).isLessThanOrEqualTo(2);
+    assertThat(asked.get()).isLessThanOrEqualTo(3); // One of them records the use.
     pool.close();
   }
 

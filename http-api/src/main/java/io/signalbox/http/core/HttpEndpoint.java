@@ -91,12 +91,24 @@ public record HttpEndpoint(
     return new HttpEndpoint(method, pattern, Access.OWN, handler, named, isUrgent);
   }
 
+  /** Like {@link #ownWithoutPermission}, with the permission that {@link #admin} would require. */
+  public HttpEndpoint adminOrOwn() {
+    return requiresPermission("admin:" + named.orElseGet(this::derivedPermission))
+        .ownWithoutPermission();
+  }
+
   /** Returns whether the principal may send requests to the endpoint in at least one namespace. */
   public boolean admits(Principal principal, Map<String, String> path) {
     String permission = permission(path);
     return switch (access) {
       case OPEN, EVERYBODY -> true;
-      case OWN -> principal.scopes().map(it -> it.allowsInAnyNamespace(permission)).orElse(true);
+      // A caller's own data is not administration, so the ordinary scope covers it too.
+      case OWN ->
+          principal
+              .scopes()
+              .map(
+                  it -> it.allowsAnyOf(List.of(permission, permission.replaceFirst("^admin:", ""))))
+              .orElse(true);
       case KEY, ADMIN -> principal.rights().allowsInAnyNamespace(permission);
     };
   }

@@ -14,6 +14,26 @@ public final class QueryParameters {
 
   private QueryParameters() {}
 
+  /** Refuses a parameter that the route would ignore, because it is unknown or repeated. */
+  public static void requireOnly(ApiCall call, String... known) {
+    call.request()
+        .getUri()
+        .query()
+        .toMultiMap()
+        .forEach(
+            (name, values) -> {
+              if (!List.of(known).contains(name)) {
+                throw ProblemException.invalid(
+                    "The query parameter '%s' is not known here. Use only %s."
+                        .formatted(name, String.join(", ", known)));
+              }
+              if (values.size() > 1) {
+                throw ProblemException.invalid(
+                    "The query parameter " + name + " is repeated. Send it once.");
+              }
+            });
+  }
+
   public static int limit(ApiCall call) {
     return (int) number(call, "limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
   }

@@ -2,6 +2,7 @@ package io.signalbox.http.rest;
 
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
+import io.signalbox.http.rest.access.TeamKind;
 import io.signalbox.http.rest.approval.ChannelKind;
 import io.signalbox.http.rest.connection.ProviderKind;
 import io.signalbox.http.rest.connection.SecretKind;
@@ -56,7 +57,8 @@ public final class ResourceKindRegistry {
         .with(new ProviderKind(connections))
         .with(new RoleKind(PermissionKinds.BUILT_IN))
         .with(new SecretKind(connections))
-        .with(new TaintRuleKind());
+        .with(new TaintRuleKind())
+        .with(new TeamKind());
   }
 
   /** Returns the kinds that Signalbox ships with, for a node without secrets and providers. */

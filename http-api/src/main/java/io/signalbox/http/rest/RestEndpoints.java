@@ -9,6 +9,7 @@ import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.rest.access.AccessSettingsRoutes;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.access.CurrentCallerRoutes;
+import io.signalbox.http.rest.access.PeopleRoutes;
 import io.signalbox.http.rest.access.ReadingRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
@@ -153,7 +154,8 @@ public record RestEndpoints(
       ModelContentInliner modelContent) {
     SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
-    SlackDecisionHandler slack = new SlackDecisionHandler(modules, decisions);
+    SlackDecisionHandler slack =
+        new SlackDecisionHandler(modules, decisions, sharedServices.people());
     QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
     RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
@@ -208,6 +210,7 @@ public record RestEndpoints(
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge()).endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
+            new PeopleRoutes(modules, sharedServices.people()).endpoints(),
             new AccessSettingsRoutes(modules).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),

@@ -2,6 +2,7 @@ package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
 import java.time.Duration;
@@ -38,12 +39,19 @@ public sealed interface AccessCommand {
     }
   }
 
+  /**
+   * Creates a key. The reply is {@link Reply.Created}.
+   *
+   * @param createdWith for a personal key, the credential with which its holder asks
+   */
   record CreateKey(
       String tenant,
       String principal,
       Set<String> roles,
       Optional<Set<Grant>> scopes,
       Optional<Instant> expires,
+      KeyLabel label,
+      Optional<SecretValue> createdWith,
       ActorRef<Reply> replyTo)
       implements AccessCommand {
     public CreateKey {
@@ -58,7 +66,15 @@ public sealed interface AccessCommand {
         Set<String> roles,
         Optional<Instant> expires,
         ActorRef<Reply> replyTo) {
-      this(tenant, principal, roles, Optional.empty(), expires, replyTo);
+      this(
+          tenant,
+          principal,
+          roles,
+          Optional.empty(),
+          expires,
+          KeyLabel.NONE,
+          Optional.empty(),
+          replyTo);
     }
   }
 
@@ -96,7 +112,13 @@ public sealed interface AccessCommand {
   record ReplayPolicies(String tenant, PolicyReplayRequest wanted, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  record ListKeys(String tenant, ActorRef<Reply> replyTo) implements AccessCommand {}
+  record ListKeys(String tenant, KeyFilter filter, ActorRef<Reply> replyTo)
+      implements AccessCommand {
+    /** Lists the first page of all keys. */
+    public ListKeys(String tenant, ActorRef<Reply> replyTo) {
+      this(tenant, KeyFilter.all(Optional.empty()), replyTo);
+    }
+  }
 
   record RevokeKey(String tenant, String id, ActorRef<Reply> replyTo) implements AccessCommand {}
 
@@ -206,14 +228,27 @@ public sealed interface AccessCommand {
   record DeliverPendingResult(String tenant, String run, ActorRef<Reply> replyTo)
       implements AccessCommand {}
 
-  /** A key without its secret. */
+  /** The name of a key, and the team that pays if its holder is a person. */
+  record KeyLabel(Optional<String> name, Optional<String> team) {
+    public static final KeyLabel NONE = new KeyLabel(Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * A key without its secret.
+   *
+   * @param personal whether its holder created it
+   * @param lastUsedAt the time of its last use, to within a minute
+   */
   record Key(
       String id,
       String principal,
       Set<String> roles,
       Instant createdAt,
       Optional<Instant> expires,
-      Optional<Set<Grant>> scopes) {
+      Optional<Set<Grant>> scopes,
+      KeyLabel label,
+      boolean personal,
+      Optional<Instant> lastUsedAt) {
     public Key {
       roles = Set.copyOf(roles);
       scopes = scopes.map(Set::copyOf);
@@ -239,9 +274,10 @@ public sealed interface AccessCommand {
     record Created(Key key, String secret) implements Reply {}
 
     /** The keys of a tenant, and the ids of those that could not be read. */
-    record Keys(List<Key> items, List<String> unreadable) implements Reply {
+    record Keys(List<Key> items, List<String> unreadable, Optional<String> nextCursor)
+        implements Reply {
       public Keys(List<Key> items) {
-        this(items, List.of());
+        this(items, List.of(), Optional.empty());
       }
 
       public Keys {

@@ -18,8 +18,8 @@ public record PermissionKinds(Set<String> names) {
               ("act-for affected-run agent approval audit blob budget change channel cluster"
                       + " connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
-                      + " openapi-service policy provider provider-tool"
-                      + " revocation role run schedule searche secret suite summary taint-rule thread tool"
+                      + " openapi-service people policy provider provider-tool"
+                      + " revocation role run schedule searche secret suite summary taint-rule team thread tool"
                       + " usage workflow")
                   .split(" ")));
 

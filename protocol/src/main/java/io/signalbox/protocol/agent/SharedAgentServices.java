@@ -1,6 +1,7 @@
 package io.signalbox.protocol.agent;
 
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeService;
@@ -25,4 +26,5 @@ public record SharedAgentServices(
     IncidentSearch incidents,
     PolicyLinter policyLinter,
     ReplayStore replays,
-    RecordingReader recordings) {}
+    RecordingReader recordings,
+    PersonDirectory people) {}

@@ -6,8 +6,10 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.definition.DefinitionDigests;
@@ -47,6 +49,9 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  * answered from one mailbox, which bounds both.
  */
 public final class AccessActor {
+  /** The topic on which nodes learn that cached credentials may be invalid. */
+  static final String REVOCATIONS = "signalbox-revocations";
+
   private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
   private static final int MAX_IN_FLIGHT = 512;
   private static final int MAX_IDEMPOTENCY_KEY_LENGTH = 200;
@@ -74,6 +79,10 @@ public final class AccessActor {
    * @param local whether the gateway generated it for the single local user
    */
   public record Administrator(String hash, boolean local) {
+    static boolean is(String tenant, String principal) {
+      return tenant.equals("default") && principal.equals("user:admin");
+    }
+
     Principal principal() {
       return new Principal("default", "user:admin", Set.of(Role.ADMIN, Role.OPERATOR), local);
     }
@@ -108,8 +117,7 @@ public final class AccessActor {
     this.tenantRules = tenantRules;
     this.tokens = tokens;
     this.credentials = credentials;
-    this.revocations =
-        context.spawn(Topic.create(KeyRevoked.class, "signalbox-revocations"), "revocations");
+    this.revocations = context.spawn(Topic.create(KeyRevoked.class, REVOCATIONS), "revocations");
     revocations.tell(Topic.subscribe(context.getSelf().narrow()));
     this.random = random;
     this.clock = clock;
@@ -243,7 +251,8 @@ public final class AccessActor {
       case AccessCommand.Authenticate it -> authenticate(it);
       case AccessCommand.CreateKey it -> create(it);
       case AccessCommand.ListKeys it ->
-          submit(it.replyTo(), connection -> ApiKeyTable.list(connection, it.tenant()));
+          submit(
+              it.replyTo(), connection -> ApiKeyTable.list(connection, it.tenant(), it.filter()));
       case AccessCommand.RevokeKey it -> revoke(it);
       case AccessCommand.RotateKey it -> rotate(it);
       case AccessCommand.RevokeToken it -> revoke(it);
@@ -354,10 +363,27 @@ public final class AccessActor {
             it.roles(),
             ApiKeyTable.truncateToMicros(clock.instant()),
             it.expires().map(ApiKeyTable::truncateToMicros),
-            it.scopes());
+            it.scopes(),
+            it.label(),
+            false,
+            Optional.empty());
     submit(
         it.replyTo(),
         connection -> {
+          if (PersonTable.isDisabled(connection, it.tenant(), it.principal())) {
+            return new Reply.Refused(
+                new Refusal.Conflict(
+                    "%1$s is disabled. Enable the person with POST /v1/people/%1$s/enable first."
+                        .formatted(it.principal())));
+          }
+          if (it.createdWith().isPresent()) {
+            return PersonalKeys.create(
+                connection,
+                it.tenant(),
+                key,
+                generated.secret(),
+                DefinitionDigests.sha256(it.createdWith().get().text()));
+          }
           ApiKeyTable.insert(
               connection, it.tenant(), key, DefinitionDigests.sha256(generated.secret()));
           return new Reply.Created(key, generated.secret());
@@ -388,7 +414,10 @@ public final class AccessActor {
                   old.get().roles(),
                   now,
                   old.get().expires(),
-                  old.get().scopes());
+                  old.get().scopes(),
+                  old.get().label(),
+                  old.get().personal(),
+                  Optional.empty());
           ApiKeyTable.insert(
               connection, it.tenant(), key, DefinitionDigests.sha256(generated.secret()));
           ApiKeyTable.replace(
@@ -409,16 +438,21 @@ public final class AccessActor {
             .load(it.by().tenant())
             .thenCompose(
                 rules -> database.call(connection -> representedPrincipal(connection, it, rules))),
-        (principal, failure) ->
-            new Resolved(
-                it.replyTo(),
-                failure == null ? new Reply.Authenticated(principal) : unavailable(failure)));
+        (reply, failure) ->
+            new Resolved(it.replyTo(), failure == null ? reply : unavailable(failure)));
   }
 
   /** Revoking the last key of a restricted principal must not turn that principal into a member. */
-  private static Principal representedPrincipal(
+  private static Reply representedPrincipal(
       Connection connection, AccessCommand.ActFor it, TenantRules rules) throws SQLException {
     String tenant = it.by().tenant();
+    Optional<Person> person = PersonTable.find(connection, tenant, it.behalf());
+    if (person.isPresent() && !person.get().isActive()) {
+      return new Reply.Refused(
+          new Refusal.NotAllowed(
+              it.behalf() + " is disabled, so no call can be made on their behalf.",
+              CredentialVerifier.DISABLED_RULE));
+    }
     Set<String> roles =
         rules
                 .accessRules()
@@ -426,7 +460,12 @@ public final class AccessActor {
                 .restricts(ApiKeyTable.formerRolesOf(connection, tenant, it.behalf()))
             ? Set.of(Role.RESTRICTED)
             : ApiKeyTable.rolesOf(connection, tenant, it.behalf());
-    return PrincipalResolver.onBehalfOf(it.by(), it.behalf(), roles, rules);
+    TenantRoles tenantRoles = rules.accessRules().roles();
+    Set<String> teams =
+        tenantRoles.teams().of(it.behalf(), person.map(Person::groups).orElse(Set.of()));
+    return new Reply.Authenticated(
+        PrincipalResolver.onBehalfOf(
+            it.by(), it.behalf(), tenantRoles.rolesOf(it.behalf(), roles, teams), rules));
   }
 
   private void simulate(AccessCommand.Simulate it) {

@@ -1,10 +1,14 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.KeyFilter;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.journal.UnreadableRows;
-import java.sql.Array;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -16,33 +20,70 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Stores API keys in the database. Only the hash of a secret is stored. */
 final class ApiKeyTable {
-  private static final int MAX_LISTED = 500;
+  /** The condition for a key that can be used. */
+  static final String VALID = "revoked_at is null and (expires_at is null or expires_at > now())";
+
+  private static final String COLUMNS =
+      "id, principal, roles, created_at, expires_at, scopes, name, team, personal, last_used_at";
+  private static final String PAYER =
+      "coalesce(team, substring(principal from '" + TeamNames.IN_PRINCIPAL + "'))";
 
   private ApiKeyTable() {}
 
-  /** Returns the holder of the key with this hash, unless the key is expired or revoked. */
-  static Optional<Principal> findHolder(Connection connection, String hash) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select tenant, principal, roles, scopes from api_key where secret_hash = ?"
-                + " and revoked_at is null and (expires_at is null or expires_at > now())")) {
-      statement.setString(1, hash);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next()
-            ? Optional.of(
-                new Principal(
-                    row.getString(1),
-                    row.getString(2),
-                    roles(row.getArray(3)),
-                    false,
-                    KeyScopeCodec.decode(row.getString(4)).map(it -> new Permissions(List.of(it))),
-                    Optional.empty()))
-            : Optional.empty();
-      }
-    }
+  /**
+   * The holder of a key.
+   *
+   * @param isUseUnrecorded whether the stored last use is more than a minute old
+   */
+  record Holder(Principal principal, boolean isUseUnrecorded) {}
+
+  /**
+   * Returns the holder of the key with this hash, unless the key is invalid or the holder disabled.
+   */
+  static Optional<Holder> findHolder(Connection connection, String hash) throws SQLException {
+    return Sql.query(
+            connection,
+            """
+        select tenant, principal, k.roles, scopes, team, mapped_roles, p.groups, p.roles as mapped,
+          coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
+        from api_key k left join person p using (tenant, principal)
+        where secret_hash = ? and p.disabled_at is null and\s"""
+                + VALID,
+            ApiKeyTable::readHolder,
+            hash)
+        .stream()
+        .findFirst();
+  }
+
+  private static Holder readHolder(ResultSet row) throws SQLException {
+    Principal principal =
+        new Principal(
+            row.getString("tenant"),
+            row.getString("principal"),
+            row.getBoolean("mapped_roles")
+                ? PersonalKeys.rolesFrom(PersonTable.texts(row, "mapped"))
+                : PersonTable.texts(row, "roles"),
+            false,
+            KeyScopeCodec.decode(row.getString("scopes")).map(it -> new Permissions(List.of(it))),
+            Optional.empty());
+    Membership membership =
+        Membership.claimed(
+            PersonTable.texts(row, "groups"), Optional.ofNullable(row.getString("team")));
+    return new Holder(principal.with(membership), row.getBoolean("unrecorded"));
+  }
+
+  static int recordUse(Connection connection, String hash) throws SQLException {
+    return Sql.update(
+        connection,
+        """
+        update api_key set last_used_at = now() where secret_hash =
+          (select secret_hash from api_key where secret_hash = ? for update skip locked)
+        """,
+        hash);
   }
 
   /** Returns whether the key has been rotated. */
@@ -60,37 +101,34 @@ final class ApiKeyTable {
 
   static void insert(Connection connection, String tenant, AccessCommand.Key key, String hash)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into api_key (tenant, id, principal, roles, secret_hash, created_at,"
-                + " expires_at, scopes) values (?, ?, ?, ?, ?, ?, ?, ?::jsonb)")) {
-      statement.setString(1, tenant);
-      statement.setString(2, key.id());
-      statement.setString(3, key.principal());
-      statement.setArray(
-          4, connection.createArrayOf("text", key.roles().stream().sorted().toArray()));
-      statement.setString(5, hash);
-      statement.setTimestamp(6, Timestamp.from(key.createdAt()));
-      statement.setTimestamp(7, key.expires().map(Timestamp::from).orElse(null));
-      statement.setString(8, key.scopes().map(KeyScopeCodec::encode).orElse(null));
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        """
+        insert into api_key (tenant, id, principal, roles, secret_hash, created_at, expires_at, scopes,
+          name, team, personal)
+        values (?, ?, ?, ?, ?, ?, nullif(?, '')::timestamptz, nullif(?, '')::jsonb,
+          nullif(?, ''), nullif(?, ''), ?)
+        """,
+        tenant,
+        key.id(),
+        key.principal(),
+        PersonTable.array(key.roles()),
+        hash,
+        Timestamp.from(key.createdAt()),
+        key.expires().map(it -> it.toString().replace("+", "")).orElse(""),
+        key.scopes().map(KeyScopeCodec::encode).orElse(""),
+        key.label().name().orElse(""),
+        key.label().team().orElse(""),
+        key.personal());
   }
 
   /** Returns and locks the key, unless it is expired or revoked. */
   static Optional<AccessCommand.Key> findForUpdate(Connection connection, String tenant, String id)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select id, principal, roles, created_at, expires_at, scopes from api_key"
-                + " where tenant = ? and id = ? and revoked_at is null"
-                + " and (expires_at is null or expires_at > now()) for update")) {
-      statement.setString(1, tenant);
-      statement.setString(2, id);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? Optional.of(readKey(row)) : Optional.empty();
-      }
-    }
+    String sql =
+        "select %s from api_key where tenant = ? and id = ? and %s for update"
+            .formatted(COLUMNS, VALID);
+    return Sql.query(connection, sql, ApiKeyTable::readKey, tenant, id).stream().findFirst();
   }
 
   /** Records the key's successor and sets its expiry, which is never moved to a later time. */
@@ -107,6 +145,21 @@ final class ApiKeyTable {
       statement.setString(4, id);
       statement.executeUpdate();
     }
+    Sql.update(
+        connection,
+        """
+        update api_key k set parent = old.parent, mapped_roles = old.mapped_roles from api_key old
+        where k.tenant = ? and k.id = ? and old.tenant = k.tenant and old.id = ?
+        """,
+        tenant,
+        successorId,
+        id);
+    Sql.update(
+        connection,
+        "update api_key set parent = ? where tenant = ? and parent = ?",
+        successorId,
+        tenant,
+        id);
   }
 
   /** Returns the roles of a principal's expired and revoked keys, unless it has a valid key. */
@@ -114,20 +167,20 @@ final class ApiKeyTable {
       throws SQLException {
     return queryRoles(
         connection,
-        "with held as (select * from api_key where tenant = ? and principal = ?)"
+        "with held as (select * from api_key where tenant = ? and principal = ? and not personal)"
             + " select distinct unnest(roles) from held where not exists (select 1 from held"
             + " where revoked_at is null and (expires_at is null or expires_at > now()))",
         tenant,
         principal);
   }
 
-  /** Returns all roles that a principal has through its keys. */
+  /** Returns all roles that a principal has through the keys that it was given. */
   static Set<String> rolesOf(Connection connection, String tenant, String principal)
       throws SQLException {
     return queryRoles(
         connection,
         "select distinct unnest(roles) from api_key where tenant = ? and principal = ?"
-            + " and revoked_at is null and (expires_at is null or expires_at > now())",
+            + " and not personal and revoked_at is null and (expires_at is null or expires_at > now())",
         tenant,
         principal);
   }
@@ -149,44 +202,79 @@ final class ApiKeyTable {
 
   private static AccessCommand.Key readKey(ResultSet row) throws SQLException {
     return new AccessCommand.Key(
-        row.getString(1),
-        row.getString(2),
-        roles(row.getArray(3)),
-        row.getTimestamp(4).toInstant(),
-        Optional.ofNullable(row.getTimestamp(5)).map(Timestamp::toInstant),
-        KeyScopeCodec.decode(row.getString(6)));
+        row.getString("id"),
+        row.getString("principal"),
+        PersonTable.texts(row, "roles"),
+        row.getTimestamp("created_at").toInstant(),
+        Sql.optionalInstant(row, "expires_at"),
+        KeyScopeCodec.decode(row.getString("scopes")),
+        new AccessCommand.KeyLabel(
+            Optional.ofNullable(row.getString("name")), Optional.ofNullable(row.getString("team"))),
+        row.getBoolean("personal"),
+        Sql.optionalInstant(row, "last_used_at"));
   }
 
   /** Lists the keys that are not revoked, newest first. */
-  static AccessCommand.Reply.Keys list(Connection connection, String tenant) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select id, principal, roles, created_at, expires_at, scopes from api_key where tenant"
-                + " = ? and revoked_at is null order by created_at desc, id limit ?")) {
-      statement.setString(1, tenant);
-      statement.setInt(2, MAX_LISTED);
-      List<AccessCommand.Key> keys = new ArrayList<>();
-      List<String> unreadable = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          String id = row.getString(1);
-          UnreadableRows.read("api_key", id, () -> readKey(row))
-              .ifPresentOrElse(keys::add, () -> unreadable.add(id));
-        }
-      }
-      return new AccessCommand.Reply.Keys(keys, unreadable);
-    }
+  static AccessCommand.Reply list(Connection connection, String tenant, KeyFilter filter)
+      throws SQLException {
+    VisibilitySql.Condition visible =
+        new VisibilitySql("principal", PAYER, "null::text").spending(filter.visibility());
+    List<String> conditions =
+        new ArrayList<>(List.of("tenant = ? and revoked_at is null", visible.sql()));
+    List<Object> parameters = new ArrayList<>(List.of(tenant));
+    parameters.addAll(visible.parameters());
+    BiConsumer<String, Optional<String>> where =
+        (condition, value) ->
+            value.ifPresent(
+                it -> {
+                  conditions.add(condition);
+                  parameters.add(it);
+                });
+    where.accept("id = ?", filter.id());
+    where.accept("principal = ?", filter.principal());
+    where.accept(PAYER + " = ?", filter.team());
+    where.accept("strpos(lower(concat_ws(' ', id, name, principal)), lower(?)) > 0", filter.text());
+    where.accept(
+        "(created_at, id) < (select created_at, id from api_key where tenant = k.tenant and id = ?)",
+        filter.after());
+    parameters.add(filter.limit() + 1);
+
+    List<String> ids = new ArrayList<>();
+    List<AccessCommand.Key> keys = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
+    Sql.query(
+        connection,
+        "select %s from api_key k where %s order by created_at desc, id desc limit ?"
+            .formatted(COLUMNS, String.join(" and ", conditions)),
+        row -> {
+          String id = row.getString("id");
+          if (ids.size() < filter.limit()) {
+            UnreadableRows.read("api_key", id, () -> readKey(row))
+                .ifPresentOrElse(keys::add, () -> unreadable.add(id));
+          }
+          return ids.add(id);
+        },
+        parameters.toArray());
+    return new AccessCommand.Reply.Keys(
+        keys,
+        unreadable,
+        ids.size() > filter.limit() ? Optional.of(ids.get(filter.limit() - 1)) : Optional.empty());
   }
 
+  /** Revokes a key and the personal keys that were created with it, directly or not. */
   static boolean revoke(Connection connection, String tenant, String id) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update api_key set revoked_at = now()"
-                + " where tenant = ? and id = ? and revoked_at is null")) {
-      statement.setString(1, tenant);
-      statement.setString(2, id);
-      return statement.executeUpdate() == 1;
-    }
+    return Sql.update(
+            connection,
+            """
+        with recursive doomed as (
+          select tenant, id from api_key where tenant = ? and id = ? and revoked_at is null
+          union select k.tenant, k.id from api_key k join doomed d on k.tenant = d.tenant and k.parent = d.id)
+        update api_key set revoked_at = now()
+        where (tenant, id) in (select tenant, id from doomed) and revoked_at is null
+        """,
+            tenant,
+            id)
+        > 0;
   }
 
   /**
@@ -195,9 +283,5 @@ final class ApiKeyTable {
    */
   static Instant truncateToMicros(Instant time) {
     return time.truncatedTo(java.time.temporal.ChronoUnit.MICROS);
-  }
-
-  private static Set<String> roles(Array array) throws SQLException {
-    return Set.of((String[]) array.getArray());
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Identifies the holder of a bearer credential: an API key, an issuer's token, or a session that
@@ -37,6 +38,9 @@ record CredentialVerifier(
     Predicate<String> isHomedElsewhere,
     ConsoleSessionSettings sessions,
     SecureRandom random) {
+  /** The rule that refuses a person who has been offboarded. */
+  static final String DISABLED_RULE = "person:disabled";
+
   private static final String SESSION_PREFIX = "sbs_";
 
   /** Returns the holder of the admin key, which needs no database lookup. */
@@ -75,8 +79,21 @@ record CredentialVerifier(
   }
 
   private Reply authenticateKey(Connection connection, String hash) throws SQLException {
-    return ApiKeyTable.findHolder(connection, hash)
-        .<Reply>map(principal -> checkHomeCluster(new Reply.Authenticated(principal)))
+    Optional<ApiKeyTable.Holder> holder = ApiKeyTable.findHolder(connection, hash);
+    if (holder.filter(ApiKeyTable.Holder::isUseUnrecorded).isPresent()) {
+      // Authentication neither waits for this write nor depends on it.
+      var _ =
+          database
+              .call(other -> ApiKeyTable.recordUse(other, hash))
+              .exceptionally(
+                  failure -> {
+                    LoggerFactory.getLogger(CredentialVerifier.class)
+                        .debug("The last use of a key was not recorded.", failure);
+                    return 0;
+                  });
+    }
+    return holder
+        .<Reply>map(it -> checkHomeCluster(new Reply.Authenticated(it.principal())))
         .orElseGet(Reply.Unknown::new);
   }
 

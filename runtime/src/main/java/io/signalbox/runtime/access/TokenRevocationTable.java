@@ -22,8 +22,12 @@ final class TokenRevocationTable {
 
   private TokenRevocationTable() {}
 
+  /** Every token of a disabled person counts as revoked, whenever it was issued. */
   static boolean isRevoked(Connection connection, Principal principal, TokenIdentity token)
       throws SQLException {
+    if (PersonTable.isDisabled(connection, principal.tenant(), principal.id())) {
+      return true;
+    }
     try (PreparedStatement statement =
         connection.prepareStatement(
             "select exists (select 1 from token_revocation where tenant = ?"

@@ -3,6 +3,7 @@ package io.signalbox.runtime.notify;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.access.PersonTable;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -108,6 +109,7 @@ final class ApprovalLinks {
       return new Reply.Used(decision.get());
     }
     return row.expires().isAfter(now)
+            && !PersonTable.isDisabled(connection, row.tenant(), row.principal())
         ? new Reply.Valid(
             row.tenant(), row.approval(), row.channel(), row.principal(), row.roles(), row.hash())
         : new Reply.Expired();

@@ -1,20 +1,19 @@
 package io.signalbox.http.rest.access;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Grant;
-import io.signalbox.protocol.access.PermissionActions;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.PermissionKinds;
+import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
@@ -23,13 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The administrator routes for API keys. A key's secret is returned once and is never stored here.
+ * The routes for API keys. A key's secret is returned once and is never stored here. A lead manages
+ * the keys of its teams' services, and may revoke the keys of people that those teams pay for.
  */
 public final class ApiKeyRoutes {
   public static final String PRINCIPAL_RULE = "must be of the form user:ID, service:ID or agent:ID";
@@ -43,23 +40,24 @@ public final class ApiKeyRoutes {
 
   public static final Pattern PRINCIPAL = Pattern.compile("(user|service|agent):[!-~]{1,255}");
 
-  private final ModuleClients modules;
+  private final ApiKeyClient keys;
   private final PermissionKinds kinds;
 
   public ApiKeyRoutes(ModuleClients modules, PermissionKinds kinds) {
     this.kinds = kinds;
-    this.modules = modules;
+    this.keys = new ApiKeyClient(modules);
   }
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.post("/v1/keys", this::create).admin(),
-        HttpEndpoint.get("/v1/keys", this::list).admin(),
-        HttpEndpoint.post("/v1/keys/{id}/rotate", this::rotate).admin(),
-        HttpEndpoint.delete("/v1/keys/{id}", this::revoke).admin());
+        HttpEndpoint.post("/v1/keys", HttpEndpoint.blocking(this::create)).adminOrOwn(),
+        HttpEndpoint.get("/v1/keys", HttpEndpoint.blocking(this::list)).adminOrOwn(),
+        HttpEndpoint.post("/v1/keys/{id}/rotate", HttpEndpoint.blocking(this::rotate)).adminOrOwn(),
+        HttpEndpoint.delete("/v1/keys/{id}", HttpEndpoint.blocking(this::revoke)).adminOrOwn());
   }
 
-  private CompletionStage<ApiResponse> create(ApiCall call) {
+  private ApiResponse create(ApiCall call) {
+    LeadAccess.require(call);
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String principal = fields.requiredText("principal");
     fields.matching("principal", PRINCIPAL, PRINCIPAL_RULE);
@@ -72,20 +70,77 @@ public final class ApiKeyRoutes {
         fields.any("scopes").isPresent()
             ? Optional.of(PermissionParser.parse(fields, "scopes", kinds))
             : Optional.empty();
+    AccessCommand.KeyLabel label =
+        new AccessCommand.KeyLabel(ApiKeyClient.parseName(fields), parseTeam(fields, principal));
     fields.validate();
     if (roles.contains(Role.OPERATOR) && !call.caller().operator()) {
       throw ProblemException.notOperator();
     }
-    return MemberDefaultNotice.loadRoles(modules, call)
-        .thenCompose(
-            tenantRoles -> {
-              rejectMisspelledRoles(roles, tenantRoles, fields);
-              return issue(
-                  tenantRoles,
-                  replyTo ->
-                      new AccessCommand.CreateKey(
-                          call.tenant(), principal, roles, scopes, expires, replyTo));
-            });
+    TenantRoles tenantRoles = keys.roles(call);
+    boolean byLead = !LeadAccess.managesAll(call);
+    if (byLead) {
+      requireTeamKey(call, tenantRoles, principal, roles);
+      roles.add(Role.EXTERNAL);
+    }
+    rejectMisspelledRoles(roles, tenantRoles, fields);
+    if (label.team().filter(it -> !tenantRoles.teams().defined().containsKey(it)).isPresent()) {
+      fields.addError("team", "must be a team that GET /v1/teams lists");
+      fields.validate();
+    }
+    Optional<Set<Grant>> limit = byLead ? withinOwnScopes(call, scopes) : scopes;
+    return keys.issue(
+        call,
+        replyTo ->
+            new AccessCommand.CreateKey(
+                call.tenant(), principal, roles, limit, expires, label, Optional.empty(), replyTo));
+  }
+
+  private static Optional<String> parseTeam(JsonFieldReader fields, String principal) {
+    Optional<String> team = fields.text("team");
+    if (principal.startsWith(Owner.PERSON_PREFIX)) {
+      return team;
+    }
+    if (team.isPresent() && !team.equals(TeamNames.of(principal))) {
+      fields.addError("team", "can be chosen only for a person; name a service service:TEAM/NAME");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * A lead learns the secret, so the key may have only what the team grants. The role {@code
+   * external} keeps it from being a member by default.
+   */
+  private static void requireTeamKey(
+      ApiCall call, TenantRoles tenantRoles, String principal, Set<String> roles) {
+    if (TeamNames.of(principal).filter(call.caller().membership().led()::contains).isEmpty()) {
+      throw LeadAccess.refuse(
+          call,
+          "A lead may issue keys only for service:TEAM or service:TEAM/NAME of a team that it leads, and not for %s."
+              .formatted(principal));
+    }
+    List<String> others =
+        tenantRoles.rolesOf(principal, roles, Set.of()).stream()
+            .filter(it -> !it.equals(Role.EXTERNAL) && !it.equals(Role.RESTRICTED))
+            .sorted()
+            .toList();
+    if (!others.isEmpty()) {
+      throw LeadAccess.refuse(
+          call,
+          "A lead may issue keys only with the team's own permissions, but this key of %s would have the roles %s."
+              .formatted(principal, others));
+    }
+  }
+
+  private static Optional<Set<Grant>> withinOwnScopes(ApiCall call, Optional<Set<Grant>> wanted) {
+    return call.caller()
+        .scopes()
+        .map(
+            own ->
+                wanted
+                    .map(it -> own.intersect(new Permissions(List.of(it))))
+                    .orElse(own)
+                    .simplified())
+        .or(() -> wanted);
   }
 
   /** Other undefined roles are accepted, because a group of approvers needs no definition. */
@@ -104,7 +159,8 @@ public final class ApiKeyRoutes {
     fields.validate();
   }
 
-  private CompletionStage<ApiResponse> rotate(ApiCall call) {
+  private ApiResponse rotate(ApiCall call) {
+    LeadAccess.require(call);
     String id = ResourceNames.validOrNotFound("key", call.path("id"));
     JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
     Duration overlap = fields.duration("overlap").orElse(DEFAULT_OVERLAP);
@@ -112,64 +168,42 @@ public final class ApiKeyRoutes {
       fields.addError("overlap", "must be at least PT0S and at most " + MAX_OVERLAP);
     }
     fields.validate();
-    return MemberDefaultNotice.loadRoles(modules, call)
-        .thenCompose(
-            tenantRoles ->
-                issue(
-                    tenantRoles,
-                    replyTo ->
-                        new AccessCommand.RotateKey(
-                            call.tenant(), id, overlap, call.caller().operator(), replyTo)));
+    if (!LeadAccess.managesAll(call)) {
+      requireRotatableByLead(call, keys.find(call, call.visibility()));
+    }
+    return keys.issue(
+        call,
+        replyTo ->
+            new AccessCommand.RotateKey(
+                call.tenant(), id, overlap, call.caller().operator(), replyTo));
   }
 
-  private CompletionStage<ApiResponse> issue(
-      TenantRoles tenantRoles, Function<ActorRef<Reply>, AccessCommand> command) {
-    return modules
-        .access()
-        .ask(Reply.Created.class, command)
-        .thenApply(created -> createdResponse(created, tenantRoles));
+  private void requireRotatableByLead(ApiCall call, AccessCommand.Key key) {
+    TenantRoles tenantRoles = keys.roles(call);
+    requireTeamKey(call, tenantRoles, key.principal(), key.roles());
+    Permissions granted = tenantRoles.rights(tenantRoles.rolesOf(key.principal(), key.roles()));
+    Permissions ofTeam =
+        tenantRoles.rights(tenantRoles.rolesOf(key.principal(), Set.of(Role.EXTERNAL)));
+    Permissions rights =
+        key.scopes().map(it -> granted.intersect(new Permissions(List.of(it)))).orElse(granted);
+    if (!call.caller().scopes().map(ofTeam::intersect).orElse(ofTeam).includes(rights)) {
+      throw LeadAccess.refuse(
+          call,
+          "The key %s may do more than you can grant. Create a new key and revoke this one."
+              .formatted(key.id()));
+    }
   }
 
-  private static ObjectNode toJson(AccessCommand.Key key, TenantRoles tenantRoles) {
-    ObjectNode json =
-        MemberDefaultNotice.addTo(
-            (ObjectNode) Json.tree(key), tenantRoles, key.principal(), key.roles());
-    List<String> unmatchable =
-        key.scopes().map(PermissionActions::describeUnmatchable).orElse(List.of());
-    return unmatchable.isEmpty()
-        ? json
-        : json.put(
-            "notice", (String.join(" ", unmatchable) + " " + json.path("notice").asText()).strip());
+  private ApiResponse list(ApiCall call) {
+    LeadAccess.require(call);
+    QueryParameters.requireOnly(call, "principal", "team", "q", "limit", "cursor");
+    return keys.page(call, call.visibility(), call.query("principal"));
   }
 
-  private static ApiResponse createdResponse(Reply.Created created, TenantRoles tenantRoles) {
-    ObjectNode key = toJson(created.key(), tenantRoles);
-    ObjectNode withSecret = key.deepCopy();
-    withSecret.put("secret", created.secret());
-    return ApiResponse.created("/v1/keys/" + created.key().id(), withSecret).withReplayBody(key);
-  }
-
-  private CompletionStage<ApiResponse> list(ApiCall call) {
-    return modules
-        .access()
-        .ask(Reply.Keys.class, replyTo -> new AccessCommand.ListKeys(call.tenant(), replyTo))
-        .thenCombine(
-            MemberDefaultNotice.loadRoles(modules, call),
-            (keys, tenantRoles) ->
-                ListResponses.page(
-                    call,
-                    keys.items(),
-                    AccessCommand.Key::id,
-                    key -> toJson(key, tenantRoles),
-                    Optional.empty(),
-                    keys.unreadable()));
-  }
-
-  private CompletionStage<ApiResponse> revoke(ApiCall call) {
+  private ApiResponse revoke(ApiCall call) {
+    LeadAccess.require(call);
     String id = ResourceNames.requireValid("key", call.path("id"));
-    return modules
-        .access()
-        .ask(Reply.Done.class, replyTo -> new AccessCommand.RevokeKey(call.tenant(), id, replyTo))
-        .thenApply(_ -> ApiResponse.noContent());
+    return keys.revoke(
+        call, LeadAccess.managesAll(call) ? id : keys.find(call, call.visibility()).id());
   }
 }

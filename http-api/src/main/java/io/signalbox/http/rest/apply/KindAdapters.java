@@ -27,7 +27,7 @@ record KindAdapters(List<KindAdapter> all) {
       List.of("name", "version", "digest", "createdAt", "warnings", "notice", "source", "shadowed");
 
   private static final List<String> FIRST =
-      List.of(SecretKindAdapter.KIND, "provider", "role", "channel", "model-route");
+      List.of(SecretKindAdapter.KIND, "provider", "role", "team", "channel", "model-route");
 
   KindAdapters {
     all = List.copyOf(all);

@@ -7,6 +7,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
@@ -26,8 +27,11 @@ public final class SlackDecisionHandler {
 
   private final ModuleClients modules;
   private final ApprovalDecisionService decisions;
+  private final PersonDirectory people;
 
-  public SlackDecisionHandler(ModuleClients modules, ApprovalDecisionService decisions) {
+  public SlackDecisionHandler(
+      ModuleClients modules, ApprovalDecisionService decisions, PersonDirectory people) {
+    this.people = people;
     this.modules = modules;
     this.decisions = decisions;
   }
@@ -50,11 +54,17 @@ public final class SlackDecisionHandler {
             .ask(
                 CatalogReply.Found.class,
                 replyTo -> new CatalogCommand.Get(tenant, "channel", name, replyTo))
-            .thenCompose(
+            .thenComposeAsync(
                 found -> {
                   Principal principal;
                   try {
                     principal = resolvePrincipal(tenant, toChannel(found), payload);
+                    if (people
+                        .find(tenant, principal.id())
+                        .filter(it -> !it.isActive())
+                        .isPresent()) {
+                      throw notPermitted(principal.id() + " is disabled and cannot decide.");
+                    }
                   } catch (ProblemException problem) {
                     String user = payload.path("user").path("id").asText("unknown");
                     decisions.recordUnmappedUser(
@@ -71,7 +81,8 @@ public final class SlackDecisionHandler {
                           Optional.empty(),
                           hash,
                           Optional.of("slack:" + name)));
-                })
+                },
+                Thread::startVirtualThread)
             .thenApply(view -> ApiResponse.ok(Json.object().put("status", view.status()))));
   }
 

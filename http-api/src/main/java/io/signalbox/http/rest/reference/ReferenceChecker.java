@@ -7,6 +7,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -20,6 +21,7 @@ import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.reference.UnknownReferenceFinder;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,15 +176,22 @@ public record ReferenceChecker(
   }
 
   private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
-    AccessCommand.Reply.Keys keys =
-        Blocking.await(
-            modules
-                .access()
-                .ask(
-                    AccessCommand.Reply.Keys.class,
-                    replyTo -> new AccessCommand.ListKeys(call.tenant(), replyTo)));
+    List<AccessCommand.Key> keys = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      KeyFilter filter = KeyFilter.all(cursor);
+      AccessCommand.Reply.Keys page =
+          Blocking.await(
+              modules
+                  .access()
+                  .ask(
+                      AccessCommand.Reply.Keys.class,
+                      replyTo -> new AccessCommand.ListKeys(call.tenant(), filter, replyTo)));
+      keys.addAll(page.items());
+      cursor = page.nextCursor();
+    } while (cursor.isPresent());
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
-    for (AccessCommand.Key key : keys.items()) {
+    for (AccessCommand.Key key : keys) {
       if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
         references.put(
             new ResourceId(ResourceId.KEY, key.id()),

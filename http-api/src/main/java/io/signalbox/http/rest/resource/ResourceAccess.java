@@ -8,5 +8,11 @@ public enum ResourceAccess {
   /** Reading requires {@code admin:KIND:read}, and writing requires {@code admin:KIND:write}. */
   ADMIN_ONLY,
   /** Reading requires {@code KIND:read}, and writing requires {@code admin:KIND:write}. */
-  ADMIN_WRITES
+  ADMIN_WRITES,
+  /**
+   * Like {@link #ADMIN_ONLY}, but a caller without the permission reads the resources that {@link
+   * ResourceKind#ownNames} returns, and may send a PUT, which {@link ResourceKind#beforeStore} must
+   * check.
+   */
+  ADMIN_OR_OWN
 }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -70,6 +72,14 @@ public interface ResourceKind<T> {
    */
   default CompletionStage<List<ObjectNode>> configured() {
     return CompletableFuture.completedStage(List.of());
+  }
+
+  /**
+   * Returns the names that a caller may read without the permission of an {@code ADMIN_OR_OWN}
+   * kind.
+   */
+  default Set<String> ownNames(Principal caller) {
+    return Set.of();
   }
 
   /** Returns the kind's routes other than the four that every kind has. */

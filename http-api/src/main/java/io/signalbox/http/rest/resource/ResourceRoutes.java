@@ -6,14 +6,17 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -42,7 +45,9 @@ public final class ResourceRoutes<T> {
             Stream.of(
                 withReadAccess(HttpEndpoint.get(kind.path(), this::list)),
                 withReadAccess(HttpEndpoint.get(item, this::get)),
-                HttpEndpoint.put(item, this::put).admin(),
+                kind.access() == ResourceAccess.ADMIN_OR_OWN
+                    ? HttpEndpoint.put(item, this::put).adminOrOwn()
+                    : HttpEndpoint.put(item, this::put).admin(),
                 HttpEndpoint.delete(item, this::delete).admin()),
             kind.extraEndpoints().stream())
         .toList();
@@ -52,12 +57,14 @@ public final class ResourceRoutes<T> {
     return switch (kind.access()) {
       case ADMIN_ONLY -> endpoint.admin();
       case ADMIN_WRITES -> endpoint;
+      case ADMIN_OR_OWN -> endpoint.adminOrOwn();
     };
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
-    return resources
-        .findPage(call)
+    return (call.isLimitedToOwn()
+            ? Blocking.runOnVirtualThread(() -> findOwnPage(call))
+            : resources.findPage(call))
         .thenCompose(
             page ->
                 kind.renderer(context(call))
@@ -72,8 +79,39 @@ public final class ResourceRoutes<T> {
                                     page.nextCursor()))));
   }
 
+  private CatalogReply.Page findOwnPage(ApiCall call) {
+    String after = QueryParameters.cursor(call).orElse("");
+    int limit = QueryParameters.limit(call);
+    List<String> names =
+        kind.ownNames(call.caller()).stream()
+            .filter(it -> it.compareTo(after) > 0)
+            .sorted()
+            .toList();
+    return new CatalogReply.Page(
+        names.stream()
+            .limit(limit)
+            .flatMap(it -> Blocking.await(resources.findIfExists(call, it)).stream())
+            .toList(),
+        names.size() > limit ? Optional.of(names.get(limit - 1)) : Optional.empty());
+  }
+
   private CompletionStage<ApiResponse> get(ApiCall call) {
     String name = ResourceNames.validOrNotFound(kind.name(), call.path("name"));
+    if (call.isLimitedToOwn()) {
+      return resources
+          .findIfExists(call, name)
+          .thenCompose(
+              found ->
+                  kind.describe(
+                      context(call),
+                      found
+                          .filter(_ -> kind.ownNames(call.caller()).contains(name))
+                          .orElseThrow(
+                              () ->
+                                  ProblemException.notFound(
+                                      "There is no %s '%s'.".formatted(kind.name(), name)))))
+          .thenApply(ApiResponse::ok);
+    }
     return resources
         .find(call, name)
         .thenCompose(stored -> kind.describe(context(call), stored))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
@@ -12,6 +13,8 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -49,6 +52,17 @@ public final class NamedResourceHandler {
             CatalogReply.Found.class,
             replyTo -> new CatalogCommand.Get(call.tenant(), kind, name, replyTo))
         .thenApply(CatalogReply.Found::resource);
+  }
+
+  /** Finds a resource that need not exist. */
+  public CompletionStage<Optional<CatalogResource>> findIfExists(ApiCall call, String name) {
+    return find(call, name)
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                ProblemException.hasStatus(404, failure)
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
   }
 
   /** Reads the definition in a request, which must not contain a credential in plain text. */

@@ -1,0 +1,206 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Administrators, leads and members manage teams, people and keys, each within their limits. */
+class TeamsAndPeopleJourney {
+  private static final LocalIssuer ISSUER = LocalIssuer.open();
+
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          """
+      signalbox.runtime.tokens {
+        issuer { audiences = [signalbox], roles { claim = "/realm/groups", map { ops = admin } } }
+        issuers = [{ issuer = "%s", tenant = default }]
+      }
+      """
+              .formatted(ISSUER.name()));
+
+  private final Client admin = GATEWAY.client();
+
+  @BeforeAll
+  static void separateTeams() throws Exception {
+    GATEWAY
+        .client()
+        .put("/v1/access-settings", "{memberDefault: true, separation: teams}")
+        .expect(200);
+  }
+
+  @AfterAll
+  static void close() {
+    ISSUER.close();
+  }
+
+  @Test
+  void aLeadChangesOnlyTheMembersAndAllowancesOfItsOwnTeam() throws Exception {
+    String fixed = "leads: ['user:lena'], models: ['openai/*'], budget: 100/month";
+    admin.put("/v1/teams/search", "{%s}".formatted(fixed)).expect(201);
+    admin.put("/v1/teams/ads", "{members: ['user:otto']}").expect(201);
+    admin.put("/v1/teams/ads", admin.get("/v1/teams/ads").response().body()).expect(200);
+    admin.put("/v1/teams/ads", "{budget: much}").expect(422);
+    Client lead = person("lena");
+
+    lead.put(
+            "/v1/teams/search",
+            "{%s, members: ['user:max'], allowances: {'user:max': 50/month}}".formatted(fixed))
+        .expect(201);
+    lead.put("/v1/teams/search", "{%s, tools: ['*']}".formatted(fixed)).expect(403);
+    lead.put("/v1/teams/search", "{%s, memberBudget: 101/month}".formatted(fixed)).expect(403);
+    lead.put("/v1/teams/search", "{%s, members: ['service:ads']}".formatted(fixed)).expect(403);
+    lead.put("/v1/teams/ads", "{members: ['user:lena']}").expect(403);
+    lead.send("DELETE", "/v1/teams/search", "").expect(403);
+    person("max").put("/v1/teams/search", "{%s}".formatted(fixed)).expect(403);
+
+    assertThat(values(person("max"), "/v1/teams", "name")).containsExactly("search");
+    assertThat(
+            lead.get("/v1/teams/ads")
+                .expect(404)
+                .json()
+                .path("detail")
+                .asText()
+                .replace("ads", "none"))
+        .isEqualTo(lead.get("/v1/teams/none").expect(404).json().path("detail").asText());
+    assertThat(values(lead, "/v1/people", "id")).containsExactly("user:lena", "user:max");
+    assertThat(values(lead, "/v1/people?team=ads", "id")).isEmpty();
+    lead.get("/v1/people/user:otto").expect(404);
+    person("max").get("/v1/people").expect(403);
+  }
+
+  @Test
+  void aLeadIssuesOnlyKeysThatHaveTheGrantsOfItsTeam() throws Exception {
+    admin.put("/v1/teams/shop", "{leads: ['user:lisa'], members: ['user:moe']}").expect(201);
+    admin
+        .put("/v1/roles/payer", "{permissions: ['tool:pay:call'], members: ['service:shop/pay']}")
+        .expect(201);
+    String strong = id(admin.post("/v1/keys", "{principal: 'service:shop/ops', roles: [admin]}"));
+    String foreign = id(admin.post("/v1/keys", "{principal: 'service:shopping'}"));
+    String ofMember = id(person("moe").post("/v1/me/keys", "name: laptop"));
+    Client lead = person("lisa");
+
+    Client.Reply created = lead.post("/v1/keys", "{principal: 'service:shop/ci', name: Nightly}");
+    assertThat(created.expect(201).json().path("memberDefault").asBoolean()).isFalse();
+    for (String refused :
+        List.of(
+            "principal: 'user:moe'",
+            "principal: 'service:shopping'",
+            "principal: 'service:shop/pay'",
+            "{principal: 'service:shop', roles: [member]}")) {
+      lead.post("/v1/keys", refused).expect(403);
+    }
+    assertThat(values(lead, "/v1/keys", "id")).containsExactly(id(created), ofMember, strong);
+    assertThat(
+            values(
+                lead,
+                "/v1/keys?limit=1&cursor="
+                    + lead.get("/v1/keys?limit=1").json().path("nextCursor").asText(),
+                "id"))
+        .containsExactly(ofMember);
+    assertThat(values(admin, "/v1/keys?team=shop&q=NIGHT", "id")).containsExactly(id(created));
+    assertThat(values(admin, "/v1/keys?principal=user:moe", "id")).containsExactly(ofMember);
+    admin.get("/v1/keys?owner=moe").expect(422);
+
+    lead.post("/v1/keys/" + id(created) + "/rotate", "{}").expect(201);
+    lead.post("/v1/keys/" + strong + "/rotate", "{}").expect(403);
+    lead.post("/v1/keys/" + ofMember + "/rotate", "{}").expect(403);
+    lead.send("DELETE", "/v1/keys/" + foreign, "").expect(404);
+    lead.send("DELETE", "/v1/keys/" + ofMember, "").expect(204);
+  }
+
+  @Test
+  void aPersonalKeyNeverOutgrowsThePersonOrTheKeyThatCreatedIt() throws Exception {
+    admin.put("/v1/teams/maps", "{members: ['user:pia']}").expect(201);
+    Client pia = admin.as(ISSUER.token("pia", "ops"));
+    pia.post("/v1/me/keys", "{name: a, team: other}").expect(422);
+    Client own = holder(pia.post("/v1/me/keys", "name: laptop"));
+    own.get("/v1/runs").expect(200);
+    own.get("/v1/roles").expect(403);
+    Eventually.get(
+        "the use is recorded",
+        () -> pia.get("/v1/me/keys").json(),
+        it -> it.at("/items/0/lastUsedAt").isTextual());
+    admin.put("/v1/teams/maps", "{}").expect(201);
+    own.get("/v1/runs").expect(403);
+
+    Client.Reply parent =
+        admin.post(
+            "/v1/keys",
+            "{principal: 'user:sam', roles: [member], scopes: ['run:read'], expires: '2099-01-01T00:00:00Z'}");
+    holder(parent).post("/v1/me/keys", "{name: a, expires: '2100-01-01T00:00:00Z'}").expect(422);
+    Client.Reply child = holder(parent).post("/v1/me/keys", "name: child");
+    assertThat(child.json().path("expires").asText()).isEqualTo("2099-01-01T00:00:00Z");
+    holder(child).get("/v1/runs").expect(200);
+    holder(child).get("/v1/agents").expect(403);
+    pia.send("DELETE", "/v1/me/keys/" + id(child), "").expect(404);
+    admin.send("DELETE", "/v1/keys/" + id(parent), "").expect(204);
+    holder(child).get("/v1/me").expect(401);
+
+    for (int i = 0; i < 20; i++) {
+      person("hoarder").post("/v1/me/keys", "name: many").expect(201);
+    }
+    person("hoarder").post("/v1/me/keys", "name: many").expect(409);
+    admin.keyFor("service:maps", "").post("/v1/me/keys", "name: a").expect(403);
+  }
+
+  @Test
+  void offboardingEndsEveryCredentialAndEnablingRevivesNone() throws Exception {
+    Client token = person("leaver");
+    Client key = holder(token.post("/v1/me/keys", "name: laptop"));
+    key.get("/v1/me").expect(200);
+
+    JsonNode gone = admin.send("DELETE", "/v1/people/user:leaver", "").expect(200).json();
+    assertThat(gone.at("/owned/keys/0/name").asText()).isEqualTo("laptop");
+    for (Client refused : List.of(token, key, person("leaver"))) {
+      Eventually.get(
+          "the credential is refused",
+          Duration.ofSeconds(2),
+          () -> refused.get("/v1/me").status(),
+          it -> it == 401);
+    }
+    admin.post("/v1/keys", "principal: 'user:leaver'").expect(409);
+    assertThat(values(admin, "/v1/people?status=disabled&q=LEAV", "id"))
+        .containsExactly("user:leaver");
+
+    admin.post("/v1/people/user:leaver/enable", "{}").expect(200);
+    admin.keyFor("user:leaver", "member").get("/v1/me").expect(200);
+    token.get("/v1/me").expect(401);
+    key.get("/v1/me").expect(401);
+
+    admin.send("DELETE", "/v1/people/user:stranger", "").expect(200);
+    person("stranger").get("/v1/me").expect(401);
+    Client other = admin.as(ISSUER.token("ada", "ops"));
+    other.send("DELETE", "/v1/people/user:ada", "").expect(409);
+    other.send("DELETE", "/v1/people/user:admin", "").expect(409);
+  }
+
+  private Client person(String name) {
+    return admin.as(ISSUER.token(name));
+  }
+
+  private Client holder(Client.Reply created) throws Exception {
+    return admin.as(created.expect(201).json().path("secret").asText());
+  }
+
+  private static String id(Client.Reply created) throws Exception {
+    return created.expect(201).json().path("id").asText();
+  }
+
+  private static List<String> values(Client client, String list, String field) throws Exception {
+    return client
+        .get(list)
+        .expect(200)
+        .json()
+        .path("items")
+        .valueStream()
+        .map(it -> it.path(field).asText())
+        .toList();
+  }
+}

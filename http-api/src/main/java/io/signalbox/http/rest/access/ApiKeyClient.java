@@ -1,0 +1,138 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.KeyFilter;
+import io.signalbox.protocol.access.PermissionActions;
+import io.signalbox.protocol.access.TeamNames;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Sends the requests of the key routes to the access service and renders its replies. Methods
+ * block.
+ */
+record ApiKeyClient(ModuleClients modules) {
+  private static final Pattern NAME = Pattern.compile("\\P{Cc}{1,100}");
+  private static final Pattern CURSOR = Pattern.compile("key_[0-9a-f]{18}");
+
+  static Optional<String> parseName(JsonFieldReader fields) {
+    return fields.matching("name", NAME, "must have 1 to 100 characters on one line");
+  }
+
+  TenantRoles roles(ApiCall call) {
+    return Blocking.await(MemberDefaultNotice.loadRoles(modules, call));
+  }
+
+  /** Lists the visible keys that match the request's parameters. */
+  ApiResponse page(ApiCall call, Visibility visibility, Optional<String> principal) {
+    Optional<String> cursor = QueryParameters.cursor(call);
+    if (cursor.filter(CURSOR.asMatchPredicate().negate()).isPresent()) {
+      throw ProblemException.invalid(
+          "The cursor is not one of this list. Leave it out to start at the newest key.");
+    }
+    int limit =
+        (int) QueryParameters.number(call, "limit", KeyFilter.MAX_LIMIT, 1, KeyFilter.MAX_LIMIT);
+    Reply.Keys keys =
+        list(
+            call,
+            new KeyFilter(
+                visibility,
+                Optional.empty(),
+                principal,
+                call.query("team"),
+                call.query("q"),
+                cursor,
+                limit));
+    TenantRoles roles = roles(call);
+    return ListResponses.page(
+        call,
+        keys.items(),
+        AccessCommand.Key::id,
+        key -> toJson(key, roles),
+        keys.nextCursor(),
+        keys.unreadable());
+  }
+
+  /** Finds the key in the request's path, or fails with 404 if it is missing or not visible. */
+  AccessCommand.Key find(ApiCall call, Visibility visibility) {
+    String id = ResourceNames.validOrNotFound("key", call.path("id"));
+    return list(call, KeyFilter.byId(visibility, id)).items().stream()
+        .findFirst()
+        .orElseThrow(() -> ProblemException.notFound("There is no key '" + id + "'."));
+  }
+
+  private Reply.Keys list(ApiCall call, KeyFilter filter) {
+    return Blocking.await(
+        modules
+            .access()
+            .ask(
+                Reply.Keys.class,
+                replyTo -> new AccessCommand.ListKeys(call.tenant(), filter, replyTo)));
+  }
+
+  ApiResponse revoke(ApiCall call, String id) {
+    Blocking.await(
+        modules
+            .access()
+            .ask(
+                Reply.Done.class,
+                replyTo -> new AccessCommand.RevokeKey(call.tenant(), id, replyTo)));
+    return ApiResponse.noContent();
+  }
+
+  /** Answers with a new key. A repeated request gets it without the secret. */
+  ApiResponse issue(ApiCall call, Function<ActorRef<Reply>, AccessCommand> command) {
+    TenantRoles roles = roles(call);
+    Reply.Created created = Blocking.await(modules.access().ask(Reply.Created.class, command));
+    ObjectNode key = toJson(created.key(), roles);
+    return ApiResponse.created(
+            "/v1/keys/" + created.key().id(), key.deepCopy().put("secret", created.secret()))
+        .withReplayBody(key);
+  }
+
+  private static ObjectNode toJson(AccessCommand.Key key, TenantRoles tenantRoles) {
+    ObjectNode json = (ObjectNode) Json.tree(key);
+    json.remove("label");
+    key.label().name().ifPresent(it -> json.put("name", it));
+    key.label()
+        .team()
+        .or(() -> TeamNames.of(key.principal()))
+        .ifPresent(it -> json.put("team", it));
+    if (key.personal()) {
+      return json.put("memberDefault", false);
+    }
+    Set<String> roles = new HashSet<>(key.roles());
+    key.label()
+        .team()
+        .filter(tenantRoles.teams().defined()::containsKey)
+        .map(Teams::roleOf)
+        .ifPresent(roles::add);
+    MemberDefaultNotice.addTo(json, tenantRoles, key.principal(), roles);
+    List<String> unmatchable =
+        key.scopes().map(PermissionActions::describeUnmatchable).orElse(List.of());
+    return unmatchable.isEmpty()
+        ? json
+        : json.put(
+            "notice", (String.join(" ", unmatchable) + " " + json.path("notice").asText()).strip());
+  }
+}

@@ -1,0 +1,192 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.PersonDirectory.Possession;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The routes that list, offboard and enable people. A lead sees the people of its teams. */
+public final class PeopleRoutes {
+  private static final int MAX_OWNED = 500;
+
+  private final ModuleClients modules;
+  private final PersonDirectory people;
+
+  public PeopleRoutes(ModuleClients modules, PersonDirectory people) {
+    this.modules = modules;
+    this.people = people;
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/people", HttpEndpoint.blocking(this::list)).adminOrOwn(),
+        HttpEndpoint.get("/v1/people/{id}", HttpEndpoint.blocking(this::get)).adminOrOwn(),
+        HttpEndpoint.delete("/v1/people/{id}", HttpEndpoint.blocking(this::offboard))
+            .admin()
+            .urgent(),
+        HttpEndpoint.post("/v1/people/{id}/enable", HttpEndpoint.blocking(this::enable))
+            .requiresPermission("people:write")
+            .admin());
+  }
+
+  private ApiResponse list(ApiCall call) {
+    LeadAccess.require(call);
+    QueryParameters.requireOnly(call, "q", "team", "status", "limit", "cursor");
+    Optional<Set<String>> visible = visibleTeams(call);
+    Optional<Set<String>> wanted =
+        call.query("team")
+            .map(
+                team ->
+                    visible.map(it -> it.contains(team)).orElse(true)
+                        ? Set.of(team)
+                        : Set.<String>of())
+            .or(() -> visible);
+    Optional<Boolean> active =
+        QueryParameters.choice(call, "status", List.of("active", "disabled")).map("active"::equals);
+    int limit = QueryParameters.limit(call);
+    Teams teams = teams(call);
+    List<Person> found =
+        people.list(
+            call.tenant(),
+            teams,
+            new PersonDirectory.Filter(
+                Optional.empty(),
+                call.query("q"),
+                wanted,
+                active,
+                QueryParameters.cursor(call),
+                limit + 1));
+    return QueryParameters.pageResponse(
+        found.stream().limit(limit).map(it -> toJson(call, it, teams)).toList(),
+        found.size() > limit ? Optional.of(found.get(limit - 1).id()) : Optional.empty());
+  }
+
+  private ApiResponse get(ApiCall call) {
+    LeadAccess.require(call);
+    String id = call.path("id");
+    Teams teams = teams(call);
+    PersonDirectory.Filter filter =
+        new PersonDirectory.Filter(
+            Optional.of(id),
+            Optional.empty(),
+            visibleTeams(call),
+            Optional.empty(),
+            Optional.empty(),
+            1);
+    Person person =
+        people.list(call.tenant(), teams, filter).stream()
+            .findFirst()
+            .orElseThrow(() -> ProblemException.notFound("There is no person '" + id + "'."));
+    return ApiResponse.ok(withOwned(call, toJson(call, person, teams), List.of()));
+  }
+
+  /** The caller stays, so a tenant cannot lose its last administrator through this route. */
+  private ApiResponse offboard(ApiCall call) {
+    String id = personId(call);
+    if (id.equals(call.caller().id())) {
+      throw ProblemException.conflict(
+          "You cannot offboard yourself. Ask another administrator to offboard " + id + ".");
+    }
+    Teams teams = teams(call);
+    PersonDirectory.Offboarded result =
+        people.offboard(
+            call.tenant(), id, call.caller().id(), call.query("reason").orElse("offboarded"));
+    return ApiResponse.ok(withOwned(call, toJson(call, result.person(), teams), result.keys()));
+  }
+
+  private ApiResponse enable(ApiCall call) {
+    String id = personId(call);
+    JsonFieldReader.of(call.jsonOrEmpty()).validate();
+
+    return ApiResponse.ok(
+        toJson(call, people.enable(call.tenant(), id, call.caller().id()), teams(call)));
+  }
+
+  private static String personId(ApiCall call) {
+    String id = call.path("id");
+    if (!id.startsWith(Owner.PERSON_PREFIX) || !ApiKeyRoutes.PRINCIPAL.matcher(id).matches()) {
+      throw ProblemException.invalid(
+          "A person's ID has the form user:NAME. Revoke the keys of a service by their IDs.");
+    }
+    return id;
+  }
+
+  private Teams teams(ApiCall call) {
+    return Blocking.await(MemberDefaultNotice.loadRoles(modules, call)).teams();
+  }
+
+  /** Returns the teams to whose people the caller is limited, if it is. */
+  private static Optional<Set<String>> visibleTeams(ApiCall call) {
+    return Optional.of(call.caller().membership().led()).filter(_ -> call.isLimitedToOwn());
+  }
+
+  /** A lead learns nothing about a person's other teams, groups or roles. */
+  private static ObjectNode toJson(ApiCall call, Person person, Teams teams) {
+    Predicate<String> isVisible =
+        team -> visibleTeams(call).map(it -> it.contains(team)).orElse(true);
+    Membership membership =
+        teams.resolve(person.id(), Membership.claimed(person.groups(), Optional.empty()));
+    ObjectNode json =
+        Json.object()
+            .put("id", person.id())
+            .put("status", person.isActive() ? "active" : "disabled");
+    json.setAll((ObjectNode) Json.tree(person.profile()));
+    putSorted(json, "teams", membership.teams(), isVisible);
+    putSorted(json, "leads", membership.led(), isVisible);
+    putSorted(json, "groups", person.groups(), _ -> !call.isLimitedToOwn());
+    putSorted(json, "roles", person.roles(), _ -> !call.isLimitedToOwn());
+    person.lastSignInAt().ifPresent(it -> json.put("lastSignInAt", it.toString()));
+    person.disabledAt().ifPresent(it -> json.put("disabledAt", it.toString()));
+    return json;
+  }
+
+  private static void putSorted(
+      ObjectNode json, String field, Set<String> values, Predicate<String> isShown) {
+    json.set(field, Json.tree(values.stream().filter(isShown).sorted().toList()));
+  }
+
+  private ObjectNode withOwned(ApiCall call, ObjectNode person, List<Possession> revoked) {
+    if (!LeadAccess.managesAll(call)) {
+      return person;
+    }
+    ObjectNode owned = person.putObject("owned");
+    Stream.of("keys", "definitions", "schedules", "runs").forEach(owned::putArray);
+    List<Possession> all = new ArrayList<>(revoked);
+    all.addAll(people.possessions(call.tenant(), person.path("id").asText(), MAX_OWNED));
+    for (Possession it : all) {
+      switch (it.kind()) {
+        case "key", "schedule", "run" -> {
+          ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
+          it.detail()
+              .ifPresent(detail -> item.put(it.kind().equals("run") ? "status" : "name", detail));
+        }
+        default ->
+            owned
+                .withArrayProperty("definitions")
+                .addObject()
+                .put("kind", it.kind())
+                .put("name", it.id());
+      }
+    }
+    owned.put("truncated", owned.valueStream().anyMatch(it -> it.size() >= MAX_OWNED));
+    return person;
+  }
+}

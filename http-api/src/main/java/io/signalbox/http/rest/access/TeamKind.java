@@ -1,0 +1,183 @@
+package io.signalbox.http.rest.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.TeamBudget;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Teams. Members read their own teams. A lead changes the members and their allowances, within the
+ * budget that an administrator gave the team.
+ */
+public record TeamKind() implements ResourceKind<Team> {
+  private static final Pattern PERSON = Pattern.compile("user:[!-~]{1,255}");
+  private static final Pattern GROUP = Pattern.compile("\\P{Cc}{1,256}");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9._:*@/+=~-]{1,250}");
+  private static final String AMOUNT_RULE =
+      "must be dollars, optionally per day, week, month or year, such as 2000/month";
+  private static final int MAX_ENTRIES = 5000;
+
+  @Override
+  public String name() {
+    return Team.KIND;
+  }
+
+  @Override
+  public String path() {
+    return "/v1/teams";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_OR_OWN;
+  }
+
+  @Override
+  public Set<String> ownNames(Principal caller) {
+    return caller.membership().teams();
+  }
+
+  /** Sorts the allowances, so that an unchanged team keeps its digest on every node. */
+  @Override
+  public CatalogCommand storeCommand(
+      String tenant, String name, Team team, ActorRef<CatalogReply> replyTo) {
+    ObjectNode body = (ObjectNode) Json.tree(team);
+    body.set("allowances", Json.tree(new TreeMap<>(team.allowances())));
+    return new CatalogCommand.Put(tenant, Team.KIND, name, body, replyTo);
+  }
+
+  @Override
+  public Team parse(String name, JsonFieldReader fields) {
+    Map<String, String> allowances = fields.textMap("allowances");
+    if (allowances.size() > MAX_ENTRIES) {
+      fields.addError("allowances", "must have at most " + MAX_ENTRIES + " entries");
+    }
+    allowances.forEach(
+        (person, amount) -> {
+          if (!PERSON.matcher(person).matches()) {
+            fields.addError(
+                "allowances", "holds '%s', which is not of the form user:ID".formatted(person));
+          } else if (TeamBudget.parse(amount).isEmpty()) {
+            fields.addError(
+                "allowances",
+                "holds '%s' for %s, but it %s".formatted(amount, person, AMOUNT_RULE));
+          }
+        });
+    return new Team(
+        name,
+        fields.text("description").orElse(""),
+        entries(fields, "members", ApiKeyRoutes.PRINCIPAL, "a principal such as user:carol"),
+        entries(fields, "leads", PERSON, "of the form user:ID"),
+        entries(fields, "groups", GROUP, "the name of a group"),
+        entries(fields, "models", NAME_PATTERN, "a model or a pattern such as anthropic/*"),
+        entries(fields, "tools", NAME_PATTERN, "a tool or a pattern such as tracker.*"),
+        amount(fields, "budget"),
+        amount(fields, "memberBudget"),
+        allowances);
+  }
+
+  private static List<String> entries(
+      JsonFieldReader fields, String field, Pattern form, String expected) {
+    List<String> entries = fields.texts(field).stream().distinct().toList();
+    if (entries.size() > MAX_ENTRIES) {
+      fields.addError(field, "must have at most " + MAX_ENTRIES + " entries");
+    }
+    entries.stream()
+        .filter(form.asMatchPredicate().negate())
+        .forEach(
+            it -> fields.addError(field, "holds '%s', which is not %s".formatted(it, expected)));
+    return entries;
+  }
+
+  private static Optional<String> amount(JsonFieldReader fields, String field) {
+    Optional<String> text = fields.any(field).filter(it -> !it.isNull()).map(JsonNode::asText);
+    if (text.isPresent() && TeamBudget.parse(text.get()).isEmpty()) {
+      fields.addError(field, AMOUNT_RULE);
+    }
+    return text;
+  }
+
+  @Override
+  public CompletionStage<?> beforeStore(ResourceContext context, String name, Team team) {
+    ApiCall call = context.call();
+    if (!call.isLimitedToOwn()) {
+      return CompletableFuture.completedStage(name);
+    }
+    if (!call.caller().membership().led().contains(name)) {
+      throw LeadAccess.refuse(call);
+    }
+    return context
+        .resources()
+        .find(call, name)
+        .thenAccept(
+            stored ->
+                checkChangeByLead(call, Json.MAPPER.convertValue(stored.body(), Team.class), team));
+  }
+
+  private static void checkChangeByLead(ApiCall call, Team before, Team after) {
+    JsonNode old = Json.tree(before);
+    JsonNode changed = Json.tree(after);
+    List<String> forbidden =
+        Stream.of("description", "leads", "groups", "models", "tools", "budget")
+            .filter(it -> !old.path(it).equals(changed.path(it)))
+            .toList();
+    if (!forbidden.isEmpty()) {
+      throw LeadAccess.refuse(
+          call,
+          "A lead may change only members, memberBudget and allowances, but this request changes %s. Send the other fields as GET returns them."
+              .formatted(String.join(", ", forbidden)));
+    }
+    for (String member : after.members()) {
+      if (!PERSON.matcher(member).matches() && !before.members().contains(member)) {
+        throw LeadAccess.refuse(
+            call, "A lead may add only people, and %s is none.".formatted(member));
+      }
+    }
+    List<String> amounts = new ArrayList<>();
+    after
+        .memberBudget()
+        .filter(_ -> !after.memberBudget().equals(before.memberBudget()))
+        .ifPresent(amounts::add);
+    after
+        .allowances()
+        .forEach(
+            (person, amount) -> {
+              if (!amount.equals(before.allowances().get(person))) {
+                amounts.add(amount);
+              }
+            });
+    for (String amount : amounts) {
+      if (after.budget().filter(it -> dollars(amount).compareTo(dollars(it)) > 0).isPresent()) {
+        throw LeadAccess.refuse(
+            call,
+            "The amount %s exceeds the team's budget of %s. Choose a smaller one."
+                .formatted(amount, after.budget().orElseThrow()));
+      }
+    }
+  }
+
+  private static BigDecimal dollars(String amount) {
+    return TeamBudget.parse(amount).orElseThrow().dollars();
+  }
+}

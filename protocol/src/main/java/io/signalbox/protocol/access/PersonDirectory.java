@@ -1,0 +1,61 @@
+package io.signalbox.protocol.access;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the people of a tenant, and ends or restores their access. Methods block, and refuse with a
+ * {@code RefusalException}.
+ */
+public interface PersonDirectory {
+  /** Returns the stored record of a person. */
+  Optional<Person> find(String tenant, String id);
+
+  /** Lists, by ID, the people who have a record, hold a key or are listed by a team. */
+  List<Person> list(String tenant, Teams teams, Filter filter);
+
+  /**
+   * Disables a person, who needs no record, and ends their keys, tokens, sessions, streams and
+   * approval links on every node. It is audited, and repeating it changes nothing.
+   *
+   * @param by the principal that asks for it
+   */
+  Offboarded offboard(String tenant, String id, String by, String reason);
+
+  /** Accepts new credentials of a disabled person again. The earlier ones stay invalid. */
+  Person enable(String tenant, String id, String by);
+
+  /** Lists what belongs to a person, up to {@code limit} things of each kind. */
+  List<Possession> possessions(String tenant, String id, int limit);
+
+  /**
+   * The conditions of a list.
+   *
+   * @param text a part of the ID, the name or the e-mail address
+   * @param teams present if only the people of these teams are wanted
+   * @param after the last ID of the previous page
+   */
+  record Filter(
+      Optional<String> id,
+      Optional<String> text,
+      Optional<Set<String>> teams,
+      Optional<Boolean> active,
+      Optional<String> after,
+      int limit) {}
+
+  /** A disabled person, and the keys that this step revoked. */
+  record Offboarded(Person person, List<Possession> keys) {
+    public Offboarded {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /**
+   * Something that belongs to a person.
+   *
+   * @param kind {@code key}, {@code run}, {@code schedule} or a kind of definition
+   * @param detail a key's name or a run's status
+   */
+  record Possession(String kind, String id, Optional<String> detail) {}
+}

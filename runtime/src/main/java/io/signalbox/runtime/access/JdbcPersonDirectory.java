@@ -1,0 +1,159 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.pubsub.Topic;
+
+/**
+ * Keeps people in the database. Offboarding is one transaction, which revokes the credentials
+ * themselves, so that enabling the person later revives none of them.
+ */
+public final class JdbcPersonDirectory implements PersonDirectory {
+  /** One query for each kind of thing, with the tenant and the person as its parameters. */
+  private static final List<String> POSSESSIONS =
+      List.of(
+          """
+      select 'key' as kind, id, name as detail from api_key
+      where tenant = ? and principal = ? and revoked_at is null""");
+
+  private final Database database;
+  private final AuditTrail audit;
+  private final ActorRef<Topic.Command<KeyRevoked>> revocations;
+
+  public JdbcPersonDirectory(ActorSystem<?> system, Database database) {
+    this.database = database;
+    this.audit = AuditTrail.of(system);
+    this.revocations =
+        system.systemActorOf(
+            Topic.create(KeyRevoked.class, AccessActor.REVOCATIONS), "offboardings", Props.empty());
+  }
+
+  @Override
+  public Optional<Person> find(String tenant, String id) {
+    return database.callOrRefuse(connection -> PersonTable.find(connection, tenant, id));
+  }
+
+  @Override
+  public List<Person> list(String tenant, Teams teams, Filter filter) {
+    return database.callOrRefuse(connection -> PersonTable.list(connection, tenant, teams, filter));
+  }
+
+  @Override
+  public Offboarded offboard(String tenant, String id, String by, String reason) {
+    if (AccessActor.Administrator.is(tenant, id)) {
+      throw RefusalException.conflict(
+          id
+              + " holds the gateway's admin key and cannot be offboarded. Replace that key in the gateway's settings instead.");
+    }
+    AccessCommand.Revocation revocation =
+        new AccessCommand.Revocation(id, ApiKeyTable.truncateToMicros(Instant.now()), by, reason);
+    Offboarded result =
+        database.callOrRefuse(connection -> disable(connection, tenant, revocation));
+    // A failover must not bring the credentials back.
+    database
+        .serverChanges()
+        .repeatAfterChange(connection -> endCredentials(connection, tenant, revocation));
+    revocations.tell(Topic.publish(new KeyRevoked(tenant)));
+    audit.record(
+        AuditNote.done(tenant, by, "person.offboard", id)
+            .with("why", reason)
+            .with("keys", Integer.toString(result.keys().size())));
+    return result;
+  }
+
+  private static Offboarded disable(
+      Connection connection, String tenant, AccessCommand.Revocation revocation)
+      throws SQLException {
+    PersonTable.disable(connection, tenant, revocation.id(), revocation.by());
+    List<Possession> keys = endCredentials(connection, tenant, revocation);
+    return new Offboarded(
+        PersonTable.find(connection, tenant, revocation.id()).orElseThrow(), keys);
+  }
+
+  /** Console sessions and streams end with the key or the tokens with which they began. */
+  private static List<Possession> endCredentials(
+      Connection connection, String tenant, AccessCommand.Revocation revocation)
+      throws SQLException {
+    TokenRevocationTable.insert(connection, tenant, revocation, Optional.empty());
+    return endKeysAndLinks(connection, tenant, revocation.id(), revocation.revokedAt());
+  }
+
+  private static List<Possession> endKeysAndLinks(
+      Connection connection, String tenant, String id, Instant until) throws SQLException {
+    Sql.update(
+        connection,
+        "update decision_link set expires_at = now() where tenant = ? and principal = ? and expires_at > now()",
+        tenant,
+        id);
+    return Sql.query(
+        connection,
+        """
+        update api_key set revoked_at = now()
+        where tenant = ? and principal = ? and revoked_at is null and created_at <= ?
+        returning 'key' as kind, id, name as detail
+        """,
+        JdbcPersonDirectory::readPossession,
+        tenant,
+        id,
+        Timestamp.from(until));
+  }
+
+  @Override
+  public Person enable(String tenant, String id, String by) {
+    Person person =
+        database.callOrRefuse(
+            connection -> {
+              if (PersonTable.enable(connection, tenant, id)) {
+                // A request that raced with the offboarding, or an older node, may have made more.
+                endKeysAndLinks(connection, tenant, id, Instant.now());
+              }
+              return PersonTable.find(connection, tenant, id).orElseThrow();
+            });
+    revocations.tell(Topic.publish(new KeyRevoked(tenant)));
+    audit.record(AuditNote.done(tenant, by, "person.enable", id));
+    return person;
+  }
+
+  @Override
+  public List<Possession> possessions(String tenant, String id, int limit) {
+    return database.callOrRefuse(
+        connection -> {
+          List<Possession> all = new ArrayList<>();
+          for (String query : POSSESSIONS) {
+            all.addAll(
+                Sql.query(
+                    connection,
+                    query + " order by 1, 2 limit ?",
+                    JdbcPersonDirectory::readPossession,
+                    tenant,
+                    id,
+                    limit));
+          }
+          return all;
+        });
+  }
+
+  private static Possession readPossession(ResultSet row) throws SQLException {
+    return new Possession(
+        row.getString("kind"), row.getString("id"), Optional.ofNullable(row.getString("detail")));
+  }
+}

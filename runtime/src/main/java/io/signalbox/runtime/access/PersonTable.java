@@ -1,0 +1,167 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Stores what is known about people, and whether they are disabled. */
+public final class PersonTable {
+  private static final String COLUMNS =
+      "principal, display_name, email, groups, roles, last_sign_in_at, disabled_at, disabled_by";
+
+  private PersonTable() {}
+
+  /** Returns the stored record of a person. */
+  public static Optional<Person> find(Connection connection, String tenant, String id)
+      throws SQLException {
+    if (!id.startsWith(Owner.PERSON_PREFIX)) {
+      return Optional.empty();
+    }
+    String sql = "select " + COLUMNS + " from person where tenant = ? and principal = ?";
+    return Sql.query(connection, sql, PersonTable::read, tenant, id).stream().findFirst();
+  }
+
+  /** Returns whether the principal is a person who has been offboarded. */
+  public static boolean isDisabled(Connection connection, String tenant, String id)
+      throws SQLException {
+    return find(connection, tenant, id).filter(it -> !it.isActive()).isPresent();
+  }
+
+  /** Creates the record of a person unless it exists. */
+  public static void ensure(Connection connection, String tenant, String id) throws SQLException {
+    Sql.update(
+        connection,
+        "insert into person (tenant, principal) values (?, ?) on conflict do nothing",
+        tenant,
+        id);
+  }
+
+  /** Records what a token says about a person. It never enables a disabled person. */
+  public static void recordSignIn(
+      Connection connection,
+      String tenant,
+      String id,
+      Person.Profile profile,
+      Set<String> groups,
+      Set<String> roles)
+      throws SQLException {
+    ensure(connection, tenant, id);
+    Sql.update(
+        connection,
+        """
+        update person set display_name = coalesce(nullif(?, ''), display_name),
+          email = coalesce(nullif(?, ''), email), groups = ?, roles = ?,
+          last_sign_in_at = now(), updated_at = now()
+        where tenant = ? and principal = ?
+        """,
+        profile.displayName().orElse(""),
+        profile.email().orElse(""),
+        array(groups),
+        array(roles),
+        tenant,
+        id);
+  }
+
+  /** Disables a person, and records who did so last. */
+  static void disable(Connection connection, String tenant, String id, String by)
+      throws SQLException {
+    ensure(connection, tenant, id);
+    Sql.update(
+        connection,
+        """
+        update person set disabled_at = coalesce(disabled_at, now()), disabled_by = ?, updated_at = now()
+        where tenant = ? and principal = ?
+        """,
+        by,
+        tenant,
+        id);
+  }
+
+  /** Enables a person, and returns whether the person was disabled. */
+  static boolean enable(Connection connection, String tenant, String id) throws SQLException {
+    ensure(connection, tenant, id);
+    return Sql.update(
+            connection,
+            """
+        update person set disabled_at = null, disabled_by = null, updated_at = now()
+        where tenant = ? and principal = ? and disabled_at is not null
+        """,
+            tenant,
+            id)
+        == 1;
+  }
+
+  static List<Person> list(
+      Connection connection, String tenant, Teams teams, PersonDirectory.Filter filter)
+      throws SQLException {
+    List<Team> wanted =
+        teams.defined().values().stream()
+            .filter(team -> filter.teams().map(it -> it.contains(team.name())).orElse(true))
+            .toList();
+    return Sql.query(
+        connection,
+        """
+        with listed as (select unnest(?::text[]) as principal),
+        known as (
+          select principal from listed
+          union select principal from person where tenant = ?
+          union select principal from api_key where tenant = ? and revoked_at is null)
+        select %s from known left join (select * from person where tenant = ?) p using (principal)
+        where starts_with(principal, ?) and principal > ? and ? in ('', principal)
+          and strpos(lower(concat_ws(' ', principal, display_name, email)), lower(?)) > 0
+          and (? or principal in (select principal from listed) or groups && ?::text[])
+          and (? or (disabled_at is null) = ?)
+        order by principal limit ?
+        """
+            .formatted(COLUMNS),
+        PersonTable::read,
+        array(wanted.stream().flatMap(Team::listed).toList()),
+        tenant,
+        tenant,
+        tenant,
+        Owner.PERSON_PREFIX,
+        filter.after().orElse(""),
+        filter.id().orElse(""),
+        filter.text().orElse(""),
+        filter.teams().isEmpty(),
+        array(wanted.stream().flatMap(it -> it.groups().stream()).toList()),
+        filter.active().isEmpty(),
+        filter.active().orElse(true),
+        filter.limit());
+  }
+
+  private static Person read(ResultSet row) throws SQLException {
+    return new Person(
+        row.getString("principal"),
+        new Person.Profile(
+            Optional.ofNullable(row.getString("display_name")),
+            Optional.ofNullable(row.getString("email"))),
+        texts(row, "groups"),
+        texts(row, "roles"),
+        Sql.optionalInstant(row, "last_sign_in_at"),
+        Sql.optionalInstant(row, "disabled_at"),
+        Optional.ofNullable(row.getString("disabled_by")));
+  }
+
+  /** Reads a column of the type text[], in which null means no values. */
+  static Set<String> texts(ResultSet row, String column) throws SQLException {
+    Array values = row.getArray(column);
+    return values == null ? Set.of() : Set.copyOf(List.of((String[]) values.getArray()));
+  }
+
+  /** Returns the values as a parameter of the type text[]. */
+  static Object array(Collection<String> values) {
+    return values.stream().sorted().toArray(String[]::new);
+  }
+}

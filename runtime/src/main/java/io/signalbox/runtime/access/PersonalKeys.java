@@ -1,0 +1,139 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Creates the keys that people make for themselves. A key that is made with a token has the roles
+ * to which the person is currently mapped. A key that is made with another key has that key's
+ * roles, expires no later, and is revoked with it. Neither is a member by default or an
+ * administrator.
+ */
+final class PersonalKeys {
+  private static final int MAX_KEYS = 20;
+
+  private PersonalKeys() {}
+
+  private record Parent(
+      String id, Set<String> roles, boolean hasMappedRoles, Optional<Instant> expires) {}
+
+  /** Returns the roles that a personal key has in place of these. */
+  static Set<String> rolesFrom(Set<String> roles) {
+    return Stream.concat(Stream.of(Role.EXTERNAL), roles.stream())
+        .filter(it -> !it.equals(Role.OPERATOR))
+        .map(it -> it.equals(Role.ADMIN) ? Role.MEMBER : it)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Stores a personal key within the limits of the credential that asks for it.
+   *
+   * @param credential the hash of that credential
+   */
+  static Reply create(
+      Connection connection,
+      String tenant,
+      AccessCommand.Key wanted,
+      String secret,
+      String credential)
+      throws SQLException {
+    String person = wanted.principal();
+    PersonTable.ensure(connection, tenant, person);
+    // The lock orders this request with others of the same person, and with offboarding.
+    Sql.query(
+        connection,
+        "select 1 from person where tenant = ? and principal = ? for update",
+        _ -> true,
+        tenant,
+        person);
+    if (count(connection, tenant, person) >= MAX_KEYS) {
+      return new Reply.Refused(
+          new Refusal.Conflict(
+              "%s has %d personal keys, which is the limit. Revoke one with DELETE /v1/me/keys/ID."
+                  .formatted(person, MAX_KEYS)));
+    }
+    Optional<Parent> parent = findParent(connection, credential);
+    if (parent.isPresent()
+        && ApiKeyTable.findForUpdate(connection, tenant, parent.get().id()).isEmpty()) {
+      return new Reply.Refused(
+          new Refusal.Conflict("The key of this request is no longer valid. Sign in again."));
+    }
+    Optional<Instant> latest = parent.flatMap(Parent::expires);
+    if (latest.isPresent() && wanted.expires().filter(latest.get()::isBefore).isPresent()) {
+      String message =
+          "must not be after " + latest.get() + ", when the key of this request expires";
+      return new Reply.Refused(
+          new Refusal.Invalid(
+              "/expires " + message, List.of(new ValidationError("/expires", message))));
+    }
+    boolean isAdminKey = parent.isEmpty() && AccessActor.Administrator.is(tenant, person);
+    Set<String> roles =
+        parent.map(Parent::roles).orElse(isAdminKey ? Set.of(Role.MEMBER) : Set.of());
+    AccessCommand.Key key =
+        new AccessCommand.Key(
+            wanted.id(),
+            person,
+            rolesFrom(roles),
+            wanted.createdAt(),
+            wanted.expires().or(() -> latest),
+            wanted.scopes(),
+            wanted.label(),
+            true,
+            Optional.empty());
+    ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(secret));
+    Sql.update(
+        connection,
+        "update api_key set parent = nullif(?, ''), mapped_roles = ? where tenant = ? and id = ?",
+        parent.map(Parent::id).orElse(""),
+        parent.map(Parent::hasMappedRoles).orElse(!isAdminKey),
+        tenant,
+        key.id());
+    return new Reply.Created(key, secret);
+  }
+
+  private static int count(Connection connection, String tenant, String person)
+      throws SQLException {
+    return Sql.query(
+            connection,
+            "select count(*) as keys from api_key where tenant = ? and principal = ? and personal and "
+                + ApiKeyTable.VALID,
+            row -> row.getInt("keys"),
+            tenant,
+            person)
+        .getFirst();
+  }
+
+  /** Finds the key that is the credential, or with which its console session began. */
+  private static Optional<Parent> findParent(Connection connection, String credential)
+      throws SQLException {
+    return Sql.query(
+            connection,
+            """
+        select id, roles, mapped_roles, expires_at from api_key
+        where secret_hash in (?, (select key_hash from console_session where secret_hash = ?))
+        """,
+            row ->
+                new Parent(
+                    row.getString("id"),
+                    PersonTable.texts(row, "roles"),
+                    row.getBoolean("mapped_roles"),
+                    Sql.optionalInstant(row, "expires_at")),
+            credential,
+            credential)
+        .stream()
+        .findFirst();
+  }
+}
