@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -84,7 +85,7 @@ final class ApiEndpoints {
         Stream.of(
                 rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
                 mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
-                new JobRoutes(jobs, new SuiteAccess(dependencies.suites().suites())::loadForReplay)
+                new JobRoutes(jobs, new SuiteAccess(dependencies.suites().suites(), new DefinitionGuard(modules))::loadForReplay)
                     .endpoints(),
                 new ModelEndpoints(
                         system,
@@ -118,7 +119,7 @@ final class ApiEndpoints {
             dependencies.sharedServices().callLog(),
             new RequestAuthenticator(modules.access())::hasAccess,
             clock);
-    return Stream.concat(core.stream(), rest.withDraftWarnings(modules, suites.endpoints(core)))
+    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints(core)))
         .toList();
   }
 }

@@ -2774,6 +2774,40 @@ paths:
           description: The changes. A refused change has a `problem`, and `valid` is then false.
           content: {application/json: {schema: {type: object, required: [valid, changes], properties: {valid: {type: boolean}, changes: {type: array, items: {$ref: "#/components/schemas/ResourceChange"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/owners/{kind}/{name}:
+    parameters:
+      - {name: kind, in: path, required: true, schema: {enum: [agent, crew, knowledge, openapi-service, suite, tool]}}
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getDefinitionOwner
+      summary: Get the owner of a definition
+      description: It requires the permission to read the definition. The name of a deleted definition keeps its owner.
+      tags: [governance]
+      responses: {"200": {description: The ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    put:
+      operationId: putDefinitionOwner
+      summary: Share or transfer a definition
+      description: It requires the permission to change the definition. While teams are separated, only an administrator can give it to a team of which the caller is no member.
+      tags: [governance]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}
+      responses: {"200": {description: The new ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/owners/workflow/{namespace}/{name}:
+    parameters:
+      - {name: namespace, in: path, required: true, schema: {type: string}}
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getWorkflowOwner
+      summary: Get the owner of a workflow
+      description: It requires the permission to read the definition. The name of a deleted definition keeps its owner.
+      tags: [governance]
+      responses: {"200": {description: The ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    put:
+      operationId: putWorkflowOwner
+      summary: Share or transfer a workflow
+      description: It requires the permission to change the definition. While teams are separated, only an administrator can give it to a team of which the caller is no member.
+      tags: [governance]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}
+      responses: {"200": {description: The new ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/references:
     get:
       operationId: listReferences
@@ -4225,6 +4259,7 @@ components:
       allOf: [{$ref: "#/components/schemas/WorkflowRef"}]
       required: [digest]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         digest: {type: string}
         createdAt: {type: string, format: date-time}
         warnings: {$ref: "#/components/schemas/WorkflowWarnings"}
@@ -4237,6 +4272,14 @@ components:
         properties:
           id: {type: string, description: It is shown only to callers who may read every namespace.}
           detail: {type: string}
+    Ownership:
+      type: object
+      description: The owner of a definition. A request changes only the fields that it has. Inside a definition, an ownership that has `access` comes from a response and is ignored.
+      properties:
+        team: {type: [string, "null"], description: "The team that may change the definition. In a request, `null` stands for the administrators."}
+        shared: {type: boolean, description: Whether other teams may use the definition.}
+        principal: {type: string, readOnly: true, description: "The creator, or `administrators`. It is not shown to other teams."}
+        access: {enum: [change, use], readOnly: true, description: "With `use`, the response leaves out every field except the name, version, description and schemas, including required ones."}
     ResourceUse:
       type: object
       required: [kind, name, field]
@@ -4613,6 +4656,7 @@ components:
       type: object
       required: [kind, description, risk, config]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         kind: {enum: [http, sql, a2a], description: The tool's type. Built-in tools have the kind `builtin`.}
         description: {type: string, minLength: 1}
         parameters: {type: object, description: The JSON Schema of the arguments.}
@@ -4628,6 +4672,7 @@ components:
     OpenApiServiceSettings:
       type: object
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         name: {type: string}
         description: {type: string}
         document: {type: [string, object], description: "An OpenAPI 2.0, 3.0 or 3.1 document, as JSON or YAML text or as an object."}
@@ -4764,6 +4809,16 @@ components:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [kind, description, parameters, risk, onUnknownOutcome, timeout, approvers, config]
       properties:
+        approvalNeed:
+          type: object
+          readOnly: true
+          description: Whether a call waits for approval because of the tool's approvers or the enforced policies. Taint tracking and guardrails may hold further calls.
+          required: [when, approvers, rules]
+          properties:
+            when: {enum: [always, conditional, never, denied], description: "`conditional` depends on a policy's condition, and `denied` means that the policies allow no call."}
+            approvers: {type: array, items: {type: string}}
+            rules: {type: array, description: The rules that ask or may ask., items: {type: string}}
+        ownership: {$ref: "#/components/schemas/Ownership"}
         kind: {enum: [http, sql, a2a, builtin, mcp, openapi]}
         missingCredentials: {type: string, readOnly: true, description: "For a built-in tool without credentials, how to configure them."}
         description: {type: string}
@@ -5065,6 +5120,7 @@ components:
       type: object
       required: [model]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         role: {type: string}
         goal: {type: string}
         instructions: {type: string}
@@ -5127,6 +5183,7 @@ components:
       type: object
       required: [name, description, checks, cases, unusableCases, revision, requiredBy, updatedAt]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool.", items: {type: string}}
         name: {type: string}
         description: {type: string}
@@ -5437,6 +5494,7 @@ components:
       type: object
       required: [members]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         description: {type: string}
         process: {enum: [sequential, parallel, graph, hierarchical, orchestrator, round-robin, selector, swarm, debate]}
         members: {type: array, items: {oneOf: [{type: string}, {$ref: "#/components/schemas/CrewMember"}]}}
@@ -5573,6 +5631,7 @@ components:
     KnowledgeSources:
       type: object
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         folders: {type: array, items: {type: string}}
         urls: {type: array, items: {type: string}}
         every: {type: string, description: "The refresh interval, as an ISO 8601 duration. The default is PT10M."}
@@ -5580,6 +5639,7 @@ components:
       type: object
       required: [name, sources, documents]
       properties:
+        ownership: {$ref: "#/components/schemas/Ownership"}
         name: {type: string}
         sources: {$ref: "#/components/schemas/KnowledgeSources"}
         lookedAt: {type: string, format: date-time}
@@ -5603,6 +5663,7 @@ components:
             required: [name, documentCount, passageCount, failedCount]
             properties:
               name: {type: string}
+              ownership: {$ref: "#/components/schemas/Ownership"}
               documentCount: {type: integer}
               passageCount: {type: integer}
               failedCount: {type: integer, description: The number of documents whose last read failed.}

@@ -1,5 +1,7 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -83,7 +85,7 @@ record DraftRoutes(
     return SuiteRoutes.page(
         drafts
             .store()
-            .list(call.tenant(), kind, QueryParameters.cursor(call).orElse(""), limit + 1),
+            .list(call.tenant(), kind, drafts.guard().namesWith(AccessLevel.FULL, call, kind), QueryParameters.cursor(call).orElse(""), limit + 1),
         limit,
         DraftStore.ListedDraft::name,
         Json::tree);
@@ -100,7 +102,8 @@ record DraftRoutes(
             call.caller().id(),
             drafts.findLive(key).map(CatalogResource::version),
             clock.instant().truncatedTo(ChronoUnit.MILLIS));
-    drafts.store().put(key, draft);
+    drafts.guard().claim(call, new ResourceId(kind, key.name()));
+drafts.store().put(key, draft);
     return describe(call, draft);
   }
 

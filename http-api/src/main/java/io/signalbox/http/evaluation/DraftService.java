@@ -1,5 +1,8 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -45,7 +48,9 @@ record DraftService(ModuleClients modules, DraftStore store) {
         .resource();
   }
 
-  static boolean isAgent(DraftStore.Key key) {
+  DefinitionGuard guard() { return new DefinitionGuard(modules); }
+
+static boolean isAgent(DraftStore.Key key) {
     return key.kind().equals(DefinitionDraft.AGENT);
   }
 
@@ -120,7 +125,9 @@ record DraftService(ModuleClients modules, DraftStore store) {
 
   private CatalogResource resolve(ApiCall call, DraftStore.Key key, boolean isDraft) {
     require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
-    if (isDraft) {
+    // The calls of a trial show the instructions of its subject.
+ guard().require(call, new ResourceId(key.kind(), key.name()), AccessLevel.FULL);
+if (isDraft) {
       require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
       DefinitionDraft draft =
           store

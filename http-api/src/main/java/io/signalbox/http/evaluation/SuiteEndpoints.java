@@ -1,5 +1,6 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
@@ -36,7 +37,7 @@ public record SuiteEndpoints(
   /** Returns the routes. Evaluations send their requests to the given endpoints. */
   public List<HttpEndpoint> endpoints(List<HttpEndpoint> others) {
     ModuleClients modules = jobs.modules();
-    SuiteAccess access = new SuiteAccess(services.suites());
+    SuiteAccess access = new SuiteAccess(services.suites(), new DefinitionGuard(modules));
     CheckExpressions expressions = new CheckExpressions(modules, clock);
     InternalRequests requests = new InternalRequests(system, others, models);
     TrialRunner trials =

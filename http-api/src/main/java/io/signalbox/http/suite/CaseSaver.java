@@ -144,7 +144,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     runs.addAll(recorded.earlierRuns());
     SuiteStore.NewCase saved =
         content.toCase(name, source, recording, runs).withSessions(recorded.earlierSessions());
-    access
+    access.claim(call, suite);
+access
         .store()
         .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
     Duration age = Duration.ofNanos(System.nanoTime() - start);

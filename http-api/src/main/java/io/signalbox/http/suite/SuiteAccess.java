@@ -1,5 +1,8 @@
 package io.signalbox.http.suite;
 
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -22,11 +25,21 @@ import java.util.stream.Stream;
  * Finds suites and cases for a caller. The content of a case is shown only to a caller that may
  * read all content of its source's kind, because the source itself may be gone. Methods block.
  */
-public record SuiteAccess(SuiteStore store) {
+public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   /** The permission to set a requirement, and to change a suite that is required. */
   public static final String GATE_PERMISSION = "admin:suite:write";
 
-  public Suite require(ApiCall call, String name) {
+  /** Returns a suite of the caller's team. */
+ public Suite require(ApiCall call, String name) { guard.require(call, new ResourceId(ResourceId.SUITE, ResourceNames.validOrNotFound("suite", name)), AccessLevel.FULL);
+ return find(call, name); }
+
+  /** Reserves the name for the caller's team before the suite is stored. */
+  void claim(ApiCall call, String name) {
+    guard.claim(call, new ResourceId(ResourceId.SUITE, name));
+  }
+
+  /** Returns a suite whatever its owner is. */
+  Suite find(ApiCall call, String name) {
     return store
         .find(call.tenant(), ResourceNames.validOrNotFound("suite", name))
         .orElseThrow(() -> ProblemException.notFound("There is no suite '" + name + "'."));

@@ -92,7 +92,7 @@ public record SuiteFileRoutes(
               .map(SuiteFiles::readCase)
               .toList();
       expressions.validate(call.tenant(), cases.stream().map(it -> it.content().path("checks")));
-      access.store().importCases(call.tenant(), name, cases);
+      access.store().importCases(call.tenant(), access.require(call, name).name(), cases);
     } else {
       SuiteStore.Import suite =
           SuiteFiles.readSuite(files, hasMore, replaces).withRepeated(isRepeated);
@@ -101,7 +101,8 @@ public record SuiteFileRoutes(
           Stream.concat(
               Stream.of(suite.definition().checks()),
               suite.cases().stream().map(it -> it.content().path("checks"))));
-      access.store().importSuite(call.tenant(), name, suite, call.caller().id());
+      access.claim(call, name);
+access.store().importSuite(call.tenant(), name, suite, call.caller().id());
     }
     return ApiResponse.ok(access.require(call, name));
   }

@@ -1,5 +1,7 @@
 package io.signalbox.http.suite;
 
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -32,7 +34,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
         HttpEndpoint.get("/v1/suites", HttpEndpoint.blocking(this::list)),
         HttpEndpoint.get(
             SUITE,
-            HttpEndpoint.blocking(call -> ApiResponse.ok(access.require(call, call.path("name"))))),
+            HttpEndpoint.blocking(call -> ApiResponse.ok(access.find(call, call.path("name"))))),
         HttpEndpoint.put(SUITE, HttpEndpoint.blocking(this::put)),
         HttpEndpoint.delete(SUITE, HttpEndpoint.blocking(this::delete)),
         HttpEndpoint.get(SUITE + "/cases", HttpEndpoint.blocking(this::listCases)),
@@ -54,7 +56,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
     return page(
-        access.store().list(call.tenant(), QueryParameters.cursor(call).orElse(""), limit + 1),
+        access.store().list(call.tenant(), access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE), QueryParameters.cursor(call).orElse(""), limit + 1),
         limit,
         Suite::name,
         Json::tree);
@@ -81,7 +83,8 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     access.requireChangeable(call, name);
     expressions.validate(call.tenant(), Stream.of(definition.checks()));
     boolean isNew = access.store().find(call.tenant(), name).isEmpty();
-    access.store().put(call.tenant(), name, definition);
+    access.claim(call, name);
+access.store().put(call.tenant(), name, definition);
     JsonNode saved =
         withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
     return isNew ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.catalog;
 
+import io.signalbox.protocol.tool.ApprovalNeed;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -111,6 +112,13 @@ public sealed interface CatalogReply {
   record Owned(List<ResourceId> items) implements CatalogReply {
     public Owned {
       items = List.copyOf(items);
+    }
+  }
+
+  /** Whether the calls of tools need approval, by the name of the tool. */
+  record ApprovalNeeds(Map<String, ApprovalNeed> byTool) implements CatalogReply {
+    public ApprovalNeeds {
+      byTool = Map.copyOf(byTool);
     }
   }
 

@@ -84,8 +84,8 @@ public interface DraftStore {
 
   Optional<DefinitionDraft> find(Key key);
 
-  /** Lists the drafts of one kind whose names follow the given one. */
-  List<ListedDraft> list(String tenant, String kind, String after, int limit);
+  /** Lists the drafts of one kind whose names follow the given one, and are among {@code only}. */
+ List<ListedDraft> list(String tenant, String kind, Optional<List<String>> only, String after, int limit);
 
   void put(Key key, DefinitionDraft draft);
 

@@ -79,8 +79,12 @@ public sealed interface ViewQuery {
   /** Gets the run's spans as one tree. */
   record Trace(RunId run, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Lists scheduled workflows, most recently deployed first. */
-  record ListSchedules(String tenant, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
+  /**
+   * Lists scheduled workflows, most recently deployed first.
+   *
+   * @param workflows the only workflows to list, as {@code NAMESPACE/NAME}
+   */
+  record ListSchedules(String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
   /**

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
@@ -129,6 +131,11 @@ public record TenantRules(
         AccessRules.BUILT_IN);
   }
 
+  /** Returns the check of the definitions that runs may use. */
+  public DefinitionReach reach() {
+    return new DefinitionReach(accessRules);
+  }
+
   /** Returns the tenant's tool with this name, or else the gateway's internal tool. */
   public Optional<ToolDefinition> tool(String name) {
     return Optional.ofNullable(tools.get(name)).or(() -> InternalTools.find(name));
@@ -147,7 +154,15 @@ public record TenantRules(
                     : Stream.of(it))
         .distinct()
         .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))
-        .flatMap(it -> tool(it).stream())
+        .filter(it -> reach().offers(agent, it)).flatMap(it -> tool(it).stream())
         .toList();
+  }
+
+
+  /** Returns the agents that a name or a pattern in an agent's definition reaches. */
+  public Stream<String> agentsOf(String agent, String entry) {
+    return (entry.contains("*") ? agents.keySet().stream() : Stream.of(entry))
+        .filter(it -> GlobPattern.matches(entry, it) && agents.containsKey(it))
+        .filter(it -> reach().ofAgent(agent, entry, new ResourceId(ResourceId.AGENT, it)));
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.TenantRoles;
@@ -24,7 +25,8 @@ final class CallerPermissionCheck implements PolicyCheck {
       // The receiver's own calls are checked against the same caller.
       return PolicyCheckResult.NONE;
     }
-    TenantRoles tenantRoles = request.rules().accessRules().roles();
+    if (isLentByAgent(request, direct)) { return PolicyCheckResult.NONE; }
+TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";
     if (caller
         .rights(tenantRoles)
@@ -39,6 +41,17 @@ final class CallerPermissionCheck implements PolicyCheck {
             .map(Caller.Behalf::id)
             .orElse(caller.id()),
         permission);
+  }
+
+  /** A team that shares an agent lets other teams use its own tools through that agent. */
+  private static boolean isLentByAgent(PolicyRequest request, boolean direct) {
+    Caller caller = request.run().startedBy();
+    Teams teams = request.rules().accessRules().roles().teams();
+    return request.requester() instanceof PolicyRequest.Requester.Agent(String agent)
+        && request.rules().reach().lends(agent, request.tool())
+        && caller.behalf().isEmpty()
+        && caller.roles().map(all -> all.stream().anyMatch(it -> teams.findByRole(it).isPresent())).orElse(true)
+        && caller.scopes().map(it -> isPermitted(it, request, "tool:" + request.tool() + ":call", direct)).orElse(true);
   }
 
   /** The gateway's built-in one-task workflows belong to none of the tenant's namespaces. */

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -14,7 +16,10 @@ final class ToolVisibilityCheck implements PolicyCheck {
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
     return switch (request.requester()) {
-      case PolicyRequest.Requester.Workflow _ -> requireKnownTool(request, "workflow-definition");
+      case PolicyRequest.Requester.Workflow _ -> {
+ // Any other workflow is checked when its task begins, against its own definition.
+ boolean isDirect = request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+ yield isDirect && !request.rules().reach().ofCaller(request.run().startedBy(), request.rules().reach().idOfTool(request.tool())) ? unknownTool(request) : requireKnownTool(request, "workflow-definition"); }
       case PolicyRequest.Requester.Agent(String name) -> {
         AgentDefinition agent = request.rules().agents().get(name);
         if (agent == null) {
@@ -31,7 +36,10 @@ final class ToolVisibilityCheck implements PolicyCheck {
   private static PolicyCheckResult requireKnownTool(PolicyRequest request, String rule) {
     return request.definition().isPresent()
         ? new PolicyCheckResult.Allow(rule)
-        : new PolicyCheckResult.Refuse("tool-known", "there is no tool named " + request.tool());
+        : unknownTool(request); }
+
+  private static PolicyCheckResult unknownTool(PolicyRequest request) {
+    return new PolicyCheckResult.Refuse("tool-known", "there is no tool named " + request.tool());
   }
 
   /**
@@ -40,10 +48,10 @@ final class ToolVisibilityCheck implements PolicyCheck {
   private static boolean isGranted(AgentDefinition agent, PolicyRequest request) {
     Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
     if (builtIn.isEmpty()) {
-      return agent.allowsTool(request.tool());
+      return request.rules().reach().offers(agent, request.tool());
     }
     return request.tool().startsWith(InternalTools.CREW)
-        ? agent.tools().contains(request.tool())
+        ? agent.tools().contains(request.tool()) && request.rules().reach().offers(agent, request.tool())
         : InternalTools.sendsMessage(builtIn.get())
             || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(request.tool());
   }

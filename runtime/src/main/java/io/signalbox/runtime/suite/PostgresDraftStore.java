@@ -56,13 +56,13 @@ public record PostgresDraftStore(Database database) implements DraftStore {
   }
 
   @Override
-  public List<ListedDraft> list(String tenant, String kind, String after, int limit) {
+  public List<ListedDraft> list(String tenant, String kind, Optional<List<String>> only, String after, int limit) {
     return database.callOrRefuse(
         it ->
             Sql.query(
                 it,
                 "select name, digest, author, base_version, updated_at from definition_draft"
-                    + " where tenant = ? and kind = ? and name > ? order by name limit ?",
+                    + " where tenant = ? and kind = ? and (? or name = any (?)) and name > ? order by name limit ?",
                 row ->
                     new ListedDraft(
                         row.getString(1),
@@ -70,9 +70,7 @@ public record PostgresDraftStore(Database database) implements DraftStore {
                         row.getString(3),
                         Optional.ofNullable(row.getString(4)),
                         Sql.optionalInstant(row, "updated_at").orElseThrow()),
-                tenant,
-                kind,
-                after,
+                tenant, kind, only.isEmpty(), only.orElse(List.of()).toArray(String[]::new), after,
                 limit));
   }
 

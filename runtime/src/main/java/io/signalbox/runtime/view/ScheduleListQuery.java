@@ -13,7 +13,9 @@ final class ScheduleListQuery {
   private ScheduleListQuery() {}
 
   static Reply page(Connection connection, ListSchedules query) throws SQLException {
-    return new PageQuery("schedule", "created_at", query.tenant())
+    PageQuery page = new PageQuery("schedule", "created_at", query.tenant());
+ query.workflows().ifPresent(it -> page.where("id = any (?)", (Object) it.toArray(String[]::new)));
+ return page
         .read(
             connection,
             "namespace, name, version, kind, expression, next_at, last_at, last_run",

@@ -1,5 +1,8 @@
 package io.signalbox.http.rest.agent;
 
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -24,7 +27,7 @@ import java.util.Optional;
  * The routes for knowledge bases, which are collections of documents. They are searched through the
  * memory routes.
  */
-public record KnowledgeRoutes(KnowledgeService knowledge) {
+public record KnowledgeRoutes(KnowledgeService knowledge, DefinitionGuard guard) {
   private static final String KNOWLEDGE_PATH = "/v1/knowledge/{name}";
   private static final String WRITE_PERMISSION = "memory:knowledge:{name}:write";
   private static final String KIND = "knowledge";
@@ -76,9 +79,10 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
     int limit = QueryParameters.limit(call);
     String after = QueryParameters.cursor(call).orElse("");
     Permissions rights = call.caller().rights();
-    List<KnowledgeService.Overview> found =
+    Optional<List<String>> visible = guard.namesWith(AccessLevel.METADATA, call, KIND);
+List<KnowledgeService.Overview> found =
         knowledge.list(call.tenant()).stream()
-            .filter(it -> it.name().compareTo(after) > 0)
+            .filter(it -> it.name().compareTo(after) > 0).filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
             .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
             .toList();
     return QueryParameters.pageResponse(
@@ -114,7 +118,11 @@ public record KnowledgeRoutes(KnowledgeService knowledge) {
   }
 
   private ApiResponse put(ApiCall call) {
-    return masked(knowledge.put(call.tenant(), knowledgeName(call), parseSources(call)));
+    String name = knowledgeName(call);
+ KnowledgeService.Sources sources = parseSources(call);
+ knowledge.validate(call.tenant(), sources);
+ guard.claim(call, new ResourceId(KIND, name));
+ return masked(knowledge.put(call.tenant(), name, sources));
   }
 
   /** Returns a replacement for the PUT route that runs its checks and stores nothing. */

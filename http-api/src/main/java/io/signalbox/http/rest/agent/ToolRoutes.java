@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.agent;
 
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -96,8 +97,17 @@ public final class ToolRoutes {
   private CompletionStage<ApiResponse> list(ApiCall call) {
     return tools
         .findPage(call)
-        .thenApply(
-            page -> ListResponses.resources(call, page.items(), this::toJson, page.nextCursor()));
+        .thenCompose(page -> renderer(call, page.items()).thenApply(render -> ListResponses.resources(call, page.items(), render, page.nextCursor())));
+  }
+
+  /** Returns the function that renders these tools with their need for approval. */
+  private CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ApiCall call, List<CatalogResource> shown) {
+    List<String> names = shown.stream().map(CatalogResource::name).toList();
+    return modules.catalogFor(call).ask(CatalogReply.ApprovalNeeds.class, to -> new CatalogCommand.GetApprovalNeeds(call.tenant(), names, to))
+      .thenApply(needs -> tool -> {
+        ObjectNode json = toJson(tool);
+        Optional.ofNullable(needs.byTool().get(tool.name())).ifPresent(it -> json.set("approvalNeed", Json.tree(it)));
+        return json; });
   }
 
   private ObjectNode toJson(CatalogResource tool) {
@@ -112,9 +122,7 @@ public final class ToolRoutes {
     String name = ResourceNames.validOrNotFound("tool", call.path("name"));
     return tools
         .find(call, name)
-        .thenApply(
-            resource -> {
-              ObjectNode json = toJson(resource);
+        .thenCompose(tool -> renderer(call, List.of(tool)).thenApply(render -> render.apply(tool))).thenApply(json -> {
               if (json.path("config").has("authentication")) {
                 json.put(
                     "notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
@@ -150,7 +158,7 @@ public final class ToolRoutes {
 
   private static ToolDefinition parseTool(String name, JsonFieldReader fields) {
     NamedResourceHandler.validateCommonFields(fields, name);
-    fields.ignore("health", "notice");
+    fields.ignore("health", "notice", "approvalNeed");
     fields.requiredText("kind");
     fields.text("kind").map(KIND_OWNERS::get).ifPresent(it -> fields.addError("kind", it));
     String kind = fields.choice("kind", KINDS);

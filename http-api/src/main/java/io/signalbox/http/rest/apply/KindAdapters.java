@@ -118,7 +118,7 @@ record KindAdapters(List<KindAdapter> all) {
           .put("results", taint.path("trusted").asBoolean() ? "trusted" : "untrusted")
           .remove("trusted");
     }
-    return without(List.of("health")).apply(response);
+    return without(List.of("health", "approvalNeed")).apply(response);
   }
 
   private static Optional<String> toolOrigin(JsonNode tool) {

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.apply;
 
+import io.signalbox.http.rest.owner.OwnershipJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
@@ -89,7 +90,7 @@ record NamedKindAdapter(
 
   private ResourceDocument toDocument(String name, JsonNode item) {
     return new ResourceDocument(
-        description.kind(), name, toSpec.apply(item.deepCopy()), leftOut.apply(item));
+        description.kind(), name, description.isConfiguration() ? OwnershipJson.addToSpec(toSpec.apply(item.deepCopy()), item) : toSpec.apply(item.deepCopy()), leftOut.apply(item).or(() -> OwnershipJson.leftOut(item)));
   }
 
   private String nameOf(JsonNode item) {

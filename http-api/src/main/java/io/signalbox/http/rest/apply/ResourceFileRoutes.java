@@ -1,5 +1,10 @@
 package io.signalbox.http.rest.apply;
 
+import com.google.common.collect.Sets;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -127,7 +132,7 @@ public final class ResourceFileRoutes {
         modules.withCatalog(
             modules.catalog().wrapping(command -> new CatalogCommand.Trial(command, staged)));
     InternalApi stored = api(call, endpoints);
-    InternalApi trial = api(call, trialEndpoints.apply(trialModules));
+    InternalApi trial = api(withOwnTools(call, documents), trialEndpoints.apply(trialModules));
     WritePlanner writes = new WritePlanner(stored, trial, it -> staged.add(toResource(it)));
     List<ResourceChange> changes = new ArrayList<>();
     for (KindAdapter kind : kinds.configuration()) {
@@ -145,6 +150,18 @@ public final class ResourceFileRoutes {
     ArrayNode items = response.putArray("changes");
     changes.forEach(it -> items.add(it.toJson(warnings.getOrDefault(it.id(), List.of()))));
     return ApiResponse.ok(response);
+  }
+
+  /** A team may call its tools once they are stored, so later documents may name them. */
+  private static ApiCall withOwnTools(ApiCall call, List<ResourceDocument> documents) {
+    Principal it = call.caller();
+    if (call.visibility().overseesAll() || it.membership().teams().isEmpty()) {
+      return call;
+    }
+    Set<Grant> own = documents.stream().filter(document -> document.kind().equals(ResourceId.TOOL))
+        .map(tool -> new Grant("*", "tool:" + tool.name() + ":call")).collect(Collectors.toSet());
+    Permissions rights = new Permissions(it.rights().sets().stream().<Set<Grant>>map(layer -> Sets.union(layer, own)).toList());
+    return call.withPrincipal(new Principal(it.tenant(), it.id(), it.roles(), false, Optional.of(rights), it.onBehalfOf(), it.scopes(), it.membership()));
   }
 
   private Map<ResourceId, List<ValidationError>> findUnknownReferences(

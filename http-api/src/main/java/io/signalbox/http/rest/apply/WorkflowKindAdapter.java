@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.apply;
 
+import io.signalbox.http.rest.owner.OwnershipJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiResponse;
@@ -152,8 +153,8 @@ record WorkflowKindAdapter(KindDescription description) implements KindAdapter {
 
   private Optional<ResourceDocument> load(InternalApi api, String name, Reference version) {
     return api.find(target("GET", version), Map.of())
-        .map(it -> it.path("definition") instanceof ObjectNode spec ? spec : Json.object())
-        .map(spec -> new ResourceDocument(KIND, name, spec, leftOut(version, spec)));
+        .map(it -> { ObjectNode spec = it.path("definition") instanceof ObjectNode given ? given.deepCopy() : Json.object();
+ return new ResourceDocument(KIND, name, OwnershipJson.addToSpec(spec, it), leftOut(version, spec).or(() -> OwnershipJson.leftOut(it))); });
   }
 
   private static Optional<String> leftOut(Reference workflow, JsonNode definition) {

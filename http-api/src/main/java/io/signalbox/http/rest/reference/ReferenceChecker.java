@@ -1,5 +1,8 @@
 package io.signalbox.http.rest.reference;
 
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.DefinitionOwners;
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
@@ -51,7 +54,7 @@ public record ReferenceChecker(
   public Map<ResourceId, List<ValidationError>> check(
       ApiCall call, Map<ResourceId, JsonNode> given) {
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
-    ReferenceGraph stored = loadCatalog(call);
+    ReferenceGraph stored = loadVisible(call);
     Map<ResourceId, Set<String>> versions = new HashMap<>(stored.versions());
     // The versions that a given workflow or crew will have are not known here.
     versions.keySet().removeAll(given.keySet());
@@ -82,7 +85,7 @@ public record ReferenceChecker(
 
   /** Returns the warnings of a resource that has just been saved. */
   List<ValidationError> checkSaved(ApiCall call, ResourceId id) {
-    ReferenceGraph catalog = loadCatalog(call);
+    ReferenceGraph catalog = loadVisible(call);
     ReferenceGraph graph = id.kind().equals(ResourceId.KEY) ? withKeys(call, catalog) : catalog;
     return graph.resources().getOrDefault(id, List.of()).isEmpty()
         ? List.of()
@@ -98,10 +101,12 @@ public record ReferenceChecker(
 
   /** Returns the users of a resource, or of one version of a workflow. */
   ResourceUsers findUsers(ApiCall call, ResourceId id, Optional<String> version) {
-    ReferenceGraph graph = withKeys(call, loadCatalog(call));
+    // Deleting a secret or a provider must not go unconfirmed because its users are hidden.
+ ReferenceGraph graph = withKeys(call, DefinitionOwners.KINDS.contains(id.kind()) ? loadVisible(call) : loadCatalog(call));
+ Function<ResourceId, AccessLevel> access = access(call);
     return ResourceUsers.of(
         version.map(it -> graph.findUses(id, it)).orElseGet(() -> graph.findUses(id)),
-        it -> visibility.mayRead(call.caller().rights(), it));
+        it -> visibility.mayRead(call.caller().rights(), it) && access.apply(it) == AccessLevel.FULL);
   }
 
   /**
@@ -117,9 +122,8 @@ public record ReferenceChecker(
             .map(it -> it.target().kind())
             .collect(Collectors.toSet());
     Map<ResourceId, List<ResourceReference>> others = new HashMap<>();
-    for (String kind : kinds) {
-      namesOutsideCatalog(call, kind)
-          .forEach(it -> others.put(new ResourceId(kind, it), List.of()));
+    Function<ResourceId, AccessLevel> access = access(call);
+ for (String kind : kinds) { namesOutsideCatalog(call, kind).map(it -> new ResourceId(kind, it)).filter(it -> access.apply(it) != AccessLevel.NONE).forEach(it -> others.put(it, List.of()));
     }
     others.keySet().removeAll(graph.resources().keySet());
     ReferenceGraph complete = graph.with(others);
@@ -163,6 +167,23 @@ public record ReferenceChecker(
 
   private static boolean isToolSource(ResourceId id) {
     return id.kind().equals(ResourceId.MCP_SERVER) || id.kind().equals(ResourceId.OPENAPI_SERVICE);
+  }
+
+  private Function<ResourceId, AccessLevel> access(ApiCall call) {
+    DefinitionOwners owners = Blocking.await(modules.owners(call));
+    return it -> owners.accessOf(call.visibility(), it);
+  }
+
+  /** Leaves out the definitions of other teams, and the references of those that they share. */
+  private ReferenceGraph loadVisible(ApiCall call) {
+    ReferenceGraph all = loadCatalog(call);
+    Function<ResourceId, AccessLevel> access = access(call);
+    Map<ResourceId, List<ResourceReference>> visible = new HashMap<>(all.resources());
+    visible.keySet().removeIf(it -> access.apply(it) == AccessLevel.NONE);
+    visible.replaceAll((id, references) -> access.apply(id) == AccessLevel.FULL ? references : List.of());
+    Map<ResourceId, Set<String>> versions = new HashMap<>(all.versions());
+    versions.keySet().retainAll(visible.keySet());
+    return new ReferenceGraph(visible, versions);
   }
 
   private ReferenceGraph loadCatalog(ApiCall call) {

@@ -57,7 +57,7 @@ public final class DryRunRoutes {
     }
     fields.validate();
     return modules
-        .catalog()
+        .catalogFor(call)
         .ask(
             CatalogReply.DryRunResult.class,
             TIMEOUT,

@@ -1,5 +1,7 @@
 package io.signalbox.http.rest.workflow;
 
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -25,13 +27,12 @@ public final class ScheduleRoutes {
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return modules
-        .views()
+    return modules.owners(call).thenApply(it -> it.namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW)).thenCompose(own -> modules.views()
         .ask(
             ViewQuery.Reply.Schedules.class,
             replyTo ->
                 new ViewQuery.ListSchedules(
-                    call.tenant(), limit, QueryParameters.cursor(call), replyTo))
+                    call.tenant(), own, limit, QueryParameters.cursor(call), replyTo)))
         .thenApply(
             page ->
                 QueryParameters.pageResponse(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -250,13 +251,8 @@ public final class AgentMessageBuilder {
    * the workflow names.
    */
   static List<String> receivers(TenantRules rules, TaskState.Calling call) {
-    return Stream.concat(
-            capabilities(rules, call).messages().stream(), texts(call.arguments(), "members"))
-        .flatMap(
-            it ->
-                it.contains("*")
-                    ? rules.agents().keySet().stream().filter(name -> GlobPattern.matches(it, name))
-                    : Stream.of(it))
+    return Stream.concat(capabilities(rules, call).messages().stream().flatMap(it -> rules.agentsOf(call.target(), it)),
+ texts(call.arguments(), "members").flatMap(it -> it.contains("*") ? rules.agentsOf(call.target(), it) : Stream.of(it)))
         .filter(it -> rules.agents().containsKey(it) && !it.equals(call.target()))
         .distinct()
         .sorted()
@@ -267,7 +263,7 @@ public final class AgentMessageBuilder {
   static List<String> handoffTargets(TenantRules rules, TaskState.Calling call) {
     return (call.arguments().has("handoffs")
             ? texts(call.arguments(), "handoffs")
-            : capabilities(rules, call).handoffs().stream().filter(rules.agents()::containsKey))
+            : capabilities(rules, call).handoffs().stream().flatMap(it -> rules.agentsOf(call.target(), it)))
         .filter(it -> !it.equals(call.target()))
         .distinct()
         .toList();

@@ -168,13 +168,8 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
     for (int i = 0; i < names.size() && team.size() < MAX_AGENTS; i++) {
       AgentDefinition agent = rules.agents().get(names.get(i));
       if (agent != null && team.putIfAbsent(agent.name(), agent) == null) {
-        names.addAll(agent.abilities().handoffs());
-        rules.agents().keySet().stream()
-            .filter(
-                name ->
-                    agent.abilities().messages().stream()
-                        .anyMatch(it -> GlobPattern.matches(it, name)))
-            .sorted()
+        agent.abilities().handoffs().stream().flatMap(it -> rules.agentsOf(agent.name(), it)).forEach(names::add);
+ agent.abilities().messages().stream().flatMap(it -> rules.agentsOf(agent.name(), it)).distinct().sorted()
             .forEach(names::add);
       }
     }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -150,7 +152,7 @@ final class CallHandler {
       throw new IllegalArgumentException(
           "The name of a conversation must match " + ConversationId.NAME_PATTERN + ".");
     }
-    if (!context.rules.agents().containsKey(name)) {
+    if (!context.rules.agents().containsKey(name) || !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name))) {
       fail(
           execution,
           "validation",
@@ -168,9 +170,9 @@ final class CallHandler {
         AgentMessageBuilder.withResolvedSession(
             context.run,
             context.state(),
-            PeerDescriptions.addCrewMembers(
+            PeerDescriptions.hideUnreachable(PeerDescriptions.addCrewMembers(
                 context.definition.source(),
-                TaintSources.withTrustedPart(context, execution, with))),
+                TaintSources.withTrustedPart(context, execution, with)), it -> context.rules.agents().containsKey(it) && !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, it)))),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
@@ -178,7 +180,8 @@ final class CallHandler {
   /** Starts a tool call of the workflow itself ({@code agent} is empty) or of an agent. */
   private void beginToolCall(
       TaskExecution execution, String name, JsonNode arguments, String agent) {
-    PolicyDecision decision = context.policy.decide(agent, name, arguments);
+    PolicyDecision decision = RunCallers.reaches(context, execution, context.rules.reach().idOfTool(name)) ? context.policy.decide(agent, name, arguments)
+ : new PolicyDecision.Refused("tool-known", "there is no tool named " + name, List.of());
     context.policy.recordDecision(execution, agent, name, arguments, decision);
     applyPolicy(execution, decision, arguments);
   }

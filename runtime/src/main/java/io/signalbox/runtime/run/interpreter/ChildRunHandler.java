@@ -1,5 +1,9 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -84,9 +88,7 @@ public final class ChildRunHandler {
         && call.kind() == CallKind.WORKFLOW
         && !call.arguments().has("run")) {
       TaskExecution execution = found.get();
-      input
-          .workflow()
-          .ifPresentOrElse(
+      input.workflow().filter(it -> isReachable(execution, it, call.arguments().path("input"))).ifPresentOrElse(
               workflow ->
                   context.record(
                       new RunEvent.ChildPinned(
@@ -109,6 +111,23 @@ public final class ChildRunHandler {
                           .withCode(ErrorCode.WORKFLOW_NOT_FOUND)));
     }
     return context.runScheduled();
+  }
+
+  /**
+   * The policies have already checked a crew that an agent calls as a tool. A built-in child has no
+   * owner, so its parent must reach the agent or tool that it calls.
+   */
+  private boolean isReachable(TaskExecution execution, WorkflowRef child, JsonNode input) {
+    if (!context.policy.agent(execution).isEmpty()) {
+      return true;
+    }
+    ResourceId workflow = ResourceId.workflow(child.namespace(), child.name());
+    ResourceId target = switch (child.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE) ? child.name() : "") {
+      case "call-tool" -> context.rules.reach().idOfTool(input.path("tool").asText());
+      case "ask-agent" -> new ResourceId(ResourceId.AGENT, input.path("agent").asText());
+      default -> workflow;
+    };
+    return RunCallers.reaches(context, execution, target);
   }
 
   /** Handles the end of a child run, or its start if it is not awaited. */

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
@@ -62,8 +63,7 @@ final class MemoryScopeResolver {
             .map(it -> resolve(startInfo, session, it));
     if (session.isEmpty()) {
       return requested
-          .filter(MemoryScope::isValidName)
-          .filter(
+          .filter(MemoryScope::isValidName).filter(it -> knowledgeOf(it).map(id -> RunCallers.reaches(context, execution, id)).orElse(true)).filter(
               it ->
                   isPermitted(
                       context,
@@ -161,6 +161,10 @@ final class MemoryScopeResolver {
                     : Optional.of("memory:" + scope + ":" + action));
   }
 
+  private static Optional<ResourceId> knowledgeOf(String scope) {
+    return Optional.of(scope).filter(it -> it.startsWith(MemoryScope.KNOWLEDGE)).map(it -> new ResourceId(ResourceId.KNOWLEDGE, it.substring(MemoryScope.KNOWLEDGE.length())));
+  }
+
   /** A write has one scope, so that a refused text never goes to another scope instead. */
   private static Stream<String> definedScopes(
       DecisionContext context, SessionId session, Optional<String> requested, boolean writes) {
@@ -169,7 +173,7 @@ final class MemoryScopeResolver {
         .map(AgentDefinition::abilities)
         .flatMap(it -> (writes ? it.memory() : readableScopes(it)).stream())
         .map(it -> resolve(startInfo, Optional.of(session), it))
-        .filter(it -> requested.map(it::equals).orElse(true))
+        .filter(it -> requested.map(it::equals).orElse(true)).filter(it -> knowledgeOf(it).map(id -> context.rules.reach().ofAgent(session.agent(), id.name(), id)).orElse(true))
         .distinct()
         .limit(writes ? 1 : Long.MAX_VALUE);
   }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -29,7 +31,10 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
   /** The argument with the members that are people or crews, and may share an agent's name. */
   private static final String OTHERS = "otherMembers";
 
-  /** The number of characters that the members of one list share. */
+  /** The argument with the peers that are agents which the workflow may not use. */
+ private static final String UNREACHABLE = "unreachable";
+
+/** The number of characters that the members of one list share. */
   private static final int BUDGET = 18_000;
 
   /** Adds what the crew's definition says about its members, if the workflow is a crew. */
@@ -60,6 +65,23 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
             .withObjectProperty(DESCRIPTIONS)
             .put(name, cut(description, BUDGET / 3 / crew.path("members").size()));
       }
+    }
+    return arguments;
+  }
+
+  /**
+   * Notes the named peers that are agents of other teams. They get no messages and no description,
+   * but their names stay, because a person in a crew may have the same name.
+   */
+  static JsonNode hideUnreachable(JsonNode with, Predicate<String> isUnreachable) {
+    List<String> hidden = Stream.of("members", "handoffs", ROSTER).flatMap(it -> with.path(it).valueStream()).map(JsonNode::asText).filter(isUnreachable).toList();
+    if (hidden.isEmpty()) {
+      return with;
+    }
+    ObjectNode arguments = Json.object().setAll((ObjectNode) with);
+    arguments.set(UNREACHABLE, Json.tree(hidden));
+    if (with.has("members")) {
+      arguments.set("members", Json.tree(with.get("members").valueStream().filter(it -> !hidden.contains(it.asText())).toList()));
     }
     return arguments;
   }
@@ -112,7 +134,7 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
     AgentDefinition agent = rules.agents().get(name);
     if (arguments.path(OTHERS).has(name)) {
       facts.add(arguments.path(OTHERS).path(name).asText());
-    } else if (agent != null) {
+    } else if (agent != null && arguments.path(UNREACHABLE).valueStream().map(JsonNode::asText).noneMatch(name::equals)) {
       addFact(facts, MemberMatcher.ROLE_LABEL, cut(agent.role(), maxLength));
       addFact(facts, "goal: ", cut(agent.goal(), maxLength));
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
@@ -29,6 +30,11 @@ final class RunCallers {
   /** Returns the caller of an execution: the sender of a job's request, or else the starter. */
   static Caller of(DecisionContext context, TaskExecution execution) {
     return JobCallCaller.of(execution).orElseGet(() -> starter(context));
+  }
+
+  /** Returns whether a task of the workflow may use the definition. */
+  static boolean reaches(DecisionContext context, TaskExecution execution, ResourceId target) {
+    return context.rules.reach().ofWorkflow(context.definition, of(context, execution), target);
   }
 
   /** Returns the caller of the job's call that has these details. */
