@@ -341,6 +341,15 @@ final class TenantSeedData {
 
   /** The path with its parameters filled in; a new kind of thing has to be planted first. */
   String path(String pattern) {
+    if (pattern.equals("/v1/owners/{kind}/{name}")) {
+      return "/v1/owners/suite/" + values.get("suites/name");
+    }
+    if (pattern.startsWith("/v1/owners/workflow/")) {
+      return "/v1/owners/workflow/"
+          + values.get("workflows/namespace")
+          + "/"
+          + values.get("workflows/name");
+    }
     if (pattern.equals("/v1/references")) {
       return pattern + "?kind=tool&name=" + values.get("tools/name");
     }
@@ -377,6 +386,8 @@ final class TenantSeedData {
               "{definition: \"document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}"
                   + "\\ndo: [{a: {set: {b: 1}}}]\"}";
           case "POST /v1/resources/check" -> "{resources: [{kind: role, name: own, spec: {}}]}";
+          case "PUT /v1/owners/{kind}/{name}", "PUT /v1/owners/workflow/{namespace}/{name}" ->
+              "{shared: true}";
           case "POST /v1/expressions" -> "{expression: '1'}";
           case "POST /v1/workflows", "POST /v1/workflows/check" ->
               "document: {dsl: '1.0.3', namespace: own, name: own, version: '1.0.0'}\n"

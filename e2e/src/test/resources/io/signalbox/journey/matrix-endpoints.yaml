@@ -107,6 +107,8 @@ unrelated:
     /v1/agents/{name}/versions/{version}/diff: GET
     /v1/agents/{name}/rollback: POST
     /v1/references: GET
+    /v1/owners/{kind}/{name}: GET PUT
+    /v1/owners/workflow/{namespace}/{name}: GET PUT
     /v1/knowledge: GET
     /v1/crews: GET
     /v1/crews/{name}: GET PUT DELETE

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -16,6 +15,7 @@ import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.suite.SuiteAccess;
@@ -85,7 +85,11 @@ final class ApiEndpoints {
         Stream.of(
                 rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
                 mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
-                new JobRoutes(jobs, new SuiteAccess(dependencies.suites().suites(), new DefinitionGuard(modules))::loadForReplay)
+                new JobRoutes(
+                        jobs,
+                        new SuiteAccess(
+                                dependencies.suites().suites(), new DefinitionGuard(modules))
+                            ::loadForReplay)
                     .endpoints(),
                 new ModelEndpoints(
                         system,
@@ -119,7 +123,6 @@ final class ApiEndpoints {
             dependencies.sharedServices().callLog(),
             new RequestAuthenticator(modules.access())::hasAccess,
             clock);
-    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints(core)))
-        .toList();
+    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints(core))).toList();
   }
 }

@@ -127,7 +127,7 @@ final class Fakes {
       case CatalogCommand.ListOwned _ -> new CatalogReply.Owned(List.of());
       case CatalogCommand.Claim _, CatalogCommand.SetOwner _ -> new CatalogReply.Exists();
       case CatalogCommand.GetApprovalNeeds _ -> new CatalogReply.ApprovalNeeds(Map.of());
-case CatalogCommand.Trial _ ->
+      case CatalogCommand.Trial _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));
       case CatalogCommand.Stage _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));

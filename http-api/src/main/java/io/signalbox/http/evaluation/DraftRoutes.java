@@ -1,7 +1,5 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -13,8 +11,10 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.suite.SuiteRoutes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.credential.PlainCredentials;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.support.json.JsonDifference;
@@ -85,7 +85,12 @@ record DraftRoutes(
     return SuiteRoutes.page(
         drafts
             .store()
-            .list(call.tenant(), kind, drafts.guard().namesWith(AccessLevel.FULL, call, kind), QueryParameters.cursor(call).orElse(""), limit + 1),
+            .list(
+                call.tenant(),
+                kind,
+                drafts.guard().namesWith(AccessLevel.FULL, call, kind),
+                QueryParameters.cursor(call).orElse(""),
+                limit + 1),
         limit,
         DraftStore.ListedDraft::name,
         Json::tree);
@@ -103,7 +108,7 @@ record DraftRoutes(
             drafts.findLive(key).map(CatalogResource::version),
             clock.instant().truncatedTo(ChronoUnit.MILLIS));
     drafts.guard().claim(call, new ResourceId(kind, key.name()));
-drafts.store().put(key, draft);
+    drafts.store().put(key, draft);
     return describe(call, draft);
   }
 

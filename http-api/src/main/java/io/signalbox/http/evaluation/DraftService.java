@@ -1,18 +1,18 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.http.runs.DefinitionGuard;
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.Evaluation;
@@ -48,9 +48,11 @@ record DraftService(ModuleClients modules, DraftStore store) {
         .resource();
   }
 
-  DefinitionGuard guard() { return new DefinitionGuard(modules); }
+  DefinitionGuard guard() {
+    return new DefinitionGuard(modules);
+  }
 
-static boolean isAgent(DraftStore.Key key) {
+  static boolean isAgent(DraftStore.Key key) {
     return key.kind().equals(DefinitionDraft.AGENT);
   }
 
@@ -126,8 +128,8 @@ static boolean isAgent(DraftStore.Key key) {
   private CatalogResource resolve(ApiCall call, DraftStore.Key key, boolean isDraft) {
     require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
     // The calls of a trial show the instructions of its subject.
- guard().require(call, new ResourceId(key.kind(), key.name()), AccessLevel.FULL);
-if (isDraft) {
+    guard().require(call, new ResourceId(key.kind(), key.name()), AccessLevel.FULL);
+    if (isDraft) {
       require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
       DefinitionDraft draft =
           store

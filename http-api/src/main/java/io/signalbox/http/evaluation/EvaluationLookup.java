@@ -1,11 +1,11 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.EvaluationStore;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -33,7 +33,8 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
     return Optional.of(call.path("id"))
         .filter(ID.asMatchPredicate())
         .flatMap(it -> store.find(call.tenant(), it))
-        .filter(it -> it.suite().isEmpty() == isComparison).filter(it -> isVisible(call, it))
+        .filter(it -> it.suite().isEmpty() == isComparison)
+        .filter(it -> isVisible(call, it))
         .orElseThrow(
             () ->
                 ProblemException.notFound(
@@ -42,7 +43,13 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
 
   /** An evaluation follows its suite. A comparison follows its thread, which its routes check. */
   private boolean isVisible(ApiCall call, Evaluation evaluation) {
-    return evaluation.suite().map(it -> trials.access().guard().accessOf(call, new ResourceId(ResourceId.SUITE, it)) == AccessLevel.FULL).orElse(true);
+    return evaluation
+        .suite()
+        .map(
+            it ->
+                trials.access().guard().accessOf(call, new ResourceId(ResourceId.SUITE, it))
+                    == AccessLevel.FULL)
+        .orElse(true);
   }
 
   /** Returns the evaluation once it has stopped, or when the time in {@code wait} is up. */

@@ -1,9 +1,9 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.suite.CaseSaver;
 import io.signalbox.http.suite.CaseSourceSearch;

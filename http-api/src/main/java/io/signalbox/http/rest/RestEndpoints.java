@@ -1,8 +1,5 @@
 package io.signalbox.http.rest;
 
-import io.signalbox.http.rest.owner.OwnerRoutes;
-import io.signalbox.http.rest.owner.OwnershipFilter;
-import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.crew.CrewRoutes;
@@ -37,6 +34,8 @@ import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
 import io.signalbox.http.rest.ops.ConnectorRoutes;
 import io.signalbox.http.rest.ops.SummaryRoutes;
+import io.signalbox.http.rest.owner.OwnerRoutes;
+import io.signalbox.http.rest.owner.OwnershipFilter;
 import io.signalbox.http.rest.reference.ReferenceChecker;
 import io.signalbox.http.rest.reference.ReferenceFilter;
 import io.signalbox.http.rest.reference.ReferenceRoutes;
@@ -66,6 +65,7 @@ import io.signalbox.http.rest.workflow.ScheduleRoutes;
 import io.signalbox.http.rest.workflow.WorkflowRoutes;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
@@ -118,24 +118,31 @@ public record RestEndpoints(
     List<HttpEndpoint> features =
         Stream.concat(
                 build.apply(modules).stream(), new ReferenceRoutes(references).endpoints().stream())
-            .map(new ReferenceFilter(references)::wrap).map(new OwnershipFilter(modules)::wrap)
+            .map(new ReferenceFilter(references)::wrap)
+            .map(new OwnershipFilter(modules)::wrap)
             .map(modelContent::wrap)
             .toList();
     // Knowledge bases are not stored in the catalog, so a trial needs another route for them.
-    HttpEndpoint knowledgeTrial = new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules)).trialEndpoint();
+    HttpEndpoint knowledgeTrial =
+        new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules))
+            .trialEndpoint();
     ResourceFileRoutes files =
         new ResourceFileRoutes(
             references,
             resourceKinds.kinds(),
             features,
             trial ->
-                Stream.concat(Stream.of(knowledgeTrial), build.apply(trial).stream()).map(new OwnershipFilter(trial)::wrap).toList());
+                Stream.concat(Stream.of(knowledgeTrial), build.apply(trial).stream())
+                    .map(new OwnershipFilter(trial)::wrap)
+                    .toList());
     return Stream.concat(features.stream(), files.endpoints().stream()).toList();
   }
 
   /** Applies owners to these routes, and adds warnings about unknown references to drafts. */
   public Stream<HttpEndpoint> withFilters(ModuleClients modules, List<HttpEndpoint> others) {
-    return others.stream().map(new ReferenceFilter(referenceChecker(modules))::wrapDraft).map(new OwnershipFilter(modules)::wrap);
+    return others.stream()
+        .map(new ReferenceFilter(referenceChecker(modules))::wrapDraft)
+        .map(new OwnershipFilter(modules)::wrap);
   }
 
   private ReferenceChecker referenceChecker(ModuleClients modules) {
@@ -206,12 +213,14 @@ public record RestEndpoints(
                     sharedServices.journals(),
                     follower)
                 .endpoints(),
-            new CrewRoutes(modules).endpoints(), new OwnerRoutes(modules).endpoints(),
+            new CrewRoutes(modules).endpoints(),
+            new OwnerRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
             new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower)
                 .endpoints(),
             new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
-            new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules)).endpoints(),
+            new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules))
+                .endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
             new PeopleRoutes(modules, sharedServices.people()).endpoints(),
             new AccessSettingsRoutes(modules).endpoints(),

@@ -145,7 +145,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     SuiteStore.NewCase saved =
         content.toCase(name, source, recording, runs).withSessions(recorded.earlierSessions());
     access.claim(call, suite);
-access
+    access
         .store()
         .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
     Duration age = Duration.ofNanos(System.nanoTime() - start);

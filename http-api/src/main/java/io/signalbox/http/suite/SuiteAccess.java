@@ -1,8 +1,5 @@
 package io.signalbox.http.suite;
 
-import io.signalbox.http.runs.DefinitionGuard;
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -10,10 +7,13 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
@@ -30,8 +30,13 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   public static final String GATE_PERMISSION = "admin:suite:write";
 
   /** Returns a suite of the caller's team. */
- public Suite require(ApiCall call, String name) { guard.require(call, new ResourceId(ResourceId.SUITE, ResourceNames.validOrNotFound("suite", name)), AccessLevel.FULL);
- return find(call, name); }
+  public Suite require(ApiCall call, String name) {
+    guard.require(
+        call,
+        new ResourceId(ResourceId.SUITE, ResourceNames.validOrNotFound("suite", name)),
+        AccessLevel.FULL);
+    return find(call, name);
+  }
 
   /** Reserves the name for the caller's team before the suite is stored. */
   void claim(ApiCall call, String name) {

@@ -102,7 +102,7 @@ public record SuiteFileRoutes(
               Stream.of(suite.definition().checks()),
               suite.cases().stream().map(it -> it.content().path("checks"))));
       access.claim(call, name);
-access.store().importSuite(call.tenant(), name, suite, call.caller().id());
+      access.store().importSuite(call.tenant(), name, suite, call.caller().id());
     }
     return ApiResponse.ok(access.require(call, name));
   }

@@ -1,7 +1,5 @@
 package io.signalbox.http.suite;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -11,8 +9,10 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.Suite;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
@@ -56,7 +56,13 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
     return page(
-        access.store().list(call.tenant(), access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE), QueryParameters.cursor(call).orElse(""), limit + 1),
+        access
+            .store()
+            .list(
+                call.tenant(),
+                access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE),
+                QueryParameters.cursor(call).orElse(""),
+                limit + 1),
         limit,
         Suite::name,
         Json::tree);
@@ -84,7 +90,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     expressions.validate(call.tenant(), Stream.of(definition.checks()));
     boolean isNew = access.store().find(call.tenant(), name).isEmpty();
     access.claim(call, name);
-access.store().put(call.tenant(), name, definition);
+    access.store().put(call.tenant(), name, definition);
     JsonNode saved =
         withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
     return isNew ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);

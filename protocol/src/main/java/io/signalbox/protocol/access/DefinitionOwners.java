@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The owners of all of a tenant's definitions, and the access that follows from them. A deleted
@@ -119,21 +120,24 @@ public record DefinitionOwners(Map<ResourceId, Ownership> all, Teams teams) {
    */
   public Set<Grant> grantsOf(String team) {
     Visibility member = Visibility.ofTeam(new Owner("", Optional.of(team), Optional.empty()));
-    return all.entrySet().stream()
-        .filter(
-            it ->
-                it.getKey().kind().equals(ResourceId.CREW)
-                    || (it.getKey().kind().equals(ResourceId.TOOL)
-                        && !it.getValue().isOfAdministrators()))
-        .filter(
-            it ->
-                member
-                    .accessToDefinition(it.getValue().owner(), it.getValue().shared())
-                    .allows(AccessLevel.METADATA))
-        .map(
-            it ->
-                (it.getKey().kind().equals(ResourceId.CREW) ? InternalTools.CREW : "")
-                    + it.getKey().name())
+    Stream<String> defined =
+        all.entrySet().stream()
+            .filter(
+                it ->
+                    it.getKey().kind().equals(ResourceId.CREW)
+                        || (it.getKey().kind().equals(ResourceId.TOOL)
+                            && !it.getValue().isOfAdministrators()))
+            .filter(
+                it ->
+                    member
+                        .accessToDefinition(it.getValue().owner(), it.getValue().shared())
+                        .allows(AccessLevel.METADATA))
+            .map(
+                it ->
+                    (it.getKey().kind().equals(ResourceId.CREW) ? InternalTools.CREW : "")
+                        + it.getKey().name());
+    // Agents reach their knowledge and memory through these two tools.
+    return Stream.concat(defined, Stream.of(InternalTools.SEARCH, InternalTools.ADD))
         .map(it -> new Grant("*", "tool:" + it + ":call"))
         .collect(Collectors.toUnmodifiableSet());
   }

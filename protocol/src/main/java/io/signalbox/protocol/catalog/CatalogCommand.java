@@ -216,7 +216,9 @@ public sealed interface CatalogCommand {
   }
 
   /** Finds out whether tools need approval. The reply is {@link CatalogReply.ApprovalNeeds}. */
-  record GetApprovalNeeds(String tenant, java.util.List<String> tools, ActorRef<CatalogReply> replyTo) implements CatalogCommand {
+  record GetApprovalNeeds(
+      String tenant, java.util.List<String> tools, ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
     public GetApprovalNeeds {
       tools = java.util.List.copyOf(tools);
     }

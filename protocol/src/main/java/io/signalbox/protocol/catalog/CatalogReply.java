@@ -1,6 +1,5 @@
 package io.signalbox.protocol.catalog;
 
-import io.signalbox.protocol.tool.ApprovalNeed;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -11,6 +10,7 @@ import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.ApprovalNeed;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.util.List;
 import java.util.Map;

@@ -85,7 +85,8 @@ public interface DraftStore {
   Optional<DefinitionDraft> find(Key key);
 
   /** Lists the drafts of one kind whose names follow the given one, and are among {@code only}. */
- List<ListedDraft> list(String tenant, String kind, Optional<List<String>> only, String after, int limit);
+  List<ListedDraft> list(
+      String tenant, String kind, Optional<List<String>> only, String after, int limit);
 
   void put(Key key, DefinitionDraft draft);
 

@@ -81,7 +81,7 @@ public interface SuiteStore {
   Optional<Suite> find(String tenant, String suite);
 
   /** Lists the suites whose names follow the given one, and are among those in {@code only}. */
- List<Suite> list(String tenant, Optional<List<String>> only, String after, int limit);
+  List<Suite> list(String tenant, Optional<List<String>> only, String after, int limit);
 
   /** Creates or changes a suite. */
   void put(String tenant, String suite, Definition definition);

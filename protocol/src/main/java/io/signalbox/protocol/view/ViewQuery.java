@@ -84,7 +84,12 @@ public sealed interface ViewQuery {
    *
    * @param workflows the only workflows to list, as {@code NAMESPACE/NAME}
    */
-  record ListSchedules(String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor, ActorRef<Reply> replyTo)
+  record ListSchedules(
+      String tenant,
+      Optional<List<String>> workflows,
+      int limit,
+      Optional<String> cursor,
+      ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
   /**

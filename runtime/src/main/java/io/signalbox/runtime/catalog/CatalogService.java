@@ -1,7 +1,6 @@
 package io.signalbox.runtime.catalog;
 
 import com.google.common.collect.Maps;
-import io.signalbox.runtime.policy.ApprovalNeedFinder;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -19,6 +18,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.policy.ApprovalNeedFinder;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
@@ -94,9 +94,16 @@ record CatalogService(
   private CompletionStage<CatalogReply> execute(CatalogCommand command) {
     return switch (command) {
       case CatalogCommand.As it -> new OwnerCommands(this).execute(it);
-      case CatalogCommand.GetApprovalNeeds it -> catalogs.load(it.tenant()).thenApplyAsync(
- known -> new CatalogReply.ApprovalNeeds(Maps.toMap(it.tools(), tool -> ApprovalNeedFinder.find(known.rules(), tool))), database.threads());
- case CatalogCommand.GetOwners _ ->
+      case CatalogCommand.GetApprovalNeeds it ->
+          catalogs
+              .load(it.tenant())
+              .thenApplyAsync(
+                  known ->
+                      new CatalogReply.ApprovalNeeds(
+                          Maps.toMap(
+                              it.tools(), tool -> ApprovalNeedFinder.find(known.rules(), tool))),
+                  database.threads());
+      case CatalogCommand.GetOwners _ ->
           completed(new CatalogReply.Owners(guard.orElseThrow().owners()));
       case CatalogCommand.ListOwned it -> new OwnerCommands(this).listOwned(it);
       case CatalogCommand.Claim it ->
@@ -129,9 +136,20 @@ record CatalogService(
               it.text(),
               it.by().rights(),
               definition ->
- // A workflow reaches what the owner of its name may use.
- guard.flatMap(own -> own.refuseChange(ResourceId.workflow(definition.ref().namespace(), definition.ref().name()))).map(CatalogService::completed)
- .orElseGet(() -> catalogs.load(it.by().tenant()).thenCompose(known -> dryRuns.submit(it, definition, known.rules()))));
+                  // A workflow reaches what the owner of its name may use.
+                  guard
+                      .flatMap(
+                          own ->
+                              own.refuseChange(
+                                  ResourceId.workflow(
+                                      definition.ref().namespace(), definition.ref().name())))
+                      .map(CatalogService::completed)
+                      .orElseGet(
+                          () ->
+                              catalogs
+                                  .load(it.by().tenant())
+                                  .thenCompose(
+                                      known -> dryRuns.submit(it, definition, known.rules()))));
       case CatalogCommand.GetWorkflow it -> get(it);
       case CatalogCommand.ListWorkflows it -> list(it);
       case CatalogCommand.DeleteWorkflow it ->

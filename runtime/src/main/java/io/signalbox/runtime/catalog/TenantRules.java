@@ -1,7 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
@@ -13,9 +11,11 @@ import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.delegation.CallDelegationCheck;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.runtime.taint.TaintPolicy;
 import java.util.List;
 import java.util.Map;
@@ -154,10 +154,10 @@ public record TenantRules(
                     : Stream.of(it))
         .distinct()
         .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))
-        .filter(it -> reach().offers(agent, it)).flatMap(it -> tool(it).stream())
+        .filter(it -> reach().offers(agent, it))
+        .flatMap(it -> tool(it).stream())
         .toList();
   }
-
 
   /** Returns the agents that a name or a pattern in an agent's definition reaches. */
   public Stream<String> agentsOf(String agent, String entry) {

@@ -20,6 +20,7 @@ import io.signalbox.runtime.catalog.AccessRules;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+
 /**
  * Decides which definitions a run may use while teams are separated. An agent or a workflow uses
  * what its own team may use, whoever started it. The built-in workflows use what their caller may
@@ -28,8 +29,11 @@ import java.util.Set;
 public record DefinitionReach(AccessRules rules) {
 
   /** Returns the definition that a tool's name stands for. */
-  public ResourceId idOfTool(String name) { ResourceId tool = new ResourceId(ResourceId.TOOL, name);
- return name.startsWith(InternalTools.CREW) && rules.owners().find(tool).isEmpty() ? new ResourceId(ResourceId.CREW, name.substring(InternalTools.CREW.length())) : tool;
+  public ResourceId idOfTool(String name) {
+    ResourceId tool = new ResourceId(ResourceId.TOOL, name);
+    return name.startsWith(InternalTools.CREW) && rules.owners().find(tool).isEmpty()
+        ? new ResourceId(ResourceId.CREW, name.substring(InternalTools.CREW.length()))
+        : tool;
   }
 
   /**
@@ -55,14 +59,20 @@ public record DefinitionReach(AccessRules rules) {
 
   /** Returns whether one of the agent's tools names the tool and reaches it. */
   public boolean offers(AgentDefinition agent, String tool) {
-    return agent.tools().stream().anyMatch(it -> GlobPattern.matches(it, tool) && ofAgent(agent.name(), it, idOfTool(tool)));
+    return agent.tools().stream()
+        .anyMatch(it -> GlobPattern.matches(it, tool) && ofAgent(agent.name(), it, idOfTool(tool)));
   }
 
-  /** Returns whether the tool belongs to the agent's team, which lends it to all who may use the agent. */
+  /**
+   * Returns whether the tool belongs to the agent's team, which lends it to all who may use the
+   * agent.
+   */
   public boolean lends(String agent, String tool) {
     Ownership own = rules.owners().ownershipOf(new ResourceId(ResourceId.AGENT, agent));
-    return rules.owners().teams().separated() && !own.isOfAdministrators()
-        && rules.owners().accessOf(Visibility.ofTeam(own.owner()), idOfTool(tool)) == AccessLevel.FULL;
+    return rules.owners().teams().separated()
+        && !own.isOfAdministrators()
+        && rules.owners().accessOf(Visibility.ofTeam(own.owner()), idOfTool(tool))
+            == AccessLevel.FULL;
   }
 
   /**
@@ -73,11 +83,15 @@ public record DefinitionReach(AccessRules rules) {
     if (!rules.owners().teams().separated()) {
       return true;
     }
-    Optional<Ownership> own = rules.owners().find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()));
+    Optional<Ownership> own =
+        rules.owners().find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()));
     if (own.isPresent() && !own.get().isOfAdministrators()) {
       return rules.owners().allowsUse(Visibility.ofTeam(own.get().owner()), target);
     }
-    return ofCaller(caller, target) || (own.isPresent() && ReferenceExtractor.extract(ResourceId.WORKFLOW, workflow.source()).stream().anyMatch(it -> it.target().equals(target)));
+    return ofCaller(caller, target)
+        || (own.isPresent()
+            && ReferenceExtractor.extract(ResourceId.WORKFLOW, workflow.source()).stream()
+                .anyMatch(it -> it.target().equals(target)));
   }
 
   /** Returns whether the caller itself may use the target. */
@@ -86,13 +100,22 @@ public record DefinitionReach(AccessRules rules) {
     if (!teams.separated()) {
       return true;
     }
-    Set<String> roles = caller.roles().map(it -> rules.roles().rolesOf(caller.id(), it)).orElse(Set.of());
+    Set<String> roles =
+        caller.roles().map(it -> rules.roles().rolesOf(caller.id(), it)).orElse(Set.of());
     Set<String> memberOf = new HashSet<>(teams.of(caller.id(), Set.of()));
     caller.owner().team().ifPresent(memberOf::add);
     roles.forEach(it -> teams.findByRole(it).map(Team::name).ifPresent(memberOf::add));
     Permissions rights = rules.roles().rights(roles);
-    Principal principal = new Principal("", caller.id(), roles, false, Optional.of(caller.scopes().map(rights::intersect).orElse(rights)), caller.behalf(), caller.scopes(),
-        new Membership(Set.of(), memberOf, Set.of(), Optional.empty(), Optional.empty(), true));
+    Principal principal =
+        new Principal(
+            "",
+            caller.id(),
+            roles,
+            false,
+            Optional.of(caller.scopes().map(rights::intersect).orElse(rights)),
+            caller.behalf(),
+            caller.scopes(),
+            new Membership(Set.of(), memberOf, Set.of(), Optional.empty(), Optional.empty(), true));
     return rules.owners().allowsUse(Visibility.of(principal), target);
   }
 }

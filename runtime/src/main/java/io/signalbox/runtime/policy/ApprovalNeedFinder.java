@@ -8,6 +8,7 @@ import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+
 /** Evaluates the policies with nothing known about a call except its tool. All methods are pure. */
 public final class ApprovalNeedFinder {
   private static final Set<String> KNOWN_VARIABLES = Set.of("tool");
@@ -16,24 +17,29 @@ public final class ApprovalNeedFinder {
 
   /** Returns whether the calls of a tool need approval. */
   public static ApprovalNeed find(TenantRules rules, String tool) {
-    PolicyRequest request = DeniedTools.anyCall(rules, Caller.named(""), new PolicyRequest.Requester.Workflow(), tool);
+    PolicyRequest request =
+        DeniedTools.anyCall(rules, Caller.named(""), new PolicyRequest.Requester.Workflow(), tool);
     List<RuleEvaluation> enforced = DeniedTools.evaluate(request, KNOWN_VARIABLES);
     if (DeniedTools.isAlwaysDenied(request, enforced)) {
       return new ApprovalNeed("denied", List.of(), List.of());
     }
     List<PolicyCheckResult.RequireApproval> asks = new ArrayList<>();
-    if (new DeclaredApproversCheck().evaluate(request) instanceof PolicyCheckResult.RequireApproval declared) {
+    if (new DeclaredApproversCheck().evaluate(request)
+        instanceof PolicyCheckResult.RequireApproval declared) {
       asks.add(declared);
     }
     boolean isCertain = !asks.isEmpty();
     for (RuleEvaluation it : enforced) {
       if (it.applies() && it.rule().effect() == Policy.Effect.ASK) {
-        asks.add(new PolicyCheckResult.RequireApproval(it.ruleName(), it.rule().approvers(), it.reason()));
+        asks.add(
+            new PolicyCheckResult.RequireApproval(
+                it.ruleName(), it.rule().approvers(), it.reason()));
         // A condition that needs more than the tool cannot be evaluated.
         isCertain |= it.error().isEmpty();
       }
     }
-    return new ApprovalNeed(isCertain ? "always" : asks.isEmpty() ? "never" : "conditional",
+    return new ApprovalNeed(
+        isCertain ? "always" : asks.isEmpty() ? "never" : "conditional",
         asks.stream().flatMap(it -> it.approvers().stream()).distinct().toList(),
         asks.stream().map(PolicyCheckResult.RequireApproval::rule).toList());
   }

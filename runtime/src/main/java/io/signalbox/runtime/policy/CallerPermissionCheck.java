@@ -1,8 +1,8 @@
 package io.signalbox.runtime.policy;
 
-import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
@@ -25,8 +25,10 @@ final class CallerPermissionCheck implements PolicyCheck {
       // The receiver's own calls are checked against the same caller.
       return PolicyCheckResult.NONE;
     }
-    if (isLentByAgent(request, direct)) { return PolicyCheckResult.NONE; }
-TenantRoles tenantRoles = request.rules().accessRules().roles();
+    if (isLentByAgent(request, direct)) {
+      return PolicyCheckResult.NONE;
+    }
+    TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";
     if (caller
         .rights(tenantRoles)
@@ -50,8 +52,14 @@ TenantRoles tenantRoles = request.rules().accessRules().roles();
     return request.requester() instanceof PolicyRequest.Requester.Agent(String agent)
         && request.rules().reach().lends(agent, request.tool())
         && caller.behalf().isEmpty()
-        && caller.roles().map(all -> all.stream().anyMatch(it -> teams.findByRole(it).isPresent())).orElse(true)
-        && caller.scopes().map(it -> isPermitted(it, request, "tool:" + request.tool() + ":call", direct)).orElse(true);
+        && caller
+            .roles()
+            .map(all -> all.stream().anyMatch(it -> teams.findByRole(it).isPresent()))
+            .orElse(true)
+        && caller
+            .scopes()
+            .map(it -> isPermitted(it, request, "tool:" + request.tool() + ":call", direct))
+            .orElse(true);
   }
 
   /** The gateway's built-in one-task workflows belong to none of the tenant's namespaces. */

@@ -28,39 +28,49 @@ public final class DeniedTools {
   /** Returns those of the tools that are always denied to this caller. */
   public static List<String> among(
       TenantRules rules, Caller caller, PolicyRequest.Requester asker, List<String> tools) {
-return tools.stream().filter(it -> isAlwaysDenied(anyCall(rules, caller, asker, it))).toList();
+    return tools.stream().filter(it -> isAlwaysDenied(anyCall(rules, caller, asker, it))).toList();
   }
 
   /** Returns a request without arguments, time or run. */
-  static PolicyRequest anyCall(TenantRules rules, Caller caller, PolicyRequest.Requester asker, String tool) {
-    PolicyRequest.Run run = new PolicyRequest.Run("", new WorkflowRef(MessageOrigin.SYSTEM_NAMESPACE, "", ""), caller, Map.of(), Usage.NONE);
+  static PolicyRequest anyCall(
+      TenantRules rules, Caller caller, PolicyRequest.Requester asker, String tool) {
+    PolicyRequest.Run run =
+        new PolicyRequest.Run(
+            "",
+            new WorkflowRef(MessageOrigin.SYSTEM_NAMESPACE, "", ""),
+            caller,
+            Map.of(),
+            Usage.NONE);
     return new PolicyRequest(rules, asker, run, tool, Json.object(), Set.of(), Instant.EPOCH);
   }
 
   /** Returns whether the tool is denied regardless of arguments, time and other variables. */
   static boolean isAlwaysDenied(PolicyRequest request) {
-    return isAlwaysDenied(request, evaluate(request, KNOWN_VARIABLES)); }
+    return isAlwaysDenied(request, evaluate(request, KNOWN_VARIABLES));
+  }
 
   /** Evaluates the enforced rules. A condition that needs another variable gets an error. */
   static List<RuleEvaluation> evaluate(PolicyRequest request, Set<String> known) {
-    return request.rules().accessRules().policies()
-            .evaluate(
-                request::isNamedBy,
-                () -> {
-                  Map<String, Object> variables =
-                      new HashMap<>(
-                          PolicyVariables.of(request, request.run().workflow().namespace()));
-                  variables.keySet().retainAll(known);
-                  return variables;
-                })
-            .stream()
-            .filter(RuleEvaluation::enforced)
-            .toList();
-    }
+    return request
+        .rules()
+        .accessRules()
+        .policies()
+        .evaluate(
+            request::isNamedBy,
+            () -> {
+              Map<String, Object> variables =
+                  new HashMap<>(PolicyVariables.of(request, request.run().workflow().namespace()));
+              variables.keySet().retainAll(known);
+              return variables;
+            })
+        .stream()
+        .filter(RuleEvaluation::enforced)
+        .toList();
+  }
 
   static boolean isAlwaysDenied(PolicyRequest request, List<RuleEvaluation> enforced) {
     PolicySet policies = request.rules().accessRules().policies();
- boolean denied =
+    boolean denied =
         enforced.stream()
             .anyMatch(
                 it -> it.rule().effect() == Effect.DENY && it.applies() && it.error().isEmpty());

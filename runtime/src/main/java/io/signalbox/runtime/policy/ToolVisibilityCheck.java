@@ -1,8 +1,7 @@
 package io.signalbox.runtime.policy;
 
-import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.Optional;
@@ -17,9 +16,18 @@ final class ToolVisibilityCheck implements PolicyCheck {
   public PolicyCheckResult evaluate(PolicyRequest request) {
     return switch (request.requester()) {
       case PolicyRequest.Requester.Workflow _ -> {
- // Any other workflow is checked when its task begins, against its own definition.
- boolean isDirect = request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
- yield isDirect && !request.rules().reach().ofCaller(request.run().startedBy(), request.rules().reach().idOfTool(request.tool())) ? unknownTool(request) : requireKnownTool(request, "workflow-definition"); }
+        // Any other workflow is checked when its task begins, against its own definition.
+        boolean isDirect =
+            request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+        yield isDirect
+                && !request
+                    .rules()
+                    .reach()
+                    .ofCaller(
+                        request.run().startedBy(), request.rules().reach().idOfTool(request.tool()))
+            ? unknownTool(request)
+            : requireKnownTool(request, "workflow-definition");
+      }
       case PolicyRequest.Requester.Agent(String name) -> {
         AgentDefinition agent = request.rules().agents().get(name);
         if (agent == null) {
@@ -36,7 +44,8 @@ final class ToolVisibilityCheck implements PolicyCheck {
   private static PolicyCheckResult requireKnownTool(PolicyRequest request, String rule) {
     return request.definition().isPresent()
         ? new PolicyCheckResult.Allow(rule)
-        : unknownTool(request); }
+        : unknownTool(request);
+  }
 
   private static PolicyCheckResult unknownTool(PolicyRequest request) {
     return new PolicyCheckResult.Refuse("tool-known", "there is no tool named " + request.tool());
@@ -51,7 +60,8 @@ final class ToolVisibilityCheck implements PolicyCheck {
       return request.rules().reach().offers(agent, request.tool());
     }
     return request.tool().startsWith(InternalTools.CREW)
-        ? agent.tools().contains(request.tool()) && request.rules().reach().offers(agent, request.tool())
+        ? agent.tools().contains(request.tool())
+            && request.rules().reach().offers(agent, request.tool())
         : InternalTools.sendsMessage(builtIn.get())
             || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(request.tool());
   }

@@ -56,7 +56,8 @@ public record PostgresDraftStore(Database database) implements DraftStore {
   }
 
   @Override
-  public List<ListedDraft> list(String tenant, String kind, Optional<List<String>> only, String after, int limit) {
+  public List<ListedDraft> list(
+      String tenant, String kind, Optional<List<String>> only, String after, int limit) {
     return database.callOrRefuse(
         it ->
             Sql.query(
@@ -70,7 +71,11 @@ public record PostgresDraftStore(Database database) implements DraftStore {
                         row.getString(3),
                         Optional.ofNullable(row.getString(4)),
                         Sql.optionalInstant(row, "updated_at").orElseThrow()),
-                tenant, kind, only.isEmpty(), only.orElse(List.of()).toArray(String[]::new), after,
+                tenant,
+                kind,
+                only.isEmpty(),
+                only.orElse(List.of()).toArray(String[]::new),
+                after,
                 limit));
   }
 

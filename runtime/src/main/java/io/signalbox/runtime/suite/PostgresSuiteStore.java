@@ -45,7 +45,15 @@ public record PostgresSuiteStore(Database database, ContentKeyStore keys) implem
   @Override
   public List<Suite> list(String tenant, Optional<List<String>> only, String after, int limit) {
     return database.callOrRefuse(
-        it -> SuiteQueries.query(it, "(? or name = any (?)) and name > ? order by name limit ?", tenant, only.isEmpty(), only.orElse(List.of()).toArray(String[]::new), after, limit));
+        it ->
+            SuiteQueries.query(
+                it,
+                "(? or name = any (?)) and name > ? order by name limit ?",
+                tenant,
+                only.isEmpty(),
+                only.orElse(List.of()).toArray(String[]::new),
+                after,
+                limit));
   }
 
   @Override

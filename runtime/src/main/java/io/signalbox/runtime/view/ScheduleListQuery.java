@@ -14,24 +14,23 @@ final class ScheduleListQuery {
 
   static Reply page(Connection connection, ListSchedules query) throws SQLException {
     PageQuery page = new PageQuery("schedule", "created_at", query.tenant());
- query.workflows().ifPresent(it -> page.where("id = any (?)", (Object) it.toArray(String[]::new)));
- return page
-        .read(
-            connection,
-            "namespace, name, version, kind, expression, next_at, last_at, last_run",
-            query.limit(),
-            query.cursor(),
-            row ->
-                new ScheduleRow(
-                    new WorkflowRef(
-                        row.getString("namespace"),
-                        row.getString("name"),
-                        row.getString("version")),
-                    row.getString("kind"),
-                    row.getString("expression"),
-                    ViewRows.optionalInstant(row, "next_at"),
-                    ViewRows.optionalInstant(row, "last_at"),
-                    Optional.ofNullable(row.getString("last_run"))),
-            (items, next, _) -> new Reply.Schedules(items, next));
+    query
+        .workflows()
+        .ifPresent(it -> page.where("id = any (?)", (Object) it.toArray(String[]::new)));
+    return page.read(
+        connection,
+        "namespace, name, version, kind, expression, next_at, last_at, last_run",
+        query.limit(),
+        query.cursor(),
+        row ->
+            new ScheduleRow(
+                new WorkflowRef(
+                    row.getString("namespace"), row.getString("name"), row.getString("version")),
+                row.getString("kind"),
+                row.getString("expression"),
+                ViewRows.optionalInstant(row, "next_at"),
+                ViewRows.optionalInstant(row, "last_at"),
+                Optional.ofNullable(row.getString("last_run"))),
+        (items, next, _) -> new Reply.Schedules(items, next));
   }
 }

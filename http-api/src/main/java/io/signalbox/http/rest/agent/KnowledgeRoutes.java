@@ -1,8 +1,5 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.http.runs.DefinitionGuard;
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -12,10 +9,13 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -80,9 +80,10 @@ public record KnowledgeRoutes(KnowledgeService knowledge, DefinitionGuard guard)
     String after = QueryParameters.cursor(call).orElse("");
     Permissions rights = call.caller().rights();
     Optional<List<String>> visible = guard.namesWith(AccessLevel.METADATA, call, KIND);
-List<KnowledgeService.Overview> found =
+    List<KnowledgeService.Overview> found =
         knowledge.list(call.tenant()).stream()
-            .filter(it -> it.name().compareTo(after) > 0).filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
+            .filter(it -> it.name().compareTo(after) > 0)
+            .filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
             .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
             .toList();
     return QueryParameters.pageResponse(
@@ -119,10 +120,10 @@ List<KnowledgeService.Overview> found =
 
   private ApiResponse put(ApiCall call) {
     String name = knowledgeName(call);
- KnowledgeService.Sources sources = parseSources(call);
- knowledge.validate(call.tenant(), sources);
- guard.claim(call, new ResourceId(KIND, name));
- return masked(knowledge.put(call.tenant(), name, sources));
+    KnowledgeService.Sources sources = parseSources(call);
+    knowledge.validate(call.tenant(), sources);
+    guard.claim(call, new ResourceId(KIND, name));
+    return masked(knowledge.put(call.tenant(), name, sources));
   }
 
   /** Returns a replacement for the PUT route that runs its checks and stores nothing. */

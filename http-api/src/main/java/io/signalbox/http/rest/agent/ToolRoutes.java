@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.agent;
 
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -97,17 +97,32 @@ public final class ToolRoutes {
   private CompletionStage<ApiResponse> list(ApiCall call) {
     return tools
         .findPage(call)
-        .thenCompose(page -> renderer(call, page.items()).thenApply(render -> ListResponses.resources(call, page.items(), render, page.nextCursor())));
+        .thenCompose(
+            page ->
+                renderer(call, page.items())
+                    .thenApply(
+                        render ->
+                            ListResponses.resources(
+                                call, page.items(), render, page.nextCursor())));
   }
 
   /** Returns the function that renders these tools with their need for approval. */
-  private CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ApiCall call, List<CatalogResource> shown) {
+  private CompletionStage<Function<CatalogResource, ObjectNode>> renderer(
+      ApiCall call, List<CatalogResource> shown) {
     List<String> names = shown.stream().map(CatalogResource::name).toList();
-    return modules.catalogFor(call).ask(CatalogReply.ApprovalNeeds.class, to -> new CatalogCommand.GetApprovalNeeds(call.tenant(), names, to))
-      .thenApply(needs -> tool -> {
-        ObjectNode json = toJson(tool);
-        Optional.ofNullable(needs.byTool().get(tool.name())).ifPresent(it -> json.set("approvalNeed", Json.tree(it)));
-        return json; });
+    return modules
+        .catalogFor(call)
+        .ask(
+            CatalogReply.ApprovalNeeds.class,
+            to -> new CatalogCommand.GetApprovalNeeds(call.tenant(), names, to))
+        .thenApply(
+            needs ->
+                tool -> {
+                  ObjectNode json = toJson(tool);
+                  Optional.ofNullable(needs.byTool().get(tool.name()))
+                      .ifPresent(it -> json.set("approvalNeed", Json.tree(it)));
+                  return json;
+                });
   }
 
   private ObjectNode toJson(CatalogResource tool) {
@@ -122,7 +137,9 @@ public final class ToolRoutes {
     String name = ResourceNames.validOrNotFound("tool", call.path("name"));
     return tools
         .find(call, name)
-        .thenCompose(tool -> renderer(call, List.of(tool)).thenApply(render -> render.apply(tool))).thenApply(json -> {
+        .thenCompose(tool -> renderer(call, List.of(tool)).thenApply(render -> render.apply(tool)))
+        .thenApply(
+            json -> {
               if (json.path("config").has("authentication")) {
                 json.put(
                     "notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");

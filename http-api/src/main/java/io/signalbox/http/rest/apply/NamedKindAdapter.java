@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.apply;
 
-import io.signalbox.http.rest.owner.OwnershipJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.rest.owner.OwnershipJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +90,12 @@ record NamedKindAdapter(
 
   private ResourceDocument toDocument(String name, JsonNode item) {
     return new ResourceDocument(
-        description.kind(), name, description.isConfiguration() ? OwnershipJson.addToSpec(toSpec.apply(item.deepCopy()), item) : toSpec.apply(item.deepCopy()), leftOut.apply(item).or(() -> OwnershipJson.leftOut(item)));
+        description.kind(),
+        name,
+        description.isConfiguration()
+            ? OwnershipJson.addToSpec(toSpec.apply(item.deepCopy()), item)
+            : toSpec.apply(item.deepCopy()),
+        leftOut.apply(item).or(() -> OwnershipJson.leftOut(item)));
   }
 
   private String nameOf(JsonNode item) {

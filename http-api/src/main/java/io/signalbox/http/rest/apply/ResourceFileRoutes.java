@@ -1,13 +1,9 @@
 package io.signalbox.http.rest.apply;
 
-import com.google.common.collect.Sets;
-import io.signalbox.protocol.access.Grant;
-import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.Principal;
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -19,6 +15,9 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.reference.ResourceId;
@@ -35,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The routes that export resources as documents and check documents without storing them. They need
@@ -158,10 +158,24 @@ public final class ResourceFileRoutes {
     if (call.visibility().overseesAll() || it.membership().teams().isEmpty()) {
       return call;
     }
-    Set<Grant> own = documents.stream().filter(document -> document.kind().equals(ResourceId.TOOL))
-        .map(tool -> new Grant("*", "tool:" + tool.name() + ":call")).collect(Collectors.toSet());
-    Permissions rights = new Permissions(it.rights().sets().stream().<Set<Grant>>map(layer -> Sets.union(layer, own)).toList());
-    return call.withPrincipal(new Principal(it.tenant(), it.id(), it.roles(), false, Optional.of(rights), it.onBehalfOf(), it.scopes(), it.membership()));
+    Set<Grant> own =
+        documents.stream()
+            .filter(document -> document.kind().equals(ResourceId.TOOL))
+            .map(tool -> new Grant("*", "tool:" + tool.name() + ":call"))
+            .collect(Collectors.toSet());
+    Permissions rights =
+        new Permissions(
+            it.rights().sets().stream().<Set<Grant>>map(layer -> Sets.union(layer, own)).toList());
+    return call.withPrincipal(
+        new Principal(
+            it.tenant(),
+            it.id(),
+            it.roles(),
+            false,
+            Optional.of(rights),
+            it.onBehalfOf(),
+            it.scopes(),
+            it.membership()));
   }
 
   private Map<ResourceId, List<ValidationError>> findUnknownReferences(

@@ -1,10 +1,10 @@
 package io.signalbox.http.rest.apply;
 
-import io.signalbox.http.rest.owner.OwnershipJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.rest.owner.OwnershipJson;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -153,8 +153,18 @@ record WorkflowKindAdapter(KindDescription description) implements KindAdapter {
 
   private Optional<ResourceDocument> load(InternalApi api, String name, Reference version) {
     return api.find(target("GET", version), Map.of())
-        .map(it -> { ObjectNode spec = it.path("definition") instanceof ObjectNode given ? given.deepCopy() : Json.object();
- return new ResourceDocument(KIND, name, OwnershipJson.addToSpec(spec, it), leftOut(version, spec).or(() -> OwnershipJson.leftOut(it))); });
+        .map(
+            it -> {
+              ObjectNode spec =
+                  it.path("definition") instanceof ObjectNode given
+                      ? given.deepCopy()
+                      : Json.object();
+              return new ResourceDocument(
+                  KIND,
+                  name,
+                  OwnershipJson.addToSpec(spec, it),
+                  leftOut(version, spec).or(() -> OwnershipJson.leftOut(it)));
+            });
   }
 
   private static Optional<String> leftOut(Reference workflow, JsonNode definition) {

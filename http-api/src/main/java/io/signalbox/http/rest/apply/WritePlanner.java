@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.apply;
 
-import io.signalbox.http.rest.owner.OwnershipJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.rest.owner.OwnershipJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -79,14 +79,20 @@ final class WritePlanner {
         new KindAdapter.TrialResult(kind.visibleSpec(document), MissingNode.getInstance());
     Optional<JsonNode> problem = Optional.empty();
     try {
-      before = kind.find(stored, document.name()).map(it -> OwnershipJson.comparableTo(it.spec(), document.spec()));
+      before =
+          kind.find(stored, document.name())
+              .map(it -> OwnershipJson.comparableTo(it.spec(), document.spec()));
       // A document that equals the stored one is not written, so it needs no write permission.
       if (!isSame(before, document.spec())) {
         result = kind.tryWrite(trial, document);
- // A trial stores no owner, so the file says who the owner will be.
- ObjectNode spec = result.spec().deepCopy().without(OwnershipJson.FIELD);
- document.spec().optional(OwnershipJson.FIELD).filter(it -> !it.isEmpty()).ifPresent(it -> spec.set(OwnershipJson.FIELD, it));
- result = new KindAdapter.TrialResult(spec, result.warnings());
+        // A trial stores no owner, so the file says who the owner will be.
+        ObjectNode spec = result.spec().deepCopy().without(OwnershipJson.FIELD);
+        document
+            .spec()
+            .optional(OwnershipJson.FIELD)
+            .filter(it -> !it.isEmpty())
+            .ifPresent(it -> spec.set(OwnershipJson.FIELD, it));
+        result = new KindAdapter.TrialResult(spec, result.warnings());
       }
     } catch (RuntimeException failure) {
       problem = Optional.of(ResourceChange.toProblem(failure));

@@ -19,13 +19,18 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /** The routes that show, share and transfer the ownership of a definition of any kind. */
 public record OwnerRoutes(ModuleClients modules) {
 
   public List<HttpEndpoint> endpoints() {
     return Stream.of("/v1/owners/{kind}/{name}", "/v1/owners/workflow/{namespace}/{name}")
-        .flatMap(it -> Stream.of(HttpEndpoint.get(it, HttpEndpoint.blocking(call -> respond(call, require(call, "read")))),
-            HttpEndpoint.put(it, HttpEndpoint.blocking(this::put))))
+        .flatMap(
+            it ->
+                Stream.of(
+                    HttpEndpoint.get(
+                        it, HttpEndpoint.blocking(call -> respond(call, require(call, "read")))),
+                    HttpEndpoint.put(it, HttpEndpoint.blocking(this::put))))
         .map(HttpEndpoint::anyAuthenticated)
         .toList();
   }
@@ -37,12 +42,16 @@ public record OwnerRoutes(ModuleClients modules) {
     DefinitionOwners owners = Blocking.await(modules.owners(call));
     Ownership current = owners.find(id).orElseThrow(() -> DefinitionGuard.notFound(id));
     Optional<String> team = change.applyTo(current, call).owner().team();
-    if (team.isPresent() && !team.equals(current.owner().team()) && !owners.teams().defined().containsKey(team.get())) {
-      throw ProblemException.invalid("There is no team '%1$s'. Create it with PUT /v1/teams/%1$s.".formatted(team.get()));
+    if (team.isPresent()
+        && !team.equals(current.owner().team())
+        && !owners.teams().defined().containsKey(team.get())) {
+      throw ProblemException.invalid(
+          "There is no team '%1$s'. Create it with PUT /v1/teams/%1$s.".formatted(team.get()));
     }
     if (id.kind().equals(ResourceId.TOOL) && isImported(call, id.name())) {
       throw ProblemException.conflict(
-          "The tool '%s' belongs to its OpenAPI service or MCP server. Change the owner of the service, or add the tool to a team's tools.".formatted(id.name()));
+          "The tool '%s' belongs to its OpenAPI service or MCP server. Change the owner of the service, or add the tool to a team's tools."
+              .formatted(id.name()));
     }
     change.store(modules, call, id, current);
     return respond(call, id);
@@ -50,7 +59,11 @@ public record OwnerRoutes(ModuleClients modules) {
 
   private boolean isImported(ApiCall call, String tool) {
     try {
-      String kind = Blocking.await(new NamedResourceHandler(modules, ResourceId.TOOL).find(call, tool)).body().path("kind").asText();
+      String kind =
+          Blocking.await(new NamedResourceHandler(modules, ResourceId.TOOL).find(call, tool))
+              .body()
+              .path("kind")
+              .asText();
       return kind.equals("mcp") || kind.equals(OpenApiService.TOOL_KIND);
     } catch (ProblemException problem) {
       if (problem.status() != 404) {
@@ -63,25 +76,36 @@ public record OwnerRoutes(ModuleClients modules) {
   private ApiResponse respond(ApiCall call, ResourceId id) {
     DefinitionOwners owners = Blocking.await(modules.owners(call));
     AccessLevel level = owners.accessOf(call.visibility(), id);
-    return owners.find(id).filter(_ -> level != AccessLevel.NONE)
+    return owners
+        .find(id)
+        .filter(_ -> level != AccessLevel.NONE)
         .map(it -> ApiResponse.ok(OwnershipJson.toJson(it, level)))
         .orElseThrow(() -> DefinitionGuard.notFound(id));
   }
 
-  /** Returns the definition in the path, if the caller has the permission of the kind's own routes. */
+  /**
+   * Returns the definition in the path, if the caller has the permission of the kind's own routes.
+   */
   private static ResourceId require(ApiCall call, String action) {
     String name = ResourceNames.validOrNotFound("definition", call.path("name"));
-    ResourceId id = call.path().containsKey("kind") ? new ResourceId(call.path("kind"), name) : ResourceId.workflow(call.path("namespace"), name);
+    ResourceId id =
+        call.path().containsKey("kind")
+            ? new ResourceId(call.path("kind"), name)
+            : ResourceId.workflow(call.path("namespace"), name);
     if (!DefinitionOwners.KINDS.contains(id.kind())) {
-      throw ProblemException.notFound("Only these kinds have owners: " + String.join(", ", DefinitionOwners.KINDS) + ".");
+      throw ProblemException.notFound(
+          "Only these kinds have owners: " + String.join(", ", DefinitionOwners.KINDS) + ".");
     }
-    String permission = switch (id.kind()) {
-      case ResourceId.CREW -> "workflow:" + action;
-      case ResourceId.KNOWLEDGE -> "memory:" + MemoryScope.KNOWLEDGE + name + ":" + action;
-      default -> id.kind() + ":" + action;
-    };
+    String permission =
+        switch (id.kind()) {
+          case ResourceId.CREW -> "workflow:" + action;
+          case ResourceId.KNOWLEDGE -> "memory:" + MemoryScope.KNOWLEDGE + name + ":" + action;
+          default -> id.kind() + ":" + action;
+        };
     Permissions rights = call.caller().rights();
-    if (!id.namespace().map(it -> rights.allowsIn(it, permission)).orElseGet(() -> rights.allowsInAllNamespaces(permission))) {
+    if (!id.namespace()
+        .map(it -> rights.allowsIn(it, permission))
+        .orElseGet(() -> rights.allowsInAllNamespaces(permission))) {
       throw ProblemException.notPermitted(permission);
     }
     return id;

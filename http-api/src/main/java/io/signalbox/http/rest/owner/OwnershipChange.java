@@ -14,6 +14,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Optional;
+
 /**
  * A request to share or to transfer a definition. A field that is left out stays as it is.
  *
@@ -38,8 +39,9 @@ record OwnershipChange(boolean transfers, Optional<String> team, Optional<Boolea
   Ownership applyTo(Ownership current, ApiCall call) {
     Owner owner = transfers ? current.transferredTo(team).owner() : current.owner();
     if (call.visibility().accessToDefinition(owner, false) != AccessLevel.FULL) {
-      throw ProblemException.notOwner("You cannot give a definition to %s. Name one of your own teams, or ask an administrator."
-          .formatted(team.map("the team "::concat).orElse("the administrators")));
+      throw ProblemException.notOwner(
+          "You cannot give a definition to %s. Name one of your own teams, or ask an administrator."
+              .formatted(team.map("the team "::concat).orElse("the administrators")));
     }
     return new Ownership(owner, shared.orElse(current.shared()));
   }
@@ -48,7 +50,12 @@ record OwnershipChange(boolean transfers, Optional<String> team, Optional<Boolea
   void store(ModuleClients modules, ApiCall call, ResourceId id, Ownership current) {
     Ownership next = applyTo(current, call);
     if (!next.equals(current)) {
-      Blocking.await(modules.catalogFor(call).ask(CatalogReply.Exists.class, to -> new CatalogCommand.SetOwner(call.tenant(), id, next, to)));
+      Blocking.await(
+          modules
+              .catalogFor(call)
+              .ask(
+                  CatalogReply.Exists.class,
+                  to -> new CatalogCommand.SetOwner(call.tenant(), id, next, to)));
     }
   }
 }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
+
 /**
  * Applies owners to all routes below the path of a definition, so that every kind behaves alike and
  * a new route needs full access unless it is listed here. It also adds the ownership to responses,
@@ -30,26 +31,33 @@ import org.apache.pekko.util.ByteString;
  */
 public record OwnershipFilter(ModuleClients modules) {
 
-  private static final Pattern ROUTE = Pattern.compile(
-      "/v1/(agents|crews|knowledge|openapi-services|suites|tools|workflows)(?:(/\\{namespace})?(/\\{name})(.*))?");
+  private static final Pattern ROUTE =
+      Pattern.compile(
+          "/v1/(agents|crews|knowledge|openapi-services|suites|tools|workflows)(?:(/\\{namespace})?(/\\{name})(.*))?");
 
-  /** The routes that use a definition. The catalog checks them, and sessions have their own owners. */
+  /**
+   * The routes that use a definition. The catalog checks them, and sessions have their own owners.
+   */
   private static final Pattern USES = Pattern.compile("/call|/sessions.*");
 
   /** The routes that create the definition if it is missing. */
-  private static final Set<String> CREATES = Set.of("PUT ", "PUT /draft", "POST /cases", "POST /import");
+  private static final Set<String> CREATES =
+      Set.of("PUT ", "PUT /draft", "POST /cases", "POST /import");
 
   /** The routes that answer with the definition or with a list of its versions. */
-  private static final Set<String> SHOWS = Set.of("GET ", "GET /{version}", "PUT ", "POST ", "POST /rollback", "POST /import");
+  private static final Set<String> SHOWS =
+      Set.of("GET ", "GET /{version}", "PUT ", "POST ", "POST /rollback", "POST /import");
 
   /** Returns the endpoint itself, unless it concerns a definition. */
   public HttpEndpoint wrap(HttpEndpoint endpoint) {
     HttpEndpoint.Handler inner = endpoint.handler();
     if (endpoint.pattern().startsWith("/v1/memory/{scope}")) {
-      return endpoint.withHandler(HttpEndpoint.blocking(call -> {
-        checkPassages(call);
-        return Blocking.await(inner.handle(call));
-      }));
+      return endpoint.withHandler(
+          HttpEndpoint.blocking(
+              call -> {
+                checkPassages(call);
+                return Blocking.await(inner.handle(call));
+              }));
     }
     Matcher route = ROUTE.matcher(endpoint.pattern());
     if (!route.matches() || USES.matcher(String.valueOf(route.group(4))).matches()) {
@@ -64,14 +72,20 @@ public record OwnershipFilter(ModuleClients modules) {
   private void checkPassages(ApiCall call) {
     if (call.path("scope").startsWith(MemoryScope.KNOWLEDGE)) {
       boolean searches = call.endpoint().method().equals("GET") && call.query("query").isPresent();
-      new DefinitionGuard(modules).require(call,
-          new ResourceId(ResourceId.KNOWLEDGE, call.path("scope").substring(MemoryScope.KNOWLEDGE.length())),
-          searches ? AccessLevel.METADATA : AccessLevel.FULL);
+      new DefinitionGuard(modules)
+          .require(
+              call,
+              new ResourceId(
+                  ResourceId.KNOWLEDGE,
+                  call.path("scope").substring(MemoryScope.KNOWLEDGE.length())),
+              searches ? AccessLevel.METADATA : AccessLevel.FULL);
     }
   }
 
   private ApiResponse handle(ApiCall call, String kind, String action, HttpEndpoint.Handler inner) {
-    Optional<ResourceId> named = Optional.ofNullable(call.path().get("name")).map(it -> idOf(kind, call.path().getOrDefault("namespace", ""), it));
+    Optional<ResourceId> named =
+        Optional.ofNullable(call.path().get("name"))
+            .map(it -> idOf(kind, call.path().getOrDefault("namespace", ""), it));
     named.filter(_ -> !call.visibility().overseesAll()).ifPresent(it -> check(call, it, action));
     boolean saves = List.of("PUT ", "POST ", "PUT /draft").contains(action);
     ApiResponse response = saves ? save(call, kind, inner) : Blocking.await(inner.handle(call));
@@ -91,24 +105,41 @@ public record OwnershipFilter(ModuleClients modules) {
         throw ProblemMapper.toProblem(DefinitionOwners.nameTaken(id));
       }
     }
-    boolean readsInterface = action.startsWith("GET") && SHOWS.contains(action) && !call.query("format").equals(Optional.of("yaml"));
-    new DefinitionGuard(modules).require(call, id, readsInterface ? AccessLevel.METADATA : AccessLevel.FULL);
+    boolean readsInterface =
+        action.startsWith("GET")
+            && SHOWS.contains(action)
+            && !call.query("format").equals(Optional.of("yaml"));
+    new DefinitionGuard(modules)
+        .require(call, id, readsInterface ? AccessLevel.METADATA : AccessLevel.FULL);
   }
 
   private ApiResponse save(ApiCall call, String kind, HttpEndpoint.Handler inner) {
-    if (!RequestBodyReader.isJson(call.mediaType()) || !call.body().utf8String().contains(OwnershipJson.FIELD)
-        || !(call.json() instanceof ObjectNode body) || !body.has(OwnershipJson.FIELD)) {
+    if (!RequestBodyReader.isJson(call.mediaType())
+        || !call.body().utf8String().contains(OwnershipJson.FIELD)
+        || !(call.json() instanceof ObjectNode body)
+        || !body.has(OwnershipJson.FIELD)) {
       return Blocking.await(inner.handle(call));
     }
     JsonNode sent = body.remove(OwnershipJson.FIELD);
-    ApiCall plain = new ApiCall(call.request(), call.endpoint(), call.path(), call.principal(), ByteString.fromString(body.toString()), call.seed());
+    ApiCall plain =
+        new ApiCall(
+            call.request(),
+            call.endpoint(),
+            call.path(),
+            call.principal(),
+            ByteString.fromString(body.toString()),
+            call.seed());
     if (sent.has(OwnershipJson.ACCESS)) {
       return Blocking.await(inner.handle(plain)); // A response is sent back, as with its version.
     }
     OwnershipChange change = OwnershipChange.parse(sent);
     Ownership fresh = change.applyTo(Ownership.ofNew(call.caller()), call);
     // A new definition belongs to the named team from its first moment.
-    Principal creator = change.team().map(it -> call.caller().with(call.caller().membership().paidBy(it))).orElse(call.caller());
+    Principal creator =
+        change
+            .team()
+            .map(it -> call.caller().with(call.caller().membership().paidBy(it)))
+            .orElse(call.caller());
     ApiResponse response = Blocking.await(inner.handle(plain.withPrincipal(creator)));
     ResourceId id = idOf(kind, response.objectBody().orElseThrow());
     change.store(modules, call, id, Blocking.await(modules.owners(call)).find(id).orElse(fresh));
@@ -131,6 +162,8 @@ public record OwnershipFilter(ModuleClients modules) {
   }
 
   private static ResourceId idOf(String kind, String namespace, String name) {
-    return kind.equals(ResourceId.WORKFLOW) ? ResourceId.workflow(namespace, name) : new ResourceId(kind, name);
+    return kind.equals(ResourceId.WORKFLOW)
+        ? ResourceId.workflow(namespace, name)
+        : new ResourceId(kind, name);
   }
 }

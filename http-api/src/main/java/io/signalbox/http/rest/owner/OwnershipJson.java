@@ -9,6 +9,7 @@ import io.signalbox.protocol.access.Ownership;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+
 /** The forms that ownership has in responses and in resource files. All methods are pure. */
 public final class OwnershipJson {
 
@@ -19,9 +20,31 @@ public final class OwnershipJson {
   static final String ACCESS = "access";
 
   /** The fields that a caller needs in order to use a definition. */
-  private static final List<String> INTERFACE = List.of("name", "namespace", "version", "digest", "createdAt", "updatedAt",
-      "description", "role", "goal", "outputSchema", "kind", "parameters", "result", "risk", "timeout", "onUnknownOutcome",
-      "approvers", "approvalNeed", "missingCredentials", "documentCount", "passageCount", "failedCount", "definition");
+  private static final List<String> INTERFACE =
+      List.of(
+          "name",
+          "namespace",
+          "version",
+          "digest",
+          "createdAt",
+          "updatedAt",
+          "description",
+          "role",
+          "goal",
+          "outputSchema",
+          "kind",
+          "parameters",
+          "result",
+          "risk",
+          "timeout",
+          "onUnknownOutcome",
+          "approvers",
+          "approvalNeed",
+          "missingCredentials",
+          "documentCount",
+          "passageCount",
+          "failedCount",
+          "definition");
 
   private OwnershipJson() {}
 
@@ -31,7 +54,8 @@ public final class OwnershipJson {
       json.put("principal", ownership.owner().principal());
     }
     ownership.owner().team().ifPresent(it -> json.put("team", it));
-    return json.put("shared", ownership.shared()).put(ACCESS, level == AccessLevel.FULL ? "change" : "use");
+    return json.put("shared", ownership.shared())
+        .put(ACCESS, level == AccessLevel.FULL ? "change" : "use");
   }
 
   /** Adds the ownership to a response, and removes all that the caller may not read. */
@@ -47,25 +71,38 @@ public final class OwnershipJson {
 
   private static ObjectNode interfaceOf(ObjectNode workflow) {
     ObjectNode shown = Json.object();
-    workflow.path("document").propertyStream()
-        .filter(it -> List.of("dsl", "namespace", "name", "version", "title", "summary").contains(it.getKey()))
+    workflow
+        .path("document")
+        .propertyStream()
+        .filter(
+            it ->
+                List.of("dsl", "namespace", "name", "version", "title", "summary")
+                    .contains(it.getKey()))
         .forEach(it -> shown.withObjectProperty("document").set(it.getKey(), it.getValue()));
     for (String side : List.of("input", "output")) {
-      workflow.path(side).optional("schema").ifPresent(it -> shown.putObject(side).set("schema", it));
+      workflow
+          .path(side)
+          .optional("schema")
+          .ifPresent(it -> shown.putObject(side).set("schema", it));
     }
     return shown;
   }
 
   /** Returns the reason why files do not hold the definition in this response. */
   public static Optional<String> leftOut(JsonNode response) {
-    return Optional.of("shared by its owners").filter(_ -> response.path(FIELD).path(ACCESS).asText().equals("use"));
+    return Optional.of("shared by its owners")
+        .filter(_ -> response.path(FIELD).path(ACCESS).asText().equals("use"));
   }
 
-  /** Returns the spec with the response's ownership, unless applying it would have that result anyway. */
+  /**
+   * Returns the spec with the response's ownership, unless applying it would have that result
+   * anyway.
+   */
   public static ObjectNode addToSpec(ObjectNode spec, JsonNode response) {
     spec.remove(FIELD);
     if (response.path(FIELD) instanceof ObjectNode it) {
-      boolean isOfAdministrators = it.path("principal").asText().equals(Owner.ADMINISTRATORS.principal());
+      boolean isOfAdministrators =
+          it.path("principal").asText().equals(Owner.ADMINISTRATORS.principal());
       if (it.has("team") || it.path("shared").asBoolean() != isOfAdministrators) {
         spec.set(FIELD, it.deepCopy().retain("team", "shared"));
       }
@@ -76,8 +113,11 @@ public final class OwnershipJson {
   /** Returns a stored spec with only those fields of its ownership that a file sets. */
   public static ObjectNode comparableTo(ObjectNode stored, ObjectNode file) {
     ObjectNode copy = stored.deepCopy();
-    JsonNode ownership = Objects.requireNonNullElse(copy.remove(FIELD), Json.object().put("shared", true));
-    file.path(FIELD).fieldNames().forEachRemaining(it -> copy.withObjectProperty(FIELD).set(it, ownership.get(it)));
+    JsonNode ownership =
+        Objects.requireNonNullElse(copy.remove(FIELD), Json.object().put("shared", true));
+    file.path(FIELD)
+        .fieldNames()
+        .forEachRemaining(it -> copy.withObjectProperty(FIELD).set(it, ownership.get(it)));
     return copy;
   }
 }

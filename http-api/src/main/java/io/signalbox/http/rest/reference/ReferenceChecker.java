@@ -1,8 +1,5 @@
 package io.signalbox.http.rest.reference;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.access.DefinitionOwners;
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
@@ -10,6 +7,8 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -102,11 +102,15 @@ public record ReferenceChecker(
   /** Returns the users of a resource, or of one version of a workflow. */
   ResourceUsers findUsers(ApiCall call, ResourceId id, Optional<String> version) {
     // Deleting a secret or a provider must not go unconfirmed because its users are hidden.
- ReferenceGraph graph = withKeys(call, DefinitionOwners.KINDS.contains(id.kind()) ? loadVisible(call) : loadCatalog(call));
- Function<ResourceId, AccessLevel> access = access(call);
+    ReferenceGraph graph =
+        withKeys(
+            call,
+            DefinitionOwners.KINDS.contains(id.kind()) ? loadVisible(call) : loadCatalog(call));
+    Function<ResourceId, AccessLevel> access = access(call);
     return ResourceUsers.of(
         version.map(it -> graph.findUses(id, it)).orElseGet(() -> graph.findUses(id)),
-        it -> visibility.mayRead(call.caller().rights(), it) && access.apply(it) == AccessLevel.FULL);
+        it ->
+            visibility.mayRead(call.caller().rights(), it) && access.apply(it) == AccessLevel.FULL);
   }
 
   /**
@@ -123,7 +127,11 @@ public record ReferenceChecker(
             .collect(Collectors.toSet());
     Map<ResourceId, List<ResourceReference>> others = new HashMap<>();
     Function<ResourceId, AccessLevel> access = access(call);
- for (String kind : kinds) { namesOutsideCatalog(call, kind).map(it -> new ResourceId(kind, it)).filter(it -> access.apply(it) != AccessLevel.NONE).forEach(it -> others.put(it, List.of()));
+    for (String kind : kinds) {
+      namesOutsideCatalog(call, kind)
+          .map(it -> new ResourceId(kind, it))
+          .filter(it -> access.apply(it) != AccessLevel.NONE)
+          .forEach(it -> others.put(it, List.of()));
     }
     others.keySet().removeAll(graph.resources().keySet());
     ReferenceGraph complete = graph.with(others);
@@ -180,7 +188,8 @@ public record ReferenceChecker(
     Function<ResourceId, AccessLevel> access = access(call);
     Map<ResourceId, List<ResourceReference>> visible = new HashMap<>(all.resources());
     visible.keySet().removeIf(it -> access.apply(it) == AccessLevel.NONE);
-    visible.replaceAll((id, references) -> access.apply(id) == AccessLevel.FULL ? references : List.of());
+    visible.replaceAll(
+        (id, references) -> access.apply(id) == AccessLevel.FULL ? references : List.of());
     Map<ResourceId, Set<String>> versions = new HashMap<>(all.versions());
     versions.keySet().retainAll(visible.keySet());
     return new ReferenceGraph(visible, versions);

@@ -1,7 +1,5 @@
 package io.signalbox.http.rest.workflow;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -9,6 +7,8 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -27,12 +27,18 @@ public final class ScheduleRoutes {
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return modules.owners(call).thenApply(it -> it.namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW)).thenCompose(own -> modules.views()
-        .ask(
-            ViewQuery.Reply.Schedules.class,
-            replyTo ->
-                new ViewQuery.ListSchedules(
-                    call.tenant(), own, limit, QueryParameters.cursor(call), replyTo)))
+    return modules
+        .owners(call)
+        .thenApply(it -> it.namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW))
+        .thenCompose(
+            own ->
+                modules
+                    .views()
+                    .ask(
+                        ViewQuery.Reply.Schedules.class,
+                        replyTo ->
+                            new ViewQuery.ListSchedules(
+                                call.tenant(), own, limit, QueryParameters.cursor(call), replyTo)))
         .thenApply(
             page ->
                 QueryParameters.pageResponse(

@@ -1,13 +1,11 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
@@ -251,8 +249,12 @@ public final class AgentMessageBuilder {
    * the workflow names.
    */
   static List<String> receivers(TenantRules rules, TaskState.Calling call) {
-    return Stream.concat(capabilities(rules, call).messages().stream().flatMap(it -> rules.agentsOf(call.target(), it)),
- texts(call.arguments(), "members").flatMap(it -> it.contains("*") ? rules.agentsOf(call.target(), it) : Stream.of(it)))
+    return Stream.concat(
+            capabilities(rules, call).messages().stream()
+                .flatMap(it -> rules.agentsOf(call.target(), it)),
+            texts(call.arguments(), "members")
+                .flatMap(
+                    it -> it.contains("*") ? rules.agentsOf(call.target(), it) : Stream.of(it)))
         .filter(it -> rules.agents().containsKey(it) && !it.equals(call.target()))
         .distinct()
         .sorted()
@@ -263,7 +265,8 @@ public final class AgentMessageBuilder {
   static List<String> handoffTargets(TenantRules rules, TaskState.Calling call) {
     return (call.arguments().has("handoffs")
             ? texts(call.arguments(), "handoffs")
-            : capabilities(rules, call).handoffs().stream().flatMap(it -> rules.agentsOf(call.target(), it)))
+            : capabilities(rules, call).handoffs().stream()
+                .flatMap(it -> rules.agentsOf(call.target(), it)))
         .filter(it -> !it.equals(call.target()))
         .distinct()
         .toList();

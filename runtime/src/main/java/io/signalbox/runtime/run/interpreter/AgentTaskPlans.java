@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.run.Outcome;
@@ -168,8 +167,13 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
     for (int i = 0; i < names.size() && team.size() < MAX_AGENTS; i++) {
       AgentDefinition agent = rules.agents().get(names.get(i));
       if (agent != null && team.putIfAbsent(agent.name(), agent) == null) {
-        agent.abilities().handoffs().stream().flatMap(it -> rules.agentsOf(agent.name(), it)).forEach(names::add);
- agent.abilities().messages().stream().flatMap(it -> rules.agentsOf(agent.name(), it)).distinct().sorted()
+        agent.abilities().handoffs().stream()
+            .flatMap(it -> rules.agentsOf(agent.name(), it))
+            .forEach(names::add);
+        agent.abilities().messages().stream()
+            .flatMap(it -> rules.agentsOf(agent.name(), it))
+            .distinct()
+            .sorted()
             .forEach(names::add);
       }
     }

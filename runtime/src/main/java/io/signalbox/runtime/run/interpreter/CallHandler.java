@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.runtime.delegation.DefinitionReach;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -11,6 +9,7 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
@@ -152,7 +151,8 @@ final class CallHandler {
       throw new IllegalArgumentException(
           "The name of a conversation must match " + ConversationId.NAME_PATTERN + ".");
     }
-    if (!context.rules.agents().containsKey(name) || !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name))) {
+    if (!context.rules.agents().containsKey(name)
+        || !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name))) {
       fail(
           execution,
           "validation",
@@ -170,9 +170,14 @@ final class CallHandler {
         AgentMessageBuilder.withResolvedSession(
             context.run,
             context.state(),
-            PeerDescriptions.hideUnreachable(PeerDescriptions.addCrewMembers(
-                context.definition.source(),
-                TaintSources.withTrustedPart(context, execution, with)), it -> context.rules.agents().containsKey(it) && !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, it)))),
+            PeerDescriptions.hideUnreachable(
+                PeerDescriptions.addCrewMembers(
+                    context.definition.source(),
+                    TaintSources.withTrustedPart(context, execution, with)),
+                it ->
+                    context.rules.agents().containsKey(it)
+                        && !RunCallers.reaches(
+                            context, execution, new ResourceId(ResourceId.AGENT, it)))),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
@@ -180,8 +185,10 @@ final class CallHandler {
   /** Starts a tool call of the workflow itself ({@code agent} is empty) or of an agent. */
   private void beginToolCall(
       TaskExecution execution, String name, JsonNode arguments, String agent) {
-    PolicyDecision decision = RunCallers.reaches(context, execution, context.rules.reach().idOfTool(name)) ? context.policy.decide(agent, name, arguments)
- : new PolicyDecision.Refused("tool-known", "there is no tool named " + name, List.of());
+    PolicyDecision decision =
+        RunCallers.reaches(context, execution, context.rules.reach().idOfTool(name))
+            ? context.policy.decide(agent, name, arguments)
+            : new PolicyDecision.Refused("tool-known", "there is no tool named " + name, List.of());
     context.policy.recordDecision(execution, agent, name, arguments, decision);
     applyPolicy(execution, decision, arguments);
   }

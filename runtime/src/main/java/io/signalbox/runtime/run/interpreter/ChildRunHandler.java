@@ -1,15 +1,14 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.runtime.delegation.DefinitionReach;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
@@ -88,7 +87,10 @@ public final class ChildRunHandler {
         && call.kind() == CallKind.WORKFLOW
         && !call.arguments().has("run")) {
       TaskExecution execution = found.get();
-      input.workflow().filter(it -> isReachable(execution, it, call.arguments().path("input"))).ifPresentOrElse(
+      input
+          .workflow()
+          .filter(it -> isReachable(execution, it, call.arguments().path("input")))
+          .ifPresentOrElse(
               workflow ->
                   context.record(
                       new RunEvent.ChildPinned(
@@ -122,11 +124,12 @@ public final class ChildRunHandler {
       return true;
     }
     ResourceId workflow = ResourceId.workflow(child.namespace(), child.name());
-    ResourceId target = switch (child.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE) ? child.name() : "") {
-      case "call-tool" -> context.rules.reach().idOfTool(input.path("tool").asText());
-      case "ask-agent" -> new ResourceId(ResourceId.AGENT, input.path("agent").asText());
-      default -> workflow;
-    };
+    ResourceId target =
+        switch (child.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE) ? child.name() : "") {
+          case "call-tool" -> context.rules.reach().idOfTool(input.path("tool").asText());
+          case "ask-agent" -> new ResourceId(ResourceId.AGENT, input.path("agent").asText());
+          default -> workflow;
+        };
     return RunCallers.reaches(context, execution, target);
   }
 

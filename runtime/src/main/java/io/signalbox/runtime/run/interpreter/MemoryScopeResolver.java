@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
@@ -8,6 +7,7 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.JobCallCaller;
@@ -63,7 +63,13 @@ final class MemoryScopeResolver {
             .map(it -> resolve(startInfo, session, it));
     if (session.isEmpty()) {
       return requested
-          .filter(MemoryScope::isValidName).filter(it -> knowledgeOf(it).map(id -> RunCallers.reaches(context, execution, id)).orElse(true)).filter(
+          .filter(MemoryScope::isValidName)
+          .filter(
+              it ->
+                  knowledgeOf(it)
+                      .map(id -> RunCallers.reaches(context, execution, id))
+                      .orElse(true))
+          .filter(
               it ->
                   isPermitted(
                       context,
@@ -162,7 +168,11 @@ final class MemoryScopeResolver {
   }
 
   private static Optional<ResourceId> knowledgeOf(String scope) {
-    return Optional.of(scope).filter(it -> it.startsWith(MemoryScope.KNOWLEDGE)).map(it -> new ResourceId(ResourceId.KNOWLEDGE, it.substring(MemoryScope.KNOWLEDGE.length())));
+    return Optional.of(scope)
+        .filter(it -> it.startsWith(MemoryScope.KNOWLEDGE))
+        .map(
+            it ->
+                new ResourceId(ResourceId.KNOWLEDGE, it.substring(MemoryScope.KNOWLEDGE.length())));
   }
 
   /** A write has one scope, so that a refused text never goes to another scope instead. */
@@ -173,7 +183,12 @@ final class MemoryScopeResolver {
         .map(AgentDefinition::abilities)
         .flatMap(it -> (writes ? it.memory() : readableScopes(it)).stream())
         .map(it -> resolve(startInfo, Optional.of(session), it))
-        .filter(it -> requested.map(it::equals).orElse(true)).filter(it -> knowledgeOf(it).map(id -> context.rules.reach().ofAgent(session.agent(), id.name(), id)).orElse(true))
+        .filter(it -> requested.map(it::equals).orElse(true))
+        .filter(
+            it ->
+                knowledgeOf(it)
+                    .map(id -> context.rules.reach().ofAgent(session.agent(), id.name(), id))
+                    .orElse(true))
         .distinct()
         .limit(writes ? 1 : Long.MAX_VALUE);
   }

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -13,7 +11,9 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells an agent what the members that it chooses between are for. Roles and goals come from the
@@ -32,9 +32,9 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
   private static final String OTHERS = "otherMembers";
 
   /** The argument with the peers that are agents which the workflow may not use. */
- private static final String UNREACHABLE = "unreachable";
+  private static final String UNREACHABLE = "unreachable";
 
-/** The number of characters that the members of one list share. */
+  /** The number of characters that the members of one list share. */
   private static final int BUDGET = 18_000;
 
   /** Adds what the crew's definition says about its members, if the workflow is a crew. */
@@ -74,14 +74,25 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
    * but their names stay, because a person in a crew may have the same name.
    */
   static JsonNode hideUnreachable(JsonNode with, Predicate<String> isUnreachable) {
-    List<String> hidden = Stream.of("members", "handoffs", ROSTER).flatMap(it -> with.path(it).valueStream()).map(JsonNode::asText).filter(isUnreachable).toList();
+    List<String> hidden =
+        Stream.of("members", "handoffs", ROSTER)
+            .flatMap(it -> with.path(it).valueStream())
+            .map(JsonNode::asText)
+            .filter(isUnreachable)
+            .toList();
     if (hidden.isEmpty()) {
       return with;
     }
     ObjectNode arguments = Json.object().setAll((ObjectNode) with);
     arguments.set(UNREACHABLE, Json.tree(hidden));
     if (with.has("members")) {
-      arguments.set("members", Json.tree(with.get("members").valueStream().filter(it -> !hidden.contains(it.asText())).toList()));
+      arguments.set(
+          "members",
+          Json.tree(
+              with.get("members")
+                  .valueStream()
+                  .filter(it -> !hidden.contains(it.asText()))
+                  .toList()));
     }
     return arguments;
   }
@@ -134,7 +145,12 @@ record PeerDescriptions(TenantRules rules, JsonNode arguments) {
     AgentDefinition agent = rules.agents().get(name);
     if (arguments.path(OTHERS).has(name)) {
       facts.add(arguments.path(OTHERS).path(name).asText());
-    } else if (agent != null && arguments.path(UNREACHABLE).valueStream().map(JsonNode::asText).noneMatch(name::equals)) {
+    } else if (agent != null
+        && arguments
+            .path(UNREACHABLE)
+            .valueStream()
+            .map(JsonNode::asText)
+            .noneMatch(name::equals)) {
       addFact(facts, MemberMatcher.ROLE_LABEL, cut(agent.role(), maxLength));
       addFact(facts, "goal: ", cut(agent.goal(), maxLength));
     }

@@ -1,11 +1,11 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.state.JobCallCaller;
