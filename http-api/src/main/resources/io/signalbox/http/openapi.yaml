@@ -2833,6 +2833,7 @@ paths:
       summary: Change the access settings
       description: Switches the default role `member` or the separation of teams on or off. An absent field keeps its value. Requires `admin:role:write`, and takes effect on every node within 2 s.
       tags: [governance]
+      parameters: [{name: dryRun, in: query, description: "Changes nothing, and lists the keys whose calls and changes of the last 30 days would have been refused.", schema: {type: boolean}}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}
       responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/roles/{name}:
@@ -4090,6 +4091,12 @@ components:
       type: object
       additionalProperties: false
       properties:
+        keys:
+          type: array
+          readOnly: true
+          description: After a dry run, the keys that would lose access.
+          items: {type: object, required: [id, principal, reason], properties: {id: {type: string}, principal: {type: string}, name: {type: string}, reason: {type: string}}}
+        notice: {type: string, readOnly: true, description: "After a dry run, what the list can miss."}
         separation: {enum: ["off", teams], description: "With `teams`, the owner of a thing limits who sees and changes it. It is `off` until it is changed."}
         memberDefault: {type: boolean, description: Whether keys without an exclusive role have the built-in role `member`. It is true until it is changed.}
     Role:

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -106,5 +108,10 @@ final class FakeArchive implements AuditArchive {
     ObjectNode page = Json.object().put("more", false);
     page.putArray("items");
     return completedStage(page);
+  }
+
+  @Override
+  public CompletionStage<List<AuditActivity>> activity(String tenant, Instant from, int limit) {
+    return completedStage(List.of());
   }
 }

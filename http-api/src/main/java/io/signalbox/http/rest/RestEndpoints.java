@@ -223,7 +223,7 @@ public record RestEndpoints(
                 .endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
             new PeopleRoutes(modules, sharedServices.people()).endpoints(),
-            new AccessSettingsRoutes(modules).endpoints(),
+            new AccessSettingsRoutes(modules, audit, clock).endpoints(),
             new RevocationRoutes(modules).endpoints(),
             new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),
             new OpenApiServiceRoutes(modules, toolSources.openApi(), resourceKinds.secretUse())

@@ -15,4 +15,9 @@ public record AccessSettings(
 
   /** The name of a tenant's only resource of that kind. */
   public static final String NAME = "tenant";
+
+  /** Returns the settings from which these roles were derived. */
+  public static AccessSettings of(TenantRoles roles) {
+    return new AccessSettings(roles.memberDefault(), roles.teams().separated());
+  }
 }

@@ -62,20 +62,27 @@ public final class Teams {
     this.definitionGrants = _ -> Set.of();
   }
 
-  private Teams(Teams other, Function<String, Set<Grant>> definitionGrants) {
+  private Teams(Teams other, boolean separated, Function<String, Set<Grant>> definitionGrants) {
     this.byName = other.byName;
     this.byMember = other.byMember;
     this.byGroup = other.byGroup;
-    this.separated = other.separated;
+    this.separated = separated;
     this.limitedTeams.addAll(other.limitedTeams);
     this.limitedPrincipals.addAll(other.limitedPrincipals);
     this.definitionGrants = definitionGrants;
   }
 
+  /** Returns a copy with separation on or off. */
+  public Teams withSeparation(boolean on) {
+    return new Teams(this, on, definitionGrants);
+  }
+
   /** Returns a copy whose members may also call what their teams own, while teams are separated. */
   public Teams with(DefinitionOwners owners) {
     Map<String, Set<Grant>> known = new ConcurrentHashMap<>();
-    return separated ? new Teams(this, it -> known.computeIfAbsent(it, owners::grantsOf)) : this;
+    return separated
+        ? new Teams(this, true, it -> known.computeIfAbsent(it, owners::grantsOf))
+        : this;
   }
 
   /** Returns the permissions of a team's members for models and tools. */

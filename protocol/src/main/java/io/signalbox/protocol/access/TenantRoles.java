@@ -186,4 +186,10 @@ public record TenantRoles(
   public Optional<String> findIntended(String name) {
     return isDefined(name) ? Optional.empty() : SimilarNames.closest(name, roles.keySet(), 1);
   }
+
+  /** Returns the roles as they would be with other settings. */
+  public TenantRoles under(AccessSettings settings, DefinitionOwners owners) {
+    Teams changed = teams.withSeparation(settings.separated()).with(owners);
+    return new TenantRoles(roles, exclusive, restricted, settings.memberDefault(), changed);
+  }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -47,6 +48,9 @@ public interface AuditArchive {
    * view.
    */
   CompletionStage<JsonNode> verify(String tenant);
+
+  /** Returns the distinct calls, changes of resources and controls of runs since a time. */
+  CompletionStage<List<AuditActivity>> activity(String tenant, Instant from, int limit);
 
   /** Returns statistics for a period. */
   CompletionStage<JsonNode> report(String tenant, Instant from, Instant to);

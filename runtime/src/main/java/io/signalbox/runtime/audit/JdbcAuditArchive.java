@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -23,6 +24,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -40,6 +42,15 @@ public record JdbcAuditArchive(
   @Override
   public CompletionStage<JsonNode> search(Search search) {
     return database.call(connection -> searchTable(connection).page(search));
+  }
+
+  @Override
+  public CompletionStage<List<AuditActivity>> activity(String tenant, Instant from, int limit) {
+    return database.call(
+        connection -> {
+          setStatementTimeout(connection);
+          return AuditActivityQuery.find(connection, tenant, from, limit);
+        });
   }
 
   private AuditSearch searchTable(Connection connection) throws SQLException {

@@ -5,19 +5,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The administrator routes for a tenant's access settings. */
-public record AccessSettingsRoutes(ModuleClients modules) {
+public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, InstantSource clock) {
   private static final String PATH = "/v1/access-settings";
   private static final String TEAMS = "teams";
   private static final String OFF = "off";
@@ -25,15 +29,17 @@ public record AccessSettingsRoutes(ModuleClients modules) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get(PATH, this::get).requiresPermission("role:read").admin(),
-        HttpEndpoint.put(PATH, this::put).requiresPermission("role:write").admin());
+        HttpEndpoint.put(PATH, HttpEndpoint.blocking(this::put))
+            .requiresPermission("role:write")
+            .admin());
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
     return MemberDefaultNotice.loadRoles(modules, call)
-        .thenApply(roles -> ApiResponse.ok(toJson(settingsOf(roles))));
+        .thenApply(roles -> ApiResponse.ok(toJson(AccessSettings.of(roles))));
   }
 
-  private CompletionStage<ApiResponse> put(ApiCall call) {
+  private ApiResponse put(ApiCall call) {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     Optional<String> separation = fields.text("separation");
     if (separation.filter(it -> !it.equals(TEAMS) && !it.equals(OFF)).isPresent()) {
@@ -44,23 +50,27 @@ public record AccessSettingsRoutes(ModuleClients modules) {
       fields.addError("memberDefault", "must be true or false");
     }
     fields.validate();
+    if (separation.isPresent()) {
+      QueryParameters.requireOnly(call, "dryRun");
+    }
+    TenantRoles roles = Blocking.await(MemberDefaultNotice.loadRoles(modules, call));
     // An absent field keeps its value, so a request of a released program never changes separation.
-    return MemberDefaultNotice.loadRoles(modules, call)
-        .thenApply(
-            roles ->
-                new AccessSettings(
-                    memberDefault.map(JsonNode::booleanValue).orElse(roles.memberDefault()),
-                    separation.map(TEAMS::equals).orElse(roles.teams().separated())))
-        .thenCompose(settings -> store(call, settings));
+    AccessSettings settings =
+        new AccessSettings(
+            memberDefault.map(JsonNode::booleanValue).orElse(roles.memberDefault()),
+            separation.map(TEAMS::equals).orElse(roles.teams().separated()));
+    if (QueryParameters.choice(call, "dryRun", List.of("true", "false"))
+        .equals(Optional.of("true"))) {
+      ObjectNode losses =
+          new SeparationPreview(modules, audit, clock).compare(call, roles, settings);
+      return ApiResponse.ok(toJson(settings).<ObjectNode>setAll(losses));
+    }
+    return Blocking.await(store(call, settings));
   }
 
   /** Returns the value of the field {@code separation}. */
   static String separationName(boolean separated) {
     return separated ? TEAMS : OFF;
-  }
-
-  private static AccessSettings settingsOf(TenantRoles roles) {
-    return new AccessSettings(roles.memberDefault(), roles.teams().separated());
   }
 
   private static ObjectNode toJson(AccessSettings settings) {

@@ -1,0 +1,46 @@
+package io.signalbox.runtime.audit;
+
+import io.signalbox.protocol.audit.AuditActivity;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the distinct calls, changes of resources and controls of runs in the audit log. */
+final class AuditActivityQuery {
+  private static final String QUERY =
+      """
+      select actor, action, target, null as starter from audit_entry
+      where tenant = ? and at >= ? and result = 'done'
+        and (action in ('model.call', 'tool.call', 'agent.call', 'run.start') or starts_with(target, '/v1/'))
+      union
+      select e.actor, e.action, '', h.started_by from audit_entry e join entity_head h using (persistence_id)
+      where e.tenant = ? and e.at >= ? and h.started_by <> e.actor
+        and e.action in ('run.cancelled', 'run.suspended', 'run.resumed', 'run.retried', 'run.migrated', 'call.resolved')
+      order by 1, 2, 3 limit ?
+      """;
+
+  private AuditActivityQuery() {}
+
+  static List<AuditActivity> find(Connection connection, String tenant, Instant from, int limit)
+      throws SQLException {
+    Object since = from.atOffset(ZoneOffset.UTC);
+    return Sql.query(
+        connection,
+        QUERY,
+        row ->
+            new AuditActivity(
+                row.getString("actor"),
+                row.getString("action"),
+                row.getString("target"),
+                Optional.ofNullable(row.getString("starter"))),
+        tenant,
+        since,
+        tenant,
+        since,
+        limit);
+  }
+}
