@@ -612,7 +612,9 @@ paths:
         Starts a new run that shares this run's history up to the end of the event batch that contains `atSeq`. Pending waits get
         IDs in the new run, and open approvals are requested again. Calls that were in flight have an unknown outcome in the new
         run and follow their unknown-outcome policy. `input` and `context` replace the run's values from that point. Returns 409
-        if the run had ended or was compensating at that point, or if its history does not match `workflowVersion`.
+        if the run had ended or was compensating at that point, or if its history does not match `workflowVersion`. It also
+        returns 409 if the workflow has an approval and the fork replaces `context`, or replaces `input` after the first task. The
+        input must fit the input schema, and the caller also needs `run:start`.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -1656,7 +1658,7 @@ paths:
                   reply:
                     type: object
                     description: The reply's `message`, its `data` if the agent has an output schema, and `metadata` with the provider and model.
-                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}, answeredBy: {type: string, description: The agent that wrote the reply after a handoff.}}
+                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}, recallError: {type: object, description: "Present if the agent answered without its memories, because the recall was refused or failed.", properties: {code: {type: string}, detail: {type: string}}}, answeredBy: {type: string, description: The agent that wrote the reply after a handoff.}}
                   session: {type: string}
                   run: {type: string}
         "202": {$ref: "#/components/responses/Pending"}
@@ -3584,6 +3586,11 @@ components:
         value:
           description: A string of 4 characters to 64 KiB, or an object of such strings. Line breaks at the end of a string are removed.
           oneOf: [{type: string}, {type: object}]
+        origins:
+          description: The only origins to which the secret may be sent. Without this field, the stored origins stay. An empty list removes them.
+          type: array
+          maxItems: 32
+          items: {type: string, example: "https://api.example.com"}
     Secret:
       type: object
       required: [name, source]
@@ -3591,6 +3598,7 @@ components:
         name: {type: string}
         source: {type: string, enum: [api, file], description: "`file` stands for the gateway's settings and environment."}
         shadowed: {type: boolean, description: "True if it is stored but unused, because the gateway's settings define the same name."}
+        origins: {type: array, items: {type: string}, description: The only origins to which the secret may be sent.}
         version: {type: string}
         createdAt: {type: string, format: date-time}
     SecretPage:

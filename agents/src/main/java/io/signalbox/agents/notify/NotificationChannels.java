@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.notify.BudgetNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
@@ -85,9 +86,23 @@ final class NotificationChannels {
   }
 
   private String password(Notification notification) throws CallException {
-    return notification.channel().config().path("username").asText("").isEmpty()
-        ? ""
-        : secret(notification, "password");
+    JsonNode config = notification.channel().config();
+    if (config.path("username").asText("").isEmpty()) {
+      return "";
+    }
+    secretStore
+        .forTenant(notification.tenant())
+        .requireDestination(
+            config.path("password").asText(""),
+            SecretOrigins.of("smtp", config.path("host").asText(), config.path("port").asInt(-1)));
+    return secret(notification, "password");
+  }
+
+  private void requireOrigin(Notification notification, String field, URI address)
+      throws CallException {
+    secretStore
+        .forTenant(notification.tenant())
+        .requireOrigin(notification.channel().config().path(field).asText(""), address);
   }
 
   /** Returns the value of the secret that the channel's config names in this field. */
@@ -108,6 +123,9 @@ final class NotificationChannels {
   OutboundResponse post(
       URI url, byte[] body, Map<String, List<String>> headers, Notification notification)
       throws CallException {
+    for (String field : List.of("token", "secret", "url")) {
+      requireOrigin(notification, field, url);
+    }
     Map<String, List<String>> allHeaders = new HashMap<>(headers);
     allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
     Instant deadline = clock.instant().plus(settings.timeout());

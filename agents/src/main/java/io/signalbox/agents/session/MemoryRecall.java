@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -66,6 +67,31 @@ final class MemoryRecall {
         .map(it -> ((SessionEvent.ToolSettled) it).outcome())
         .map(it -> it instanceof Outcome.Succeeded ok ? ok.result() : unavailable())
         .filter(it -> !it.equals(noItems()));
+  }
+
+  /** Returns why the agent answers without its memories, so that the reply can say so. */
+  static Optional<JsonNode> failure(AgentExchange exchange) {
+    return exchange.steps().stream()
+        .filter(MemoryRecall::isResult)
+        .findFirst()
+        .map(it -> ((SessionEvent.ToolSettled) it).outcome())
+        .filter(it -> !(it instanceof Outcome.Succeeded))
+        .map(
+            it ->
+                it instanceof Outcome.Failed failed
+                    ? Json.object()
+                        .put("code", failed.errorCode().id())
+                        .put("detail", describe(failed))
+                    : Json.object()
+                        .put("code", ErrorCode.UNAVAILABLE.id())
+                        .put("detail", "The outcome of the search is unknown."));
+  }
+
+  /** The reason of a guardrail may quote the content that it has rejected. */
+  private static String describe(Outcome.Failed failure) {
+    return failure.errorCode().name().startsWith("GUARDRAIL")
+        ? "A guardrail stopped the search. The run's history has the reason."
+        : failure.detail();
   }
 
   /** Shortens the longest texts first, so that a long memory does not displace the other hits. */

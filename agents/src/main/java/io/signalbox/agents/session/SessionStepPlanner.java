@@ -281,6 +281,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
             ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
             : metadata);
     result.put("toolCalls", exchange.calls().size());
+    MemoryRecall.failure(exchange).ifPresent(it -> result.set("recallError", it));
     if (exchange.sender().isPresent() && exchange.readSensitiveData()) {
       result.put(AgentExchange.SENSITIVE, true);
     }

@@ -1,12 +1,15 @@
 package io.signalbox.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import java.io.Console;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -21,15 +24,32 @@ public final class SecretsCommand extends AdminCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     return printItems(
-        client.getAll("/v1/secrets"),
+        client.getAll("/v1/secrets").stream()
+            .map(it -> isJsonOutput() ? it : withOriginsAsText(it))
+            .toList(),
         "There are no secrets. Store one with `signalbox secrets set NAME`.",
         "name",
-        "source");
+        "source",
+        "origins");
   }
 
   static JsonNode store(GatewayClient client, String name, String value) throws CliException {
-    return client.put(
-        "/v1/secrets/" + CliPathEncoder.encode(name), CliJson.object().put("value", value));
+    return store(client, name, value, List.of());
+  }
+
+  private static JsonNode store(
+      GatewayClient client, String name, String value, List<String> origins) throws CliException {
+    ObjectNode body = CliJson.object().put("value", value);
+    origins.forEach(it -> body.withArrayProperty("origins").add(it));
+    return client.put("/v1/secrets/" + CliPathEncoder.encode(name), body);
+  }
+
+  private static JsonNode withOriginsAsText(JsonNode secret) {
+    return secret
+        .<ObjectNode>deepCopy()
+        .put(
+            "origins",
+            String.join(" ", secret.path("origins").valueStream().map(JsonNode::asText).toList()));
   }
 
   static String readVariable(String variable) throws CliException {
@@ -63,10 +83,21 @@ public final class SecretsCommand extends AdminCommand {
         description = "The environment variable that holds the value.")
     private Optional<String> variable = Optional.empty();
 
+    @Option(
+        names = "--origin",
+        paramLabel = "ORIGIN",
+        description =
+            "Send the secret only to this origin, such as https://api.example.com. Repeatable.")
+    private List<String> origins = new ArrayList<>();
+
     @Override
     protected int execute(GatewayClient client) throws CliException {
       JsonNode stored =
-          store(client, name, variable.isPresent() ? readVariable(variable.get()) : readValue());
+          store(
+              client,
+              name,
+              variable.isPresent() ? readVariable(variable.get()) : readValue(),
+              origins);
       if (isJsonOutput()) {
         printJson(stored);
       } else {

@@ -57,7 +57,8 @@ class SecretRotationTest {
   private static CatalogReply put(ContentKeyStore keys) {
     TestProbe<CatalogReply> replies = KIT.createTestProbe();
     KIT.spawn(TestCatalogs.open(DATABASE.database(), List.of(), keys).actor())
-        .tell(new CatalogCommand.PutSecret("acme", "key", VALUE, replies.getRef()));
+        .tell(
+            new CatalogCommand.PutSecret("acme", "key", VALUE, Optional.empty(), replies.getRef()));
     return replies.receiveMessage(Duration.ofSeconds(30));
   }
 

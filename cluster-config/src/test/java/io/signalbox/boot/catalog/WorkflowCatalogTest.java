@@ -263,16 +263,16 @@ class WorkflowCatalogTest {
 
   @Test
   void workflowsScheduledOnEventsAreKnownByTheirNewestVersion() throws Exception {
-    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
+    assertThat(scheduledOnEvents("t12")).isEmpty();
     String on = "schedule: {on: {one: {with: {type: com.example.opened}}}}\n";
     catalog.deploy("t12", on + workflow("hook", "1.0.0", "set: {a: 1}"));
     catalog.deploy("t12", on + workflow("hook", "1.1.0", "set: {a: 1}"));
     catalog.deploy("t12", workflow("other", "1.0.0", "set: {a: 1}"));
-    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12")))
+    assertThat(scheduledOnEvents("t12"))
         .extracting(it -> it.ref().version())
         .containsExactly("1.1.0");
     catalog.deploy("t12", workflow("hook", "1.2.0", "set: {a: 1}"));
-    assertThat(now(catalog.catalog().definitions().scheduledOnEvents("t12"))).isEmpty();
+    assertThat(scheduledOnEvents("t12")).isEmpty();
   }
 
   private static void sql(String... statements) throws SQLException {
@@ -287,5 +287,9 @@ class WorkflowCatalogTest {
               }
               return true;
             });
+  }
+
+  private List<WorkflowDefinition> scheduledOnEvents(String tenant) throws Exception {
+    return now(catalog.catalog().definitions().scheduledOnEvents(tenant, (it, _) -> it));
   }
 }

@@ -1,12 +1,13 @@
 package io.signalbox.http.runs;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Set;
 
 /** Refuses a direct call whose input is too deep for the expressions of its built-in workflow. */
-final class InputDepthGuard {
+public final class InputDepthGuard {
   /** The highest value of {@code signalbox.runtime.expressions.depth}. */
   private static final int MAX_DEPTH = 500;
 
@@ -15,9 +16,13 @@ final class InputDepthGuard {
   private InputDepthGuard() {}
 
   static void requireShallow(RunStarter.StartRequest request) {
-    if (request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && WORKFLOWS.contains(request.name())
-        && UntrustedJson.isDeeperThan(request.input(), MAX_DEPTH)) {
+    requireShallow(request.namespace(), request.name(), request.input());
+  }
+
+  public static void requireShallow(String namespace, String workflow, JsonNode input) {
+    if (namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && WORKFLOWS.contains(workflow)
+        && UntrustedJson.isDeeperThan(input, MAX_DEPTH)) {
       throw RefusalException.invalid(
           "The arguments or data exceed the depth limit of "
               + MAX_DEPTH

@@ -34,7 +34,7 @@ public record TenantRoles(
   /** What a team's members may do while teams are separated. Owners then limit it to their own. */
   private static final Set<Grant> TEAMWORK =
       grants(
-          "agent:* approval:* blob:read change:read incident:search mcp:* memory:* model-call:read"
+          "agent:* approval:* blob:read change:read event:write incident:search mcp:* memory:* model-call:read"
               + " openapi-service:* run:* schedule:read searche:* suite:* summary:read thread:read tool:read"
               + " tool:write usage:read workflow:*");
 

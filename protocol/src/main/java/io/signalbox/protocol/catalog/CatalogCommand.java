@@ -242,8 +242,15 @@ public sealed interface CatalogCommand {
   record SetOwner(String tenant, ResourceId id, Ownership ownership, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Encrypts and stores the value of a secret. */
-  record PutSecret(String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo)
+  /**
+   * Encrypts and stores the value of a secret. Without {@code origins}, it keeps those that it has.
+   */
+  record PutSecret(
+      String tenant,
+      String name,
+      SecretValue value,
+      Optional<java.util.List<String>> origins,
+      ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
   /**

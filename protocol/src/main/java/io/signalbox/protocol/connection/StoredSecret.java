@@ -1,13 +1,24 @@
 package io.signalbox.protocol.connection;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The current version of a secret that a tenant stored.
  *
  * @param value absent if this node cannot decrypt it
+ * @param origins the only origins to which it may be sent; if there are none, it is not bound
  */
-public record StoredSecret(String version, Optional<SecretValue> value) {
+public record StoredSecret(String version, Optional<SecretValue> value, List<String> origins) {
+  public StoredSecret {
+    origins = List.copyOf(origins);
+  }
+
+  /** Creates a secret that is bound to no origin. */
+  public StoredSecret(String version, Optional<SecretValue> value) {
+    this(version, value, List.of());
+  }
+
   /** The kind in the resource table. */
   public static final String KIND = "secret";
 

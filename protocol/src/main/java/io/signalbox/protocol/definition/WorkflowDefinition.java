@@ -3,6 +3,7 @@ package io.signalbox.protocol.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,11 @@ public record WorkflowDefinition(
     secrets = Map.copyOf(secrets);
     steps = Map.copyOf(steps);
     extensions = List.copyOf(extensions);
+  }
+
+  /** Returns who owns and pays for the runs that an event, a webhook or a schedule starts. */
+  public Owner owner() {
+    return author.map(it -> it.owner().withoutEndUser()).orElse(Owner.ADMINISTRATORS);
   }
 
   /** Returns a copy whose runs are limited to its author's permissions. */

@@ -3,6 +3,7 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.quota.Bill;
@@ -28,6 +29,7 @@ import java.util.Optional;
  *     have taken effect
  * @param sentUntil for a probe, the latest time at which the last attempt may have been in transit
  * @param trace the parent span of the call
+ * @param owner the one for whom the call is made; absent if an earlier version sent the request
  */
 public record Perform(
     RunId run,
@@ -42,7 +44,8 @@ public record Perform(
     Optional<AppliedGuardrails> guards,
     boolean doubted,
     Optional<Instant> sentUntil,
-    Optional<SpanId> trace)
+    Optional<SpanId> trace,
+    Optional<Owner> owner)
     implements Sent {
   /** Creates a request without a bill or guardrails. */
   public Perform(
@@ -67,6 +70,7 @@ public record Perform(
         Optional.empty(),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -85,7 +89,8 @@ public record Perform(
         guards,
         doubted,
         sentUntil,
-        trace);
+        trace,
+        owner);
   }
 
   /** Returns a copy with the given guardrails. */
@@ -103,7 +108,8 @@ public record Perform(
         newGuards,
         doubted,
         sentUntil,
-        trace);
+        trace,
+        owner);
   }
 
   /** Returns a copy that states whether an earlier attempt may have taken effect. */
@@ -121,7 +127,8 @@ public record Perform(
         guards,
         mayHaveTakenEffect,
         sentUntil,
-        trace);
+        trace,
+        owner);
   }
 
   /** Returns a copy whose last attempt may have been in transit until the given time. */
@@ -139,7 +146,8 @@ public record Perform(
         guards,
         doubted,
         deadline,
-        trace);
+        trace,
+        owner);
   }
 
   /** Returns a copy with the given parent span. */
@@ -157,7 +165,27 @@ public record Perform(
         guards,
         doubted,
         sentUntil,
-        Optional.of(span));
+        Optional.of(span),
+        owner);
+  }
+
+  /** Returns a copy that is made for this owner. */
+  public Perform withOwner(Owner newOwner) {
+    return new Perform(
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        arguments,
+        tool,
+        leaseUntil,
+        bill,
+        guards,
+        doubted,
+        sentUntil,
+        trace,
+        Optional.of(newOwner));
   }
 
   /** Returns a copy with other arguments. */
@@ -175,7 +203,8 @@ public record Perform(
         guards,
         doubted,
         sentUntil,
-        trace);
+        trace,
+        owner);
   }
 
   /** Returns the request as its executor sees it, with a tool that is called locally. */
@@ -193,7 +222,8 @@ public record Perform(
         guards,
         doubted,
         sentUntil,
-        trace);
+        trace,
+        owner);
   }
 
   /** Whether to make the call or only to probe for its effect. */

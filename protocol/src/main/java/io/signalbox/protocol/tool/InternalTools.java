@@ -68,6 +68,11 @@ public final class InternalTools {
     return isMessage(tool.name()) && isInternal(tool);
   }
 
+  /** Returns whether the tool searches or adds memories. */
+  public static boolean usesMemory(ToolDefinition tool) {
+    return (tool.name().equals(SEARCH) || tool.name().equals(ADD)) && isInternal(tool);
+  }
+
   public static boolean isMessage(String name) {
     return name.startsWith("message.") && ALL.containsKey(name);
   }

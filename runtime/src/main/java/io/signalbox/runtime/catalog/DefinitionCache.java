@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 
 /** Provides workflow definitions by digest. Each is compiled once and cached on this node. */
 public final class DefinitionCache {
@@ -94,9 +96,15 @@ public final class DefinitionCache {
         new WorkflowRef(it.namespace(), it.name(), it.version()), it.digest());
   }
 
-  /** Returns the latest version of each of the tenant's workflows that an event triggers. */
-  public CompletionStage<List<WorkflowDefinition>> scheduledOnEvents(String tenant) {
-    return catalogs.load(tenant).thenApply(TenantCatalogCache.Snapshot::scheduled);
+  /**
+   * Reads the latest version of each workflow that an event triggers, with the roles of the same
+   * revision.
+   */
+  public <T> CompletionStage<T> scheduledOnEvents(
+      String tenant, BiFunction<List<WorkflowDefinition>, TenantRoles, T> reader) {
+    return catalogs
+        .load(tenant)
+        .thenApply(it -> reader.apply(it.scheduled(), it.rules().accessRules().roles()));
   }
 
   static Optional<CatalogResource> find(

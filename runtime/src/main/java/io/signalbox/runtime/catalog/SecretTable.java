@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -46,7 +47,10 @@ final class SecretTable {
     ResourceRepository.lock(connection, tenant, StoredSecret.KIND, "", it.name());
     Optional<CatalogResource> existing =
         ResourceRepository.findLatest(connection, tenant, StoredSecret.KIND, "", it.name());
+    List<String> earlier = existing.map(SecretTable::originsOf).orElse(List.of());
+    List<String> origins = it.origins().orElse(earlier);
     if (existing.isPresent()
+        && origins.equals(earlier)
         && it.value().equals(read(connection, keys, tenant, List.of(it.name())).get(it.name()))) {
       return new CatalogReply.Saved(existing.get(), false);
     }
@@ -65,7 +69,8 @@ final class SecretTable {
         it.name(),
         cipher.encrypt(it.value().text().getBytes(StandardCharsets.UTF_8)));
     // The random id makes this a new version without revealing anything about the value.
-    JsonNode body = Json.object().put("id", UUID.randomUUID().toString());
+    ObjectNode body = Json.object().put("id", UUID.randomUUID().toString());
+    origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
     return ResourceRepository.put(connection, tenant, StoredSecret.KIND, it.name(), body);
   }
 
@@ -77,7 +82,10 @@ final class SecretTable {
 
   /** Returns the secrets that have these versions, by name. */
   static Map<String, StoredSecret> load(
-      Connection connection, ContentKeyStore keys, String tenant, Map<String, String> versions)
+      Connection connection,
+      ContentKeyStore keys,
+      String tenant,
+      Map<String, CatalogResource> versions)
       throws SQLException {
     if (versions.isEmpty()) {
       return Map.of();
@@ -86,7 +94,10 @@ final class SecretTable {
     Map<String, StoredSecret> secrets = new HashMap<>();
     versions.forEach(
         (name, version) ->
-            secrets.put(name, new StoredSecret(version, Optional.ofNullable(values.get(name)))));
+            secrets.put(
+                name,
+                new StoredSecret(
+                    version.version(), Optional.ofNullable(values.get(name)), originsOf(version))));
     return secrets;
   }
 
@@ -111,6 +122,10 @@ final class SecretTable {
             connection.createArrayOf("text", names.toArray()))
         .stream()
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  private static List<String> originsOf(CatalogResource secret) {
+    return secret.body().path("origins").valueStream().map(JsonNode::asText).toList();
   }
 
   private static String keyPrefix(String tenant) {

@@ -214,7 +214,7 @@ final class TenantCatalogCache {
     List<CompiledPolicy> policies = new ArrayList<>();
     List<TaintRule> taint = new ArrayList<>();
     Map<String, ModelRoute> routes = new HashMap<>();
-    Map<String, String> secretVersions = new HashMap<>();
+    Map<String, CatalogResource> secretVersions = new HashMap<>();
     Map<String, ProviderDefinition> providers = new HashMap<>();
     List<ResourceRows.Row> rows =
         ResourceRows.query(
@@ -244,7 +244,7 @@ final class TenantCatalogCache {
               case "guardrail" -> put(guardrails, parse(it, Guardrail.class), Guardrail::name);
               case "grant" -> put(grants, parse(it, StandingGrant.class), StandingGrant::id);
               case ModelRoute.KIND -> put(routes, parse(it, ModelRoute.class), ModelRoute::name);
-              case StoredSecret.KIND -> secretVersions.put(it.name(), it.version());
+              case StoredSecret.KIND -> secretVersions.put(it.name(), it);
               case ProviderDefinition.KIND ->
                   put(providers, parse(it, ProviderDefinition.class), ProviderDefinition::name);
               case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
@@ -281,7 +281,7 @@ final class TenantCatalogCache {
             routes,
             new TenantConnections(
                 SecretTable.load(connection, keys, tenant, secretVersions), providers)),
-        scheduled,
+        WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server);
   }
 

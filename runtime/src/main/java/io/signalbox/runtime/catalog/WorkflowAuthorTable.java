@@ -5,6 +5,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.WorkflowAuthor;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -12,7 +13,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,24 @@ final class WorkflowAuthorTable {
         " and deleted_at is null and digest = any (?)",
         tenant,
         connection.createArrayOf("text", digests.toArray()));
+  }
+
+  /** Returns the definitions with their authors. */
+  static List<WorkflowDefinition> withAuthors(
+      Connection connection, String tenant, List<WorkflowDefinition> definitions)
+      throws SQLException {
+    if (definitions.isEmpty()) {
+      return definitions;
+    }
+    Map<String, Caller> authors = new HashMap<>();
+    for (Entry entry :
+        findDeployed(
+            connection, tenant, definitions.stream().map(WorkflowDefinition::digest).toList())) {
+      entry.author().ifPresent(it -> authors.put(entry.digest(), it.caller()));
+    }
+    return definitions.stream()
+        .map(it -> it.withAuthor(Optional.ofNullable(authors.get(it.digest()))))
+        .toList();
   }
 
   /** Returns the latest version of each workflow. */

@@ -86,8 +86,8 @@ final class EventStore {
           publication.tenant(),
           tenant ->
               definitions
-                  .scheduledOnEvents(tenant)
-                  .thenApply(it -> triggers.of(tenant, it))
+                  .scheduledOnEvents(
+                      tenant, (scheduled, roles) -> triggers.of(tenant, scheduled, roles))
                   .toCompletableFuture());
     }
     return CompletableFuture.allOf(triggersByTenant.values().toArray(CompletableFuture[]::new))

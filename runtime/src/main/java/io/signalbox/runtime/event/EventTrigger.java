@@ -1,8 +1,10 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.definition.EventConsumption;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.match.EventFilterResolver;
@@ -15,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A workflow that events start, and the events that start it. */
-record EventTrigger(String digest, EventConsumption on) {
+record EventTrigger(String digest, EventConsumption on, EventAudience audience) {
 
   /**
    * Evaluates a tenant's triggers when its list of definitions changes, instead of for every event.
@@ -31,7 +33,7 @@ record EventTrigger(String digest, EventConsumption on) {
     // The catalog returns the same list until it loads a newer one, so identity is a cheap and
     // sufficient check.
     @SuppressWarnings("ReferenceEquality")
-    List<EventTrigger> of(String tenant, List<WorkflowDefinition> definitions) {
+    List<EventTrigger> of(String tenant, List<WorkflowDefinition> definitions, TenantRoles roles) {
       return byTenant
           .compute(
               tenant,
@@ -39,16 +41,20 @@ record EventTrigger(String digest, EventConsumption on) {
                   old != null && old.definitions() == definitions
                       ? old
                       : new CachedTriggers(
-                          definitions, definitions.stream().flatMap(Cache::triggerOf).toList()))
+                          definitions,
+                          definitions.stream().flatMap(it -> triggerOf(it, roles)).toList()))
           .triggers();
     }
 
-    private static Stream<EventTrigger> triggerOf(WorkflowDefinition definition) {
+    private static Stream<EventTrigger> triggerOf(
+        WorkflowDefinition definition, TenantRoles roles) {
+      EventAudience audience =
+          EventAudience.of(definition.owner(), definition.author().stream(), roles);
       try {
         Optional<EventConsumption> on =
             DefinitionReader.scheduledOn(definition)
                 .map(it -> EventFilterResolver.resolve(it, NullNode.getInstance(), Map.of()));
-        return on.stream().map(it -> new EventTrigger(definition.digest(), it));
+        return on.stream().map(it -> new EventTrigger(definition.digest(), it, audience));
       } catch (ExpressionException e) {
         log.warn(
             "No event can start {} because its trigger cannot be evaluated: {}",

@@ -34,6 +34,9 @@ final class TriggerMatcher {
     for (Arrival arrival : arrivals) {
       JsonNode event = arrival.event().toJson();
       for (EventTrigger it : scheduled.getOrDefault(arrival.tenant(), List.of())) {
+        if (!it.audience().receives(arrival.event())) {
+          continue;
+        }
         if (it.on().mode() == Mode.ALL && it.on().filters().size() > 1) {
           part(arrival, event, it).ifPresent(parts::add);
         } else if (it.on().filters().stream().anyMatch(f -> correlated(f, event).isPresent())) {

@@ -28,6 +28,11 @@ final class CallerPermissionCheck implements PolicyCheck {
     if (isLentByAgent(request, direct)) {
       return PolicyCheckResult.NONE;
     }
+    if (request.requester() instanceof PolicyRequest.Requester.Agent
+        && request.definition().filter(InternalTools::usesMemory).isPresent()) {
+      // The run limits these calls to the scopes of the agent's definition and of the caller's key.
+      return PolicyCheckResult.NONE;
+    }
     TenantRoles tenantRoles = request.rules().accessRules().roles();
     String permission = "tool:" + request.tool() + ":call";
     if (caller

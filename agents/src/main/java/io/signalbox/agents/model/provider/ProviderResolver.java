@@ -132,6 +132,7 @@ public final class ProviderResolver {
     if (last != null
         && last.definition() == stored
         && last.endpoint().config().settings().apiKey().equals(key)) {
+      requireOrigin(stored, connections, last.endpoint().config());
       return last.endpoint();
     }
     ProviderConfig config =
@@ -143,10 +144,30 @@ public final class ProviderResolver {
                         ErrorCode.CONFIGURATION_INVALID,
                         "This node does not know the kind %s of the provider %s. Upgrade the node."
                             .formatted(stored.kind(), stored.name())));
+    requireOrigin(stored, connections, config);
     ProviderEndpoint endpoint =
         endpoint(stored.name(), config, untrustedTransport.get(), prices.of(connections));
     built.put(id, new Built(stored, endpoint));
     return endpoint;
+  }
+
+  private void requireOrigin(
+      ProviderDefinition stored, TenantConnections connections, ProviderConfig config)
+      throws ProviderCallException {
+    try {
+      if (stored.apiKeySecret().isPresent()) {
+        secrets
+            .with(connections)
+            .requireOrigin(stored.apiKeySecret().get(), config.settings().baseUrl());
+      }
+    } catch (CallException e) {
+      throw failure(
+          422,
+          ErrorCode.SECRET_INVALID,
+          stored.name()
+              + " has no key. "
+              + (e.outcome() instanceof Outcome.Failed it ? it.detail() : ""));
+    }
   }
 
   private Optional<String> readKey(ProviderDefinition stored, TenantConnections connections)

@@ -58,7 +58,7 @@ public final class HttpCallExecutor implements ToolExecutor {
   }
 
   private Outcome execute(Perform request, SecretMasker masker) throws CallException {
-    var http = transport.scope(request);
+    var http = transport.scope(request).boundBy(masker);
     var arguments = request.arguments();
     var authorization =
         authorizations.resolve(

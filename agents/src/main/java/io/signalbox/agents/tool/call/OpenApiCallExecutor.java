@@ -81,7 +81,7 @@ public final class OpenApiCallExecutor implements ToolExecutor {
     if (masker.referencesAuthorization(callArguments)) {
       masker.setAuthorization(
           authorization
-              .parameter(http)
+              .parameter(http.boundBy(masker))
               .orElseThrow(
                   () ->
                       CallException.invalid(
@@ -89,7 +89,7 @@ public final class OpenApiCallExecutor implements ToolExecutor {
                               + " cannot be used with this scheme.")));
     }
     return HttpCallRunner.execute(
-        http, buildCall(call, operation, masker), authorization, masker::mask);
+        http.boundBy(masker), buildCall(call, operation, masker), authorization, masker::mask);
   }
 
   private OpenApiOperation findOperation(HttpCallScope http, Perform call, SecretMasker masker)
@@ -98,7 +98,7 @@ public final class OpenApiCallExecutor implements ToolExecutor {
     var policy = endpoint.path("authentication");
     var tenant = call.run().tenant();
     return documents.operation(
-        http,
+        masker.containsMarker(endpoint) || !policy.isEmpty() ? http.boundBy(masker) : http,
         parseAddress(
             masker.resolveAddress(
                 (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText())),

@@ -1,10 +1,12 @@
 package io.signalbox.agents.tool.http;
 
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.support.CallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,6 +23,7 @@ public final class HttpCallScope {
   private final int maxRedirects;
   private final long maxBytes;
   private final OutcomeClassifier classifier;
+  private final Optional<SecretMasker> secrets;
 
   /**
    * Creates the scope of a call.
@@ -35,6 +38,27 @@ public final class HttpCallScope {
       int maxRedirects,
       long maxBytes,
       OutcomeClassifier classifier) {
+    this(
+        transport,
+        clock,
+        deadline,
+        leaseUntil,
+        maxRedirects,
+        maxBytes,
+        classifier,
+        Optional.empty());
+  }
+
+  private HttpCallScope(
+      OutboundHttpTransport transport,
+      InstantSource clock,
+      Instant deadline,
+      Instant leaseUntil,
+      int maxRedirects,
+      long maxBytes,
+      OutcomeClassifier classifier,
+      Optional<SecretMasker> secrets) {
+    this.secrets = secrets;
     this.transport = transport;
     this.clock = clock;
     this.deadline = deadline;
@@ -47,7 +71,23 @@ public final class HttpCallScope {
   /** Returns a copy that limits responses to the given number of bytes. */
   public HttpCallScope withMaxBytes(long bytes) {
     return new HttpCallScope(
-        transport, clock, deadline, leaseUntil, maxRedirects, bytes, classifier);
+        transport, clock, deadline, leaseUntil, maxRedirects, bytes, classifier, secrets);
+  }
+
+  /**
+   * Returns a copy whose requests, including redirects and token requests, go only to the origins
+   * of the call's secrets.
+   */
+  public HttpCallScope boundBy(SecretMasker masker) {
+    return new HttpCallScope(
+        transport,
+        clock,
+        deadline,
+        leaseUntil,
+        maxRedirects,
+        maxBytes,
+        classifier,
+        Optional.of(masker));
   }
 
   /** Sends the request and waits for the complete response, whatever its status. */
@@ -58,6 +98,9 @@ public final class HttpCallScope {
     }
     if (!now.isBefore(deadline)) {
       throw CallException.failed("timeout", 408, "The call timed out before the request was sent.");
+    }
+    if (secrets.isPresent()) {
+      secrets.get().requireOrigin(request.uri());
     }
     return transport.send(request, Duration.between(now, deadline), maxBytes);
   }

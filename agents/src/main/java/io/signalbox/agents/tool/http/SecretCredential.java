@@ -27,6 +27,7 @@ public final class SecretCredential {
     var keyName = credential.path("keyName").asText();
     var scheme = credential.path("scheme").asText("bearer");
     var value = value(secret, scheme, masker.fields(secret));
+    masker.requireOrigin(target);
     masker.addSensitiveValue(value, secret);
     switch (scheme) {
       case "query" -> {

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +52,9 @@ public final class McpConnectionPool implements AutoCloseable {
     Optional<McpConnection> connection = Optional.empty();
     Optional<CallException> failure = Optional.empty();
     Instant failedAt = Instant.MIN;
+
+    /** The tenant and principal whose share the connection uses. Guarded by the map's monitor. */
+    Optional<String> holder = Optional.empty();
 
     /**
      * The number of threads that are about to take the connection. Guarded by the map's monitor.
@@ -96,8 +98,15 @@ public final class McpConnectionPool implements AutoCloseable {
    * connection could be opened.
    */
   McpConnection get(McpConnectionKey requested) throws CallException {
+    return get(requested, Optional.empty());
+  }
+
+  /**
+   * Returns the connection like the other overload, and counts it towards the principal's share.
+   */
+  McpConnection get(McpConnectionKey requested, Optional<String> principal) throws CallException {
     McpConnectionKey connectionKey = withCurrentSecrets(requested);
-    Slot slot = acquireSlot(connectionKey);
+    Slot slot = acquireSlot(connectionKey, principal);
     Instant requestedAt = Instant.now();
     slot.connectLock.lock();
     try {
@@ -224,7 +233,8 @@ public final class McpConnectionPool implements AutoCloseable {
     }
   }
 
-  private Slot acquireSlot(McpConnectionKey connectionKey) throws CallException {
+  private Slot acquireSlot(McpConnectionKey connectionKey, Optional<String> principal)
+      throws CallException {
     List<McpConnection> evicted = new ArrayList<>();
     try {
       synchronized (slots) {
@@ -232,8 +242,13 @@ public final class McpConnectionPool implements AutoCloseable {
           throw CallException.failed("communication", 503, "This node is stopping.")
               .withCode(ErrorCode.UNAVAILABLE);
         }
+        boolean isNew = !slots.containsKey(connectionKey);
         Slot slot = slots.computeIfAbsent(connectionKey, _ -> new Slot());
+        principal.ifPresent(it -> slot.holder = Optional.of(connectionKey.tenant() + "|" + it));
         evictIdle(connectionKey, evicted);
+        if (isNew) {
+          makeRoom(connectionKey, evicted);
+        }
         slot.borrowers++;
         return slot;
       }
@@ -242,30 +257,56 @@ public final class McpConnectionPool implements AutoCloseable {
     }
   }
 
-  /** Selects connections to close because they are idle or exceed the pool's limit. */
+  /** Selects the connections that have been unused for too long. */
   private void evictIdle(McpConnectionKey requested, List<McpConnection> evicted)
       throws CallException {
-    McpSettings limits = settings();
-    Instant idleCutoff = Instant.now().minus(limits.idleTimeout());
-    long processes = slots.keySet().stream().filter(McpConnectionPool::isProcess).count();
-    boolean overLimit =
-        slots.size() > limits.maxConnections()
-            || (isProcess(requested) && processes > limits.stdio().maxProcesses());
-    List<Map.Entry<McpConnectionKey, Slot>> idle =
-        slots.entrySet().stream()
-            .filter(it -> !it.getKey().equals(requested) && it.getValue().isFree())
-            .sorted(Comparator.comparing(it -> usedAt(it.getValue())))
-            .toList();
-    boolean mustEvict = overLimit;
-    for (var it : idle) {
-      if (mustEvict || usedAt(it.getValue()).isBefore(idleCutoff)) {
-        slots.remove(it.getKey());
+    Instant idleCutoff = Instant.now().minus(settings().idleTimeout());
+    for (var it : List.copyOf(slots.entrySet())) {
+      if (!it.getKey().equals(requested)
+          && it.getValue().isFree()
+          && usedAt(it.getValue()).isBefore(idleCutoff)) {
         it.getValue().connection.ifPresent(evicted::add);
-        mustEvict = false;
+        slots.remove(it.getKey());
       }
     }
-    if (mustEvict) {
-      slots.remove(requested);
+  }
+
+  /**
+   * Selects a connection to close if the new one exceeds a limit, or fails if none may be closed.
+   */
+  private void makeRoom(McpConnectionKey added, List<McpConnection> evicted) throws CallException {
+    if (isProcess(added)) {
+      makeRoom(added, McpConnectionPool::isProcess, settings().stdio().maxProcesses(), evicted);
+    }
+    makeRoom(added, _ -> true, settings().maxConnections(), evicted);
+  }
+
+  private void makeRoom(
+      McpConnectionKey added,
+      Predicate<McpConnectionKey> isCounted,
+      int limit,
+      List<McpConnection> evicted)
+      throws CallException {
+    McpPoolShares<McpConnectionKey> shares =
+        new McpPoolShares<>(
+            slots.entrySet().stream()
+                .filter(it -> isCounted.test(it.getKey()))
+                .map(
+                    it ->
+                        new McpPoolShares.Use<>(
+                            it.getKey(),
+                            it.getValue().holder,
+                            it.getValue().isFree(),
+                            usedAt(it.getValue())))
+                .toList(),
+            limit);
+    if (shares.fits(added)) {
+      return;
+    }
+    Optional<McpConnectionKey> replaced = shares.findReplaceable(added);
+    Slot removed = slots.remove(replaced.orElse(added));
+    Optional.ofNullable(removed).flatMap(it -> it.connection).ifPresent(evicted::add);
+    if (replaced.isEmpty()) {
       throw CallException.failed(
               "communication",
               503,

@@ -9,6 +9,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Outcome.Failed;
@@ -43,10 +44,11 @@ public final class McpToolExecutor implements ToolExecutor {
     }
     McpConnectionKey connectionKey =
         new McpConnectionKey(
-            request.run().tenant(),
-            config.path("server").asText(),
-            parseTransport(config),
-            McpSessionClient.sessionOf(request.run()));
+                request.run().tenant(),
+                config.path("server").asText(),
+                parseTransport(config),
+                McpSessionClient.sessionOf(request.run()))
+            .forOwner(request.owner());
     OutcomeClassifier classifier = OutcomeClassifier.of(tool.risk() != ToolRisk.READ, request);
     JsonNode result = callWithReconnect(connectionKey, request, config, classifier);
     if (result.path("isError").asBoolean(false)) {
@@ -67,7 +69,7 @@ public final class McpToolExecutor implements ToolExecutor {
       OutcomeClassifier classifier)
       throws CallException {
     for (int attempt = 1; ; attempt++) {
-      McpConnection connection = servers.get(connectionKey);
+      McpConnection connection = servers.get(connectionKey, request.owner().map(Owner::principal));
       boolean sent = false;
       try {
         verifyPin(connection, config, request.arguments());

@@ -112,11 +112,15 @@ final class McpTransports implements AutoCloseable {
       throws CallException {
     URI uri = URI.create(http.url());
     SecretStore secrets = secretStore.forTenant(connectionKey.tenant());
+    for (String reference : http.secretReferences()) {
+      secrets.requireOrigin(reference, uri);
+    }
     Map<String, String> headers = new HashMap<>(http.headers());
     for (var secret : http.secrets().entrySet()) {
       headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
     }
-    RequestAuthorization authorization = authorization(connectionKey.tenant(), http);
+    SecretMasker masker = masker(connectionKey.tenant());
+    RequestAuthorization authorization = authorization(connectionKey.tenant(), http, masker);
     String base = uri.getScheme() + "://" + uri.getRawAuthority();
     String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
     return HttpClientStreamableHttpTransport.builder(base)
@@ -135,18 +139,17 @@ final class McpTransports implements AutoCloseable {
             (request, method, target, _, _) -> {
               checkEgress(target);
               headers.forEach(request::setHeader);
-              sign(request, authorization, method, target);
+              sign(request, authorization, masker, method, target);
             })
         .build();
   }
 
-  private RequestAuthorization authorization(String tenant, McpTransportConfig.Http http)
-      throws CallException {
+  private RequestAuthorization authorization(
+      String tenant, McpTransportConfig.Http http, SecretMasker masker) throws CallException {
     JsonNode policy = http.authentication().orElseGet(Json::object);
     return policy.isEmpty()
         ? RequestAuthorization.NONE
-        : authorizations.resolve(
-            policy, tenant, SecretMasker.maskingOnly(secretStore.forTenant(tenant)));
+        : authorizations.resolve(policy, tenant, masker);
   }
 
   /**
@@ -156,9 +159,10 @@ final class McpTransports implements AutoCloseable {
   private Optional<String> answerChallenge(
       String tenant, McpTransportConfig.Http http, HttpRequest rejected, HttpHeaders challenge) {
     try {
-      return authorization(tenant, http)
+      SecretMasker masker = masker(tenant);
+      return authorization(tenant, http, masker)
           .retryAfterUnauthorized(
-              httpTransport.scope(settings.connectTimeout()),
+              httpTransport.scope(settings.connectTimeout()).boundBy(masker),
               new OutboundRequest(
                   rejected.method(),
                   rejected.uri(),
@@ -185,11 +189,15 @@ final class McpTransports implements AutoCloseable {
   }
 
   private void sign(
-      HttpRequest.Builder request, RequestAuthorization authorization, String method, URI target) {
+      HttpRequest.Builder request,
+      RequestAuthorization authorization,
+      SecretMasker masker,
+      String method,
+      URI target) {
     try {
       OutboundRequest signed =
           authorization.apply(
-              httpTransport.scope(settings.connectTimeout()),
+              httpTransport.scope(settings.connectTimeout()).boundBy(masker),
               new OutboundRequest(method, target, Map.of(), Optional.empty(), false));
       signed.headers().forEach((name, values) -> values.forEach(it -> request.setHeader(name, it)));
     } catch (CallException e) {
@@ -221,6 +229,7 @@ final class McpTransports implements AutoCloseable {
         it -> Optional.ofNullable(System.getenv(it)).ifPresent(v -> environment.put(it, v)));
     environment.putAll(stdio.env());
     for (var secret : stdio.secrets().entrySet()) {
+      secretStore.forTenant(tenant).requireUnbound(secret.getValue());
       environment.put(
           secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
     }

@@ -9,10 +9,13 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.SecretMarker;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -29,6 +32,7 @@ public final class SecretMasker {
   private final SecretStore secretStore;
   private final String tag;
   private final Map<String, String> valuesByMarker = new LinkedHashMap<>();
+  private final Set<String> resolved = ConcurrentHashMap.newKeySet();
   private final SecretReplacer replacer = new SecretReplacer();
 
   private SecretMasker(SecretStore secretStore, String tag) {
@@ -60,6 +64,7 @@ public final class SecretMasker {
     if (isDslCall) {
       for (var name : referenced.path("names")) {
         if (!name.asText().equals(SecretMarker.AUTHORIZATION)) {
+          masker.resolved.add(name.asText());
           masker.addCallSecret(name.asText(), secretStore.value(name.asText()));
         }
       }
@@ -112,7 +117,15 @@ public final class SecretMasker {
 
   /** Returns all values of a secret that a policy references as a whole. */
   public Map<String, String> fields(String secret) throws CallException {
+    resolved.add(secret);
     return secretStore.fields(secret);
+  }
+
+  /** Fails unless every secret that this call has resolved may be sent to the address. */
+  public void requireOrigin(URI address) throws CallException {
+    for (String reference : resolved) {
+      secretStore.requireOrigin(reference, address);
+    }
   }
 
   /** Returns whether the text contains a marker to resolve. */

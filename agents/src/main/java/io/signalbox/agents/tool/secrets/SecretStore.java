@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.net.URI;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +157,36 @@ public final class SecretStore {
       }
     }
     return found;
+  }
+
+  /** Fails if the secret of this reference is bound to origins, and the address has another one. */
+  public void requireOrigin(String reference, URI address) throws CallException {
+    requireDestination(reference, SecretOrigins.of(address));
+  }
+
+  /**
+   * Fails if the secret of this reference is bound to origins, because a process can send it
+   * anywhere.
+   */
+  public void requireUnbound(String reference) throws CallException {
+    requireDestination(reference, "a process");
+  }
+
+  /** Fails if the secret of this reference is bound to origins, and this is none of them. */
+  public void requireDestination(String reference, String destination) throws CallException {
+    String name = SecretMarker.of(reference, "").secret();
+    StoredSecret secret = stored.get(name);
+    if (secret != null
+        && !secret.origins().isEmpty()
+        && !secret.origins().contains(destination)
+        && !isAmong(name, configuredNames())) {
+      throw CallException.failed(
+              "authorization",
+              403,
+              "The secret '%s' may be sent only to %s, not to %s. Correct the address, or store the secret with other origins."
+                  .formatted(name, String.join(", ", secret.origins()), destination))
+          .withCode(ErrorCode.PERMISSION_DENIED);
+    }
   }
 
   private Map<String, String> storedFields(String name) throws CallException {

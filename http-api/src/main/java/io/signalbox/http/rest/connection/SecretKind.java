@@ -12,6 +12,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.run.SecretMarker;
@@ -19,12 +20,20 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Secrets, whose values can be written but never read. No error repeats a value. */
-public record SecretKind(ConnectionDirectory directory) implements ResourceKind<SecretValue> {
+public record SecretKind(ConnectionDirectory directory) implements ResourceKind<SecretKind.Spec> {
+  /**
+   * A secret as it is written. Absent origins leave the stored ones, so a rotation keeps the
+   * binding.
+   */
+  public record Spec(SecretValue value, Optional<List<String>> origins) {}
+
+  private static final int MAX_ORIGINS = 32;
   private static final int MIN_LENGTH = 4;
   private static final int MAX_BYTES = 64 * 1024;
   private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -50,7 +59,7 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   }
 
   @Override
-  public SecretValue parse(String name, JsonFieldReader fields) {
+  public Spec parse(String name, JsonFieldReader fields) {
     fields.ignore("source", "shadowed");
     if (!SecretMarker.NAME.matcher(name).matches() || name.equals(SecretMarker.AUTHORIZATION)) {
       fields.addError(
@@ -69,7 +78,19 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
           "value",
           "must have at least 4 characters, also in each field, so that responses can be masked");
     }
-    return new SecretValue(text);
+    return new Spec(new SecretValue(text), fields.any("origins").map(_ -> parseOrigins(fields)));
+  }
+
+  private static List<String> parseOrigins(JsonFieldReader fields) {
+    List<String> texts = fields.texts("origins");
+    List<String> origins = texts.stream().flatMap(it -> SecretOrigins.parse(it).stream()).toList();
+    if (origins.size() < texts.size() || origins.size() > MAX_ORIGINS) {
+      fields.addError(
+          "origins",
+          "must list at most %d origins without a path, such as https://api.example.com or smtp://mail.example.com:587"
+              .formatted(MAX_ORIGINS));
+    }
+    return origins.stream().distinct().sorted().toList();
   }
 
   /** Removes what editors and shells add to a value: a byte order mark and final line breaks. */
@@ -91,7 +112,7 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   }
 
   @Override
-  public CompletionStage<?> beforeStore(ResourceContext context, String name, SecretValue value) {
+  public CompletionStage<?> beforeStore(ResourceContext context, String name, Spec value) {
     return Blocking.runOnVirtualThread(
         () -> {
           if (directory.isConfiguredSecret(name)) {
@@ -105,17 +126,19 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
 
   @Override
   public CatalogCommand storeCommand(
-      String tenant, String name, SecretValue value, ActorRef<CatalogReply> replyTo) {
-    return new CatalogCommand.PutSecret(tenant, name, value, replyTo);
+      String tenant, String name, Spec value, ActorRef<CatalogReply> replyTo) {
+    return new CatalogCommand.PutSecret(tenant, name, value.value(), value.origins(), replyTo);
   }
 
   @Override
   public ObjectNode toJson(CatalogResource stored) {
-    return Json.object()
-        .put("name", stored.name())
-        .put("source", "api")
-        .put("version", stored.version())
-        .put("createdAt", stored.createdAt().toString());
+    ObjectNode json =
+        Json.object()
+            .put("name", stored.name())
+            .put("source", "api")
+            .put("version", stored.version())
+            .put("createdAt", stored.createdAt().toString());
+    return stored.body().has("origins") ? json.set("origins", stored.body().get("origins")) : json;
   }
 
   @Override

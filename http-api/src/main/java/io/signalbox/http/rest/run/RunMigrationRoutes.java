@@ -7,10 +7,12 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.llm.ModelRunAuthorizer;
+import io.signalbox.http.runs.InputDepthGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.run.ForkRun;
@@ -122,6 +124,16 @@ public final class RunMigrationRoutes {
         .thenCompose(
             view ->
                 version
+                    // The caller must be able to use the workflow, which the catalog checks.
+                    .or(
+                        () ->
+                            Optional.of(view.workflow().version())
+                                .filter(
+                                    _ ->
+                                        !call.visibility().overseesAll()
+                                            && !view.workflow()
+                                                .namespace()
+                                                .equals(MessageOrigin.SYSTEM_NAMESPACE)))
                     .map(requested -> resolveVersion(call, view, requested).thenApply(Optional::of))
                     .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())))
         .thenCompose(
@@ -148,6 +160,15 @@ public final class RunMigrationRoutes {
   /** Depending on where it begins, a fork acts on the original input or on the new one. */
   private CompletionStage<Void> authorizeFork(
       ApiCall call, RunView from, Optional<JsonNode> input) {
+    WorkflowRef workflow = from.workflow();
+    if (!call.caller().rights().allowsIn(workflow.namespace(), "run:start")) {
+      throw ProblemException.notPermitted(
+          "run:start",
+          "A fork starts a run, so it also needs the permission run:start in the namespace %s. Ask an administrator for it."
+              .formatted(workflow.namespace()));
+    }
+    input.ifPresent(
+        it -> InputDepthGuard.requireShallow(workflow.namespace(), workflow.name(), it));
     return modelRuns.authorize(
         call,
         from.workflow().namespace(),

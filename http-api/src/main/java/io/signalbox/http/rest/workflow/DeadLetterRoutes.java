@@ -4,6 +4,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
@@ -28,6 +29,7 @@ public final class DeadLetterRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
+    requireOverview(call);
     int limit = QueryParameters.limit(call);
     return modules
         .events()
@@ -51,6 +53,7 @@ public final class DeadLetterRoutes {
   }
 
   private CompletionStage<ApiResponse> resend(ApiCall call) {
+    requireOverview(call);
     String id = call.path("id");
     return modules
         .events()
@@ -58,5 +61,14 @@ public final class DeadLetterRoutes {
             EventCommand.Reply.Resent.class,
             replyTo -> new EventCommand.Resend(call.tenant(), id, replyTo))
         .thenApply(_ -> ApiResponse.accepted(Json.object().put("id", id)));
+  }
+
+  /** A dead letter holds one owner's event for another owner's run, which may not exist. */
+  private static void requireOverview(ApiCall call) {
+    if (!call.visibility().overseesAll()) {
+      throw ProblemException.notPermitted(
+          "admin:audit:read",
+          "Dead letters hold the events of all teams. Ask an administrator or an auditor.");
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.event.EventCommand;
 import java.time.InstantSource;
 import java.util.List;
@@ -26,7 +27,10 @@ public final class EventRoutes {
   }
 
   private CompletionStage<ApiResponse> publish(ApiCall call) {
-    List<CloudEvent> events = CloudEventParser.parse(call, clock.instant());
+    List<CloudEvent> events =
+        CloudEventParser.parse(call, clock.instant()).stream()
+            .map(EventAudience.of(call.caller())::address)
+            .toList();
     return modules
         .events()
         .ask(

@@ -69,7 +69,10 @@ class ConnectionParsingTest {
 
   @Test
   void onlyTheByteOrderMarkAndFinalLineBreaksAreRemoved() throws IOException {
-    assertThat(parse(new SecretKind(KINDS), "s", "{'value': '\\ufeffone\\ntwo \\r\\n'}").text())
+    assertThat(
+            parse(new SecretKind(KINDS), "s", "{'value': '\\ufeffone\\ntwo \\r\\n'}")
+                .value()
+                .text())
         .isEqualTo("one\ntwo ");
   }
 }

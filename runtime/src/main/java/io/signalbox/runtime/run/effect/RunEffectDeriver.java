@@ -3,6 +3,8 @@ package io.signalbox.runtime.run.effect;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Perform;
@@ -16,10 +18,12 @@ import io.signalbox.runtime.run.interpreter.FreezeRules;
 import io.signalbox.runtime.run.interpreter.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.ModelCallHandler;
 import io.signalbox.runtime.run.interpreter.ReplayRules;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -120,6 +124,7 @@ public final class RunEffectDeriver {
                               ? Optional.ofNullable(after.tools().get(dispatched.target()))
                               : Optional.empty(),
                           dispatched.leaseUntil())
+                      .withOwner(owner(after, dispatched.id()))
                       .withParentSpan(callerSpan(run, after, dispatched.id()))
                       .withUnknownEarlierOutcome(mayHaveTakenEffect(after, dispatched.id()))
                       .withBill(CallBilling.billFor(run, rules, after, dispatched))
@@ -281,6 +286,7 @@ public final class RunEffectDeriver {
                         work.arguments(),
                         work.tool(),
                         event.leaseUntil())
+                    .withOwner(owner(after, event.id()))
                     .withParentSpan(callerSpan(run, after, event.id()))
                     .withGuards(
                         GuardrailSelector.forCall(rules, after, event.id(), work.target(), false))
@@ -330,5 +336,14 @@ public final class RunEffectDeriver {
             && Optional.ofNullable(state.live().get(id)).filter(AgentMessageTree::isOpen).isEmpty()
         ? Optional.of(new RunEffect.SendToSession(session, new SessionCommand.Abandon(key)))
         : Optional.empty();
+  }
+
+  /** A request to a job may come from another caller than the one that opened it. */
+  private static Owner owner(RunState state, long id) {
+    return Optional.ofNullable(state.live().get(id))
+        .flatMap(JobCallCaller::of)
+        .map(Caller::owner)
+        .or(() -> state.begun().map(RunStartInfo::owner))
+        .orElse(Owner.ADMINISTRATORS);
   }
 }

@@ -50,6 +50,7 @@ sealed interface InternalRunCommand extends RunCommand {
       Fork command,
       List<RunEventBatch> prefix,
       Optional<WorkflowDefinition> definition,
+      Optional<String> approvedTask,
       Optional<Refusal> refusal)
       implements InternalRunCommand {}
 

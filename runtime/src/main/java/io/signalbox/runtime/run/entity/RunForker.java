@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Prepares the journal of a run that starts as a fork of another. It reads the source run off the
@@ -84,7 +85,11 @@ final class RunForker {
     }
     RunInput forked =
         new RunInput.Forked(
-            request.order(), source.prefix().getLast().at(), emitted(source.prefix()));
+            request.order(),
+            source.prefix().getLast().at(),
+            emitted(source.prefix()),
+            source.approvedTask(),
+            exportingTask(source.prefix()));
     Set<BlobReference> missing = blobCache.missing(copy, List.of(forked));
     if (!missing.isEmpty()) {
       return new Step.Await(
@@ -164,7 +169,8 @@ final class RunForker {
     Optional<Refusal> refusal = refusal(request, prefix, max, state);
     if (refusal.isPresent()) {
       return CompletableFuture.completedStage(
-          new InternalRunCommand.ForkSourceRead(request, prefix, Optional.empty(), refusal));
+          new InternalRunCommand.ForkSourceRead(
+              request, prefix, Optional.empty(), Optional.empty(), refusal));
     }
     String pinned = state.startInfo().digest();
     CompletionStage<WorkflowDefinition> oldDefinition =
@@ -178,9 +184,12 @@ final class RunForker {
               MigrationChecker replay = new MigrationChecker(run, from, to);
               if (!from.digest().equals(to.digest())) {
                 prefix.forEach(replay::apply);
+              } else {
+                prefix.forEach(it -> it.facts().forEach(replay.approvals()::apply));
               }
               return replay;
             })
+        .thenCompose(replay -> RunMigrator.addChildren(run, dependencies, replay))
         .thenCombine(
             dependencies.tenantRules().load(run.tenant()),
             (replay, _) ->
@@ -188,6 +197,7 @@ final class RunForker {
                     request,
                     prefix,
                     Optional.of(replay.definition()),
+                    replay.approvals().granted(),
                     RunMigrator.mismatch(replay)));
   }
 
@@ -234,5 +244,17 @@ final class RunForker {
         .limit(32)
         .toList()
         .reversed();
+  }
+
+  /** Returns the last task that has set the context. */
+  private static Optional<String> exportingTask(List<RunEventBatch> batches) {
+    return batches.stream()
+        .flatMap(it -> it.facts().stream())
+        .flatMap(
+            it ->
+                it instanceof RunEvent.TaskCompleted done && done.context().isPresent()
+                    ? Stream.of(done.task())
+                    : Stream.empty())
+        .reduce((_, later) -> later);
   }
 }

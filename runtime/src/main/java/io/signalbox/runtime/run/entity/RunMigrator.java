@@ -14,6 +14,7 @@ import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -131,6 +132,9 @@ final class RunMigrator {
         .thenCombine(
             dependencies.definitions().byDigest(run.tenant(), request.digest()),
             (from, to) -> new MigrationChecker(run, from, to))
+        .thenCombine(
+            dependencies.blobs().resolve(run.tenant(), state.startInfo().input()),
+            MigrationChecker::withInput)
         .thenCompose(
             replay ->
                 continueCheck(new InternalRunCommand.MigrationChecked(request, replay, 0, 0)));
@@ -148,10 +152,26 @@ final class RunMigrator {
               progress.replay().apply(row);
               return true;
             })
-        .thenApply(
+        .thenCompose(
             rows ->
-                new InternalRunCommand.MigrationChecked(
-                    progress.command(), progress.replay(), rows, progress.rounds() + 1));
+                addChildren(run, dependencies, progress.replay())
+                    .thenApply(
+                        replay ->
+                            new InternalRunCommand.MigrationChecked(
+                                progress.command(), replay, rows, progress.rounds() + 1)));
+  }
+
+  /** Tells the check which of the child workflows in the history ask for approvals. */
+  static CompletionStage<MigrationChecker> addChildren(
+      RunId run, RunDependencies dependencies, MigrationChecker replay) {
+    CompletionStage<?> added = CompletableFuture.completedStage(replay);
+    for (String digest : replay.approvals().children()) {
+      added =
+          added
+              .thenCompose(_ -> dependencies.definitions().byDigest(run.tenant(), digest))
+              .thenAccept(replay.approvals()::addChild);
+    }
+    return added.thenApply(_ -> replay);
   }
 
   /** Returns a refusal if a completed check found a difference. */

@@ -208,7 +208,7 @@ public final class DecisionContext {
             deadline,
             request.parent(),
             tag,
-            request.caller(),
+            RunCallers.atStart(request, definition),
             request.trace(),
             inherited));
     request.replay().ifPresent(it -> record(new RunEvent.ReplayStarted(it)));

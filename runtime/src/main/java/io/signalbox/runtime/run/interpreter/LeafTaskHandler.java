@@ -39,7 +39,10 @@ final class LeafTaskHandler {
                 new RunEvent.EventEmitted(
                     execution.id(),
                     execution.task(),
-                    CloudEventBuilder.build(context.run, execution, task, variables, context.now)));
+                    RunCallers.audience(context)
+                        .address(
+                            CloudEventBuilder.build(
+                                context.run, execution, task, variables, context.now))));
         case WorkflowTask.Listen _ when context.replays.isActive() ->
             context.replays.refuseToListen(execution);
         case WorkflowTask.Listen task -> context.listeners.begin(execution, task, variables);

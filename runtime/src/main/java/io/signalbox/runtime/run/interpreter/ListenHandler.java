@@ -56,7 +56,9 @@ final class ListenHandler {
   }
 
   Decision onDelivered(RunInput.Delivered delivery) {
-    if (context.state().phase() instanceof RunPhase.Faulted) {
+    if (context.state().phase() instanceof RunPhase.Faulted
+        || (context.state().begun().isPresent()
+            && !RunCallers.audience(context).receives(delivery.event()))) {
       return context.runScheduled();
     }
     for (TaskExecution execution : List.copyOf(context.state().live().values())) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CatchClause;
 import io.signalbox.protocol.definition.FlowDirective;
@@ -35,6 +36,7 @@ public final class MigrationChecker {
   private final WorkflowDefinition was;
   private final WorkflowDefinition now;
   private final ControlFlowEvaluator controlFlow;
+  private final ApprovalHistory approvals = new ApprovalHistory();
   private RunState state = RunState.UNSTARTED;
   private boolean hasBlobs;
   private Optional<Difference> found = Optional.empty();
@@ -67,7 +69,21 @@ public final class MigrationChecker {
     return now;
   }
 
+  /** Checks the run's input, with its large values loaded, against the new definition. */
+  public MigrationChecker withInput(JsonNode input) {
+    found =
+        RunInputValidator.checkInput(now, input)
+            .filter(_ -> !was.digest().equals(now.digest()))
+            .map(it -> new Difference("/input", "the run started with its input", it.detail()));
+    return this;
+  }
+
+  public ApprovalHistory approvals() {
+    return approvals;
+  }
+
   public void apply(RunEventBatch batch) {
+    batch.facts().forEach(approvals::apply);
     hasBlobs |= batch.claims().isPresent();
     for (RunEvent event : batch.facts()) {
       if (found.isEmpty()) {
@@ -84,7 +100,7 @@ public final class MigrationChecker {
 
   /** Returns the first difference after all batches were applied. */
   public Optional<Difference> difference() {
-    return found.or(this::checkActiveForks);
+    return found.or(this::checkActiveForks).or(() -> approvals.difference(was, now));
   }
 
   private Optional<Difference> check(RunEvent event) {

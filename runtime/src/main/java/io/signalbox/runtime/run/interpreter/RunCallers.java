@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.state.JobCallCaller;
@@ -13,10 +16,37 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Determines whose rights apply to a call of a run. */
 final class RunCallers {
   private RunCallers() {}
+
+  /**
+   * Returns the caller to record. Work that no principal requested belongs to its definition's
+   * owner.
+   */
+  static Optional<Caller> atStart(StartRun request, WorkflowDefinition definition) {
+    boolean isTriggered =
+        request.parent().isEmpty()
+            && Stream.of("event:", "schedule:").anyMatch(request.startedBy()::startsWith);
+    return request
+        .caller()
+        .or(
+            () ->
+                Optional.of(request.startedBy())
+                    .filter(_ -> isTriggered)
+                    .map(it -> Caller.named(it).withOwner(definition.owner())));
+  }
+
+  /** Returns the runs with which this run exchanges events. */
+  static EventAudience audience(DecisionContext context) {
+    RunStartInfo startInfo = context.state().startInfo();
+    return EventAudience.of(
+        startInfo.owner(),
+        Stream.concat(startInfo.caller().stream(), context.definition.author().stream()),
+        context.rules.accessRules().roles());
+  }
 
   /** Returns the caller that started the run, limited to the rights of the workflow's author. */
   static Caller starter(DecisionContext context) {

@@ -63,6 +63,13 @@ final class RunControlHandler {
       return Decision.refused(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
+    Optional<Refusal> invalidInput =
+        control.verb() == Verb.RETRY
+            ? RunInputValidator.checkInput(context.definition, context.state().startInfo().input())
+            : Optional.empty();
+    if (invalidInput.isPresent()) {
+      return Decision.refused(invalidInput.get());
+    }
     switch (control.verb()) {
       case SUSPEND -> context.record(new RunEvent.RunSuspended(control.by(), control.reason()));
       case RESUME ->

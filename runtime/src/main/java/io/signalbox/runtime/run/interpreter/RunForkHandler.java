@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
@@ -46,9 +47,18 @@ final class RunForkHandler {
       return Decision.refused(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
+    boolean restarts = input.command().input().isPresent() && isAtFirstTask();
+    Optional<Refusal> refusal = RunInputValidator.checkFork(context, input, restarts);
+    if (refusal.isPresent()) {
+      return Decision.refused(refusal.get());
+    }
+    // What the first task has exported so far belongs to the earlier input.
+    Optional<JsonNode> emptyContext =
+        Optional.<JsonNode>of(Json.object())
+            .filter(_ -> restarts && !context.state().context().isNull());
     Optional<JsonNode> value = Optional.empty();
     try {
-      value = input.command().input().filter(_ -> isAtFirstTask()).map(this::transformInput);
+      value = input.command().input().filter(_ -> restarts).map(this::transformInput);
     } catch (ExpressionException e) {
       return Decision.refused(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
     }
@@ -61,7 +71,7 @@ final class RunForkHandler {
             context.definition.digest(),
             input.command().input(),
             value,
-            input.command().context(),
+            input.command().context().or(() -> emptyContext),
             Optional.of(input.since()),
             input.command().caller()));
     // A fork is not a task of the caller that started its source.
@@ -174,7 +184,9 @@ final class RunForkHandler {
       case TaskState.Emitting work ->
           context.record(
               new RunEvent.EventEmitted(
-                  execution.id(), execution.task(), event(execution, work.event())));
+                  execution.id(),
+                  execution.task(),
+                  RunCallers.audience(context).address(event(execution, work.event()))));
       case TaskState.Approving work -> requestApprovalAgain(execution, work.approval());
       case TaskState.Calling work when work.kind().durable() -> restart(execution, work);
       case TaskState.Calling work when work.stage() != Stage.ASKING ->
@@ -193,6 +205,12 @@ final class RunForkHandler {
   /** Restarts an agent call or a child run under a key of this run. */
   private void restart(TaskExecution execution, TaskState.Calling work) {
     context.cancelBelow(execution.id(), "the run was forked");
+    if (work.kind() == CallKind.AGENT
+        && execution.asked().isEmpty()
+        && RunCallers.refuseDirectMessage(
+            context, context.state().get(execution.id()), work.target())) {
+      return;
+    }
     context.record(
         new RunEvent.CallDispatched(
             execution.id(),

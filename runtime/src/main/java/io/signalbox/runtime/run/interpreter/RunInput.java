@@ -157,8 +157,20 @@ public sealed interface RunInput {
    * @param emitted its most recently emitted events, which may not have reached its own listeners
    *     yet
    */
-  record Forked(ForkRun command, Instant since, List<RunEvent.EventEmitted> emitted)
+  record Forked(
+      ForkRun command,
+      Instant since,
+      List<RunEvent.EventEmitted> emitted,
+      Optional<String> approvedTask,
+      Optional<String> exportingTask)
       implements RunInput {
+    /**
+     * Creates the input for a history in which nothing was approved and no task set the context.
+     */
+    public Forked(ForkRun command, Instant since, List<RunEvent.EventEmitted> emitted) {
+      this(command, since, emitted, Optional.empty(), Optional.empty());
+    }
+
     public Forked {
       emitted = List.copyOf(emitted);
     }

@@ -1,0 +1,50 @@
+package io.signalbox.protocol.connection;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Writes origins in the one form in which those of secrets are stored and compared. */
+public final class SecretOrigins {
+  private static final Map<String, Integer> DEFAULT_PORTS =
+      Map.of("http", 80, "https", 443, "smtp", 587);
+
+  private SecretOrigins() {}
+
+  /** Returns the origin, unless the text is more or less than a scheme, a host and a port. */
+  public static Optional<String> parse(String text) {
+    try {
+      URI uri = new URI(text);
+      return Optional.of(uri)
+          .filter(
+              it -> it.getHost() != null && DEFAULT_PORTS.containsKey(lowerCase(it.getScheme())))
+          .filter(
+              it ->
+                  it.getRawUserInfo() == null
+                      && it.getRawQuery() == null
+                      && it.getRawFragment() == null)
+          .filter(it -> it.getRawPath().isEmpty() || it.getRawPath().equals("/"))
+          .map(SecretOrigins::of);
+    } catch (URISyntaxException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the origin of an address, without a default port. */
+  public static String of(URI address) {
+    return of(lowerCase(address.getScheme()), lowerCase(address.getHost()), address.getPort());
+  }
+
+  /** Returns an origin. A negative port stands for the default one. */
+  public static String of(String scheme, String host, int port) {
+    boolean hasDefaultPort = port < 0 || port == DEFAULT_PORTS.getOrDefault(scheme, -1);
+    return scheme + "://" + lowerCase(host) + (hasDefaultPort ? "" : ":" + port);
+  }
+
+  private static String lowerCase(@Nullable String text) {
+    return text == null ? "" : text.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.protocol.event;
+
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TenantRoles;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The runs among which events travel. While teams are separated, an event reaches only the runs and
+ * triggers of its publisher's team, or of its publisher if that has no team. Administrators and
+ * webhooks publish to everybody, and the administrators' runs receive every event.
+ *
+ * @param owner the owner of a publisher or receiver; absent if no boundary applies to it
+ */
+public record EventAudience(Optional<Owner> owner) {
+  /** The extension attribute that names the audience as {@code team:NAME} or as a principal. */
+  public static final String ATTRIBUTE = "signalboxaudience";
+
+  public static final EventAudience EVERYBODY = new EventAudience(Optional.empty());
+
+  /** Returns the audience of a request. */
+  public static EventAudience of(Principal principal) {
+    return !principal.membership().separated() || principal.administers()
+        ? EVERYBODY
+        : new EventAudience(Optional.of(principal.owner()));
+  }
+
+  /**
+   * Returns the audience of a run or a trigger.
+   *
+   * @param credentials the callers from which the owner's permissions may be known
+   */
+  public static EventAudience of(Owner owner, Stream<Caller> credentials, TenantRoles roles) {
+    boolean isUnbounded =
+        !roles.teams().separated()
+            || owner.equals(Owner.ADMINISTRATORS)
+            || credentials
+                .filter(it -> it.id().equals(owner.principal()) && it.roles().isPresent())
+                .flatMap(it -> it.rights(roles).stream())
+                .anyMatch(it -> it.allowsInAllNamespaces("admin:role:write"));
+    return isUnbounded ? EVERYBODY : new EventAudience(Optional.of(owner));
+  }
+
+  /**
+   * Returns the event as this publisher sends it. Only an unbounded publisher chooses the audience.
+   */
+  public CloudEvent address(CloudEvent event) {
+    if (owner.isEmpty()) {
+      return event;
+    }
+    Map<String, String> extensions = new HashMap<>(event.extensions());
+    extensions.put(ATTRIBUTE, team().orElse(owner.get().principal()));
+    return new CloudEvent(
+        event.id(),
+        event.source(),
+        event.type(),
+        event.subject(),
+        event.time(),
+        event.datacontenttype(),
+        extensions,
+        event.data(),
+        event.bare());
+  }
+
+  /** Returns whether the event may reach this receiver. */
+  public boolean receives(CloudEvent event) {
+    String audience = event.extensions().get(ATTRIBUTE);
+    return audience == null
+        || owner.isEmpty()
+        || audience.equals(owner.get().principal())
+        || team().filter(audience::equals).isPresent();
+  }
+
+  private Optional<String> team() {
+    return owner.flatMap(Owner::team).map(it -> "team:" + it);
+  }
+}
