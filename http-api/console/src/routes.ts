@@ -37,6 +37,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/policies': () => import('./operate/PoliciesPage'),
   '/access': () => import('./operate/AccessPage'),
   '/usage': () => import('./usage/UsagePage'),
+  '/login': () => import('./login/TerminalLoginPage'),
   '/setup': () => import('./setup/SetupPage'),
   '/providers': () => import('./models/ProvidersPage'),
   '/routes': () => import('./models/RoutesPage'),

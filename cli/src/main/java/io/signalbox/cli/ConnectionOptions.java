@@ -33,7 +33,7 @@ public final class ConnectionOptions {
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("The URL has no host.");
       }
-      return new GatewayClient(uri, apiKey());
+      return new GatewayClient(uri, apiKey(address));
     } catch (IllegalArgumentException e) {
       throw CliException.local(
           "\"" + address + "\" is not a valid server URL: " + e.getMessage(),
@@ -44,6 +44,7 @@ public final class ConnectionOptions {
   String address() throws CliException {
     return url.or(() -> environmentVariable("SIGNALBOX_URL"))
         .or(() -> readFile(dataDirectory().resolve("url")))
+        .or(() -> StoredLogin.read(dataDirectory()).map(StoredLogin::url))
         .orElse(DEFAULT_URL);
   }
 
@@ -52,13 +53,26 @@ public final class ConnectionOptions {
         .orElseGet(() -> home().resolve(".signalbox"));
   }
 
+  /**
+   * Returns the option with which a later command finds the same data directory, if it needs one.
+   */
+  String dataOption() {
+    return data.map(it -> " --data " + CodingAgentSettings.quote(it.toAbsolutePath().toString()))
+        .orElse("");
+  }
+
   /** Returns the directory that contains the launcher. */
   public static Path home() {
     return Path.of(System.getProperty("signalbox.home", "."));
   }
 
-  private Optional<String> apiKey() {
+  private Optional<String> apiKey(String address) {
     return environmentVariable("SIGNALBOX_KEY")
+        .or(
+            () ->
+                StoredLogin.read(dataDirectory())
+                    .filter(it -> it.isFor(address))
+                    .map(StoredLogin::key))
         .or(() -> readFile(dataDirectory().resolve("admin.key")));
   }
 
@@ -66,7 +80,7 @@ public final class ConnectionOptions {
     return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank());
   }
 
-  private static Optional<String> readFile(Path file) {
+  static Optional<String> readFile(Path file) {
     try {
       return Files.isReadable(file)
           ? Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty())

@@ -57,6 +57,7 @@ import picocli.CommandLine.Spec;
       ProvidersCommand.class,
       SecretsCommand.class,
       PolicyTemplatesCommand.class,
+      LoginCommand.class,
       KeysCommand.class,
       CallsCommand.class,
       KnowledgeCommand.class,

@@ -218,6 +218,7 @@ final class NodeAssembly implements AutoCloseable {
         blobs,
         sharedServices,
         SharedServicesModule.suites(system, database, AgentsModule.pseudonymizer(agentSettings)),
+        SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens()),
         agents.tools(),
         ToolSourceAssembly.create(settings.agents().tools()),
         resourceKinds,

@@ -111,6 +111,7 @@ class AuthorizationMatrixJourney {
     /** Jobs and tasks are their caller's own, whatever anybody's rights. */
     boolean isPersonal() {
       return pattern.startsWith("/v1/me/keys")
+          || pattern.startsWith("/v1/me/logins")
           || pattern.startsWith("/jobs")
           || pattern.startsWith("/a2a");
     }
@@ -187,12 +188,26 @@ class AuthorizationMatrixJourney {
     }
     Client.Reply reply = ask(anybody.as(ACME.token("nora")), route, seeds);
     tellsNothing(soft, "without the right", route, seeds, reply);
-    if (route.toString().matches("(POST|DELETE) /v1/me/keys.*|GET /v1/teams/.*")) {
+    if (route
+        .toString()
+        .matches("(POST|DELETE) /v1/me/keys.*|GET /v1/teams/.*|.* /v1/me/logins/.*")) {
       soft.assertThat(reply.status()).as("only its own: %s", route).isIn(201, 404);
       return;
     }
     if (EVERYBODYS.contains(route.toString())) {
       soft.assertThat(reply.status()).as("without any right: %s", route).isEqualTo(200);
+      return;
+    }
+    if (route.pattern().startsWith("/scim/")) {
+      // A SCIM error names the permission only in its text.
+      String needed =
+          route.method().equals("GET") || route.pattern().endsWith(".search")
+              ? "admin:scim:read"
+              : "admin:scim:write";
+      soft.assertThat(reply.json().path("detail").asText())
+          .as("without the right: %s", route)
+          .contains(needed);
+      permissions.put(route, needed);
       return;
     }
     String rule = reply.status() == 403 ? reply.json().findPath("rule").asText() : "";

@@ -237,8 +237,29 @@ final class TenantSeedData {
     it.values.put("teams/name", MARKER + "-team");
     it.values.put("people/id", "user:" + MARKER + "-person");
     it.values.put("me/id", key);
+    it.plantSignOn(admin);
     it.plantSuite(admin, outside);
     return it;
+  }
+
+  private void plantSignOn(Client admin) throws Exception {
+    values.put("me/code", "AAAA-AAAA");
+    values.put(
+        "scim/user",
+        admin
+            .post("/scim/v2/Users", "userName: " + MARKER + "-user")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText());
+    values.put(
+        "scim/group",
+        admin
+            .post("/scim/v2/Groups", "displayName: " + MARKER + "-group")
+            .expect(201)
+            .json()
+            .path("id")
+            .asText());
   }
 
   /** The suite is imported, so that reading it needs no permission for a source. */
@@ -356,6 +377,11 @@ final class TenantSeedData {
     if (pattern.startsWith("/v1/agents/{name}/versions/{version}")) {
       return path(pattern.replace("{version}", "1"));
     }
+    if (pattern.matches("/scim/.*\\{(name|urn)}")) {
+      return pattern
+          .replace("{name}", "User")
+          .replace("{urn}", "urn:ietf:params:scim:schemas:core:2.0:User");
+    }
     if (pattern.contains("{trial}")) {
       return path(pattern.replace("{trial}", "1"));
     }
@@ -438,6 +464,14 @@ final class TenantSeedData {
           case "PUT /v1/budgets/{name}" -> "{scope: 'tool:own', limits: {calls: 1}}";
           case "POST /v1/freezes" -> "{scope: 'tool:own', reason: why}";
           case "POST /v1/keys" -> "{principal: 'service:own'}";
+          case "PUT /scim/v2/Users/{user}" -> "{userName: own}";
+          case "PUT /scim/v2/Groups/{group}" -> "{displayName: own}";
+          case "PATCH /scim/v2/Users/{user}", "PATCH /scim/v2/Groups/{group}" ->
+              "{Operations: [{op: add, path: externalId, value: own}]}";
+          case "POST /scim/v2/.search",
+              "POST /scim/v2/Users/.search",
+              "POST /scim/v2/Groups/.search" ->
+              "{}";
           case "POST /v1/me/keys" -> "{name: own}";
           case "PUT /v1/teams/{name}" -> "{description: own}";
           case "POST /v1/revocations" -> "{principal: 'user:own'}";

@@ -29,6 +29,22 @@ unrelated:
     /v1/session/start: GET
     /v1/session/return: GET
     /v1/session/ways: GET
+    /v1/logins: POST
+    /v1/logins/redeem: POST
+    /v1/me/logins/{code}: GET POST
+  They provision people and groups:
+    /scim/v2/ServiceProviderConfig: GET
+    /scim/v2/ResourceTypes: GET
+    /scim/v2/ResourceTypes/{name}: GET
+    /scim/v2/Schemas: GET
+    /scim/v2/Schemas/{urn}: GET
+    /scim/v2/.search: POST
+    /scim/v2/Users: GET POST
+    /scim/v2/Users/.search: POST
+    /scim/v2/Users/{user}: GET PUT PATCH DELETE
+    /scim/v2/Groups: GET POST
+    /scim/v2/Groups/.search: POST
+    /scim/v2/Groups/{group}: GET PUT PATCH DELETE
     /v1/cluster: GET
     /v1/cluster/members/{address}/drain: POST
     /v1/connectors: GET

@@ -13,11 +13,13 @@ import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
+import io.signalbox.http.rest.access.TerminalLoginRoutes;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.scim.ScimRoutes;
 import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -81,6 +83,9 @@ final class ApiEndpoints {
             ClientConnections.of(system),
             dependencies.sharedServices(),
             LiveExchanges.of(system));
+    ConsoleSessionCookie cookie = new ConsoleSessionCookie(settings.publicUrl());
+    PersonalKeyRoutes personalKeys =
+        new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     List<HttpEndpoint> core =
         Stream.of(
                 rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
@@ -108,10 +113,12 @@ final class ApiEndpoints {
                         new McpOriginPolicy(settings.host(), settings.mcp()),
                         LiveExchanges.of(system))
                     .endpoints(),
-                new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf).endpoints(),
-                new ConsoleSessionRoutes(
-                        modules.access(), new ConsoleSessionCookie(settings.publicUrl()))
-                    .endpoints())
+                personalKeys.endpoints(),
+                new TerminalLoginRoutes(
+                        dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
+                    .endpoints(),
+                new ScimRoutes(dependencies.signOn().scim(), cookie::publicUrl).endpoints(),
+                new ConsoleSessionRoutes(modules.access(), cookie).endpoints())
             .flatMap(List::stream)
             .toList();
     SuiteEndpoints suites =

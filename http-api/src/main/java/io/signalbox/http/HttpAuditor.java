@@ -172,6 +172,7 @@ final class HttpAuditor {
   private static boolean isAdministrative(HttpEndpoint endpoint) {
     return !endpoint.method().equals("GET")
         && JOURNALED_PATHS.stream().noneMatch(endpoint.pattern()::startsWith)
+        && !endpoint.pattern().endsWith("/.search")
         && !endpoint.pattern().endsWith("/call")
         && !endpoint.pattern().endsWith("/messages")
         && !endpoint.pattern().endsWith("/runs");
@@ -183,7 +184,10 @@ final class HttpAuditor {
    */
   private static String action(HttpEndpoint endpoint) {
     List<String> segments = endpoint.segments();
-    String kind = segments.size() > 1 ? segments.get(1) : segments.getFirst();
+    String kind =
+        segments.size() > 1 && !segments.getFirst().equals("scim")
+            ? segments.get(1)
+            : segments.getFirst();
     return kind + "." + endpoint.method().toLowerCase(Locale.ROOT);
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
@@ -57,6 +58,7 @@ public record HttpDependencies(
     BlobStore blobs,
     SharedAgentServices sharedServices,
     SuiteServices suites,
+    SignOnServices signOn,
     ToolHealth.Source toolHealth,
     ToolSources toolSources,
     ResourceKindRegistry resourceKinds,

@@ -18,6 +18,7 @@ import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunCredentialFilter;
+import io.signalbox.http.scim.ScimResponses;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -119,6 +120,12 @@ final class RequestPipeline {
     return result;
   }
 
+  /** Renders the response in the format of the protocol that the request uses. */
+  private static HttpResponse render(HttpRequest request, ApiResponse response) {
+    return ResponseRenderer.render(
+        ScimResponses.adapt(request, ModelErrors.adapt(request, response)));
+  }
+
   private static boolean isModelCall(HttpRequest request) {
     return request.method().equals(HttpMethods.POST) && ModelErrors.apiOf(request).isPresent();
   }
@@ -173,11 +180,10 @@ final class RequestPipeline {
     }
     return drained.thenApply(
         _ ->
-            ResponseRenderer.render(
-                ModelErrors.adapt(
-                    request,
-                    ProblemException.notReady(reason, RETRY_AFTER)
-                        .toResponse(ApiCall.instance(request)))));
+            render(
+                request,
+                ProblemException.notReady(reason, RETRY_AFTER)
+                    .toResponse(ApiCall.instance(request))));
   }
 
   private CompletionStage<HttpResponse> authenticateAndServe(
@@ -214,7 +220,7 @@ final class RequestPipeline {
                 budget.withReservation(
                     reservedBodySize(request),
                     reservation -> execute(request, match, caller, reservation)))
-        .thenApply(response -> ResponseRenderer.render(ModelErrors.adapt(request, response)));
+        .thenApply(response -> render(request, response));
   }
 
   /**
@@ -295,8 +301,7 @@ final class RequestPipeline {
     ApiResponse.JsonResponse response =
         challenge.withResourceMetadata(
             request, ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)));
-    return drain(request, bodyLimit(request), system)
-        .thenApply(_ -> ResponseRenderer.render(ModelErrors.adapt(request, response)));
+    return drain(request, bodyLimit(request), system).thenApply(_ -> render(request, response));
   }
 
   /**

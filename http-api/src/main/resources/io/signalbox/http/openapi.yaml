@@ -43,6 +43,7 @@ tags:
   - {name: secrets, description: These operations require the `admin` role.}
   - {name: keys, description: "API keys. Administrators manage all of them, leads those of their teams, and people their own."}
   - {name: people, description: Teams and the people in them.}
+  - {name: scim, description: "SCIM 2.0 provisioning. These operations require `admin:scim:read` or `admin:scim:write`."}
   - {name: audit, description: These operations require the `admin` role.}
 
 paths:
@@ -175,6 +176,75 @@ paths:
       tags: [session]
       security: []
       responses: {"200": {description: The sign-in methods., content: {application/json: {schema: {$ref: "#/components/schemas/WaysToSignIn"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/logins:
+    post:
+      operationId: beginLogin
+      summary: Begin the login of a terminal
+      description: Returns a code that a person confirms in the console within five minutes. At most 100 logins can wait for one network address.
+      tags: [session]
+      security: []
+      requestBody: {content: {application/json: {schema: {type: object, properties: {name: {type: string, description: The name of the key.}, team: {type: string, description: The team that pays.}}}}}}
+      responses: {"201": {description: The code and the terminal's secret., content: {application/json: {schema: {type: object, required: [code, url, secret, expires], properties: {code: {type: string}, url: {type: string, description: The console page at which the code is confirmed.}, secret: {type: string}, expires: {type: string, format: date-time}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/logins/redeem:
+    post:
+      operationId: redeemLogin
+      summary: Collect the key of a confirmed login
+      description: Returns the key once. After that, and after the login has expired, the status is 404.
+      tags: [session]
+      security: []
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [secret], properties: {secret: {type: string}}}}}}
+      responses: {"200": {description: The personal key with its secret., content: {application/json: {schema: {$ref: "#/components/schemas/Key"}}}}, "204": {description: The code is not confirmed yet.}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/logins/{code}:
+    parameters: [{name: code, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getLogin
+      summary: Get the login that waits with a code
+      description: After ten wrong codes, a node refuses the caller's codes for five minutes.
+      tags: [session]
+      responses: {"200": {description: The login., content: {application/json: {schema: {type: object, required: [code, name, address, expires], properties: {code: {type: string}, name: {type: string}, team: {type: string}, address: {type: string}, expires: {type: string, format: date-time}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+    post:
+      operationId: confirmLogin
+      summary: Confirm the login of a terminal
+      description: Creates a key as `POST /v1/me/keys` does. Only the terminal receives its secret.
+      tags: [session]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {team: {type: string, description: The team that pays.}}}}}}
+      responses: {"200": {description: The key without its secret., content: {application/json: {schema: {$ref: "#/components/schemas/Key"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /scim/v2/ServiceProviderConfig:
+    get: {operationId: getScimConfig, summary: Get the supported SCIM features, description: "Bulk requests, sorting and ETags are not supported.", tags: [scim], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/ResourceTypes:
+    get: {operationId: listScimResourceTypes, summary: List the SCIM resource types, description: "The types are `User` and `Group`.", tags: [scim], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/ResourceTypes/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    get: {operationId: getScimResourceType, summary: Get a SCIM resource type, description: "The types are `User` and `Group`.", tags: [scim], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Schemas:
+    get: {operationId: listScimSchemas, summary: List the SCIM schemas, description: "The schemas are those of users, enterprise users and groups.", tags: [scim], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Schemas/{urn}:
+    parameters: [{name: urn, in: path, required: true, schema: {type: string}}]
+    get: {operationId: getScimSchema, summary: Get a SCIM schema, description: "The schemas are those of users, enterprise users and groups.", tags: [scim], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/.search:
+    post: {operationId: searchScim, summary: List provisioned users and groups, description: "A filter needs the endpoint of one type.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Users:
+    get: {operationId: listScimUsers, summary: List provisioned users, description: "A page has at most 200 results.", tags: [scim], parameters: [{name: filter, in: query, schema: {type: string}}, {name: startIndex, in: query, schema: {type: integer}}, {name: count, in: query, schema: {type: integer}}, {name: attributes, in: query, schema: {type: string}}, {name: excludedAttributes, in: query, schema: {type: string}}], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    post: {operationId: createScimUser, summary: Provision a user, description: "A user who is deactivated or deleted is offboarded.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"201": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Users/.search:
+    post: {operationId: searchScimUsers, summary: Search provisioned users, description: "The body has the parameters of the list.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Users/{user}:
+    parameters: [{name: user, in: path, required: true, schema: {type: string}}]
+    get: {operationId: getScimUser, summary: Get a provisioned user, description: "The ID is the one that the gateway assigned.", tags: [scim], parameters: [{name: attributes, in: query, schema: {type: string}}, {name: excludedAttributes, in: query, schema: {type: string}}], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    put: {operationId: replaceScimUser, summary: Replace a provisioned user, description: "A user who is deactivated or deleted is offboarded.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    patch: {operationId: patchScimUser, summary: Change a provisioned user, description: "A user who is deactivated or deleted is offboarded.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    delete: {operationId: deleteScimUser, summary: Delete a provisioned user, description: "A user who is deactivated or deleted is offboarded.", tags: [scim], responses: {"204": {description: It is deleted.}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Groups:
+    get: {operationId: listScimGroups, summary: List provisioned groups, description: "A page has at most 200 results.", tags: [scim], parameters: [{name: filter, in: query, schema: {type: string}}, {name: startIndex, in: query, schema: {type: integer}}, {name: count, in: query, schema: {type: integer}}, {name: attributes, in: query, schema: {type: string}}, {name: excludedAttributes, in: query, schema: {type: string}}], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    post: {operationId: createScimGroup, summary: Provision a group, description: "A team's `groups` match its `displayName` or `externalId`.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"201": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Groups/.search:
+    post: {operationId: searchScimGroups, summary: Search provisioned groups, description: "The body has the parameters of the list.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+  /scim/v2/Groups/{group}:
+    parameters: [{name: group, in: path, required: true, schema: {type: string}}]
+    get: {operationId: getScimGroup, summary: Get a provisioned group, description: "The ID is the one that the gateway assigned.", tags: [scim], parameters: [{name: attributes, in: query, schema: {type: string}}, {name: excludedAttributes, in: query, schema: {type: string}}], responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    put: {operationId: replaceScimGroup, summary: Replace a provisioned group, description: "A team's `groups` match its `displayName` or `externalId`.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    patch: {operationId: patchScimGroup, summary: Change a provisioned group, description: "A team's `groups` match its `displayName` or `externalId`.", tags: [scim], requestBody: {required: true, content: {application/scim+json: {schema: {type: object}}}}, responses: {"200": {$ref: "#/components/responses/Scim"}, default: {$ref: "#/components/responses/Scim"}}}
+    delete: {operationId: deleteScimGroup, summary: Delete a provisioned group, description: "Its members leave the teams that list it.", tags: [scim], responses: {"204": {description: It is deleted.}, default: {$ref: "#/components/responses/Scim"}}}
 
   /v1/changes:
     get:
@@ -3531,6 +3601,7 @@ components:
   requestBodies:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
+    Scim: {description: "A resource, a list or an error as RFC 7643 and RFC 7644 define them.", content: {application/scim+json: {schema: {type: object}}}}
     AnthropicError: {description: An error in Anthropic's format., content: {application/json: {schema: {type: object, required: [error], properties: {type: {type: string}, error: {type: object}}}}}}
     GeminiError: {description: An error in Google's format., content: {application/json: {schema: {type: object, required: [error], properties: {error: {type: object}}}}}}
     ModelError:

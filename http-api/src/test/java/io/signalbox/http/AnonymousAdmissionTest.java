@@ -50,6 +50,7 @@ class AnonymousAdmissionTest {
             dependencies.blobs(),
             dependencies.sharedServices(),
             dependencies.suites(),
+            dependencies.signOn(),
             dependencies.toolHealth(),
             dependencies.toolSources(),
             dependencies.resourceKinds(),

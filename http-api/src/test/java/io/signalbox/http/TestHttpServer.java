@@ -100,6 +100,7 @@ final class TestHttpServer {
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
         UnavailableAgentServices.SUITES,
+        UnavailableAgentServices.SIGN_ON,
         (_, _) -> Optional.empty(),
         new ToolSources(new UnavailableOpenApiImporter(), Map.of()),
         ResourceKindRegistry.builtIn(

@@ -3,6 +3,9 @@ package io.signalbox.http;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.ScimStore;
+import io.signalbox.protocol.access.SignOnServices;
+import io.signalbox.protocol.access.TerminalLoginStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
@@ -48,6 +51,9 @@ public final class UnavailableAgentServices {
           away(EvaluationStore.class),
           away(DraftStore.class),
           away(Pseudonymizer.class));
+
+  public static final SignOnServices SIGN_ON =
+      new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class));
 
   private UnavailableAgentServices() {}
 

@@ -2,6 +2,8 @@ package io.signalbox.runtime;
 
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
@@ -13,6 +15,8 @@ import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
+import io.signalbox.runtime.access.JdbcScimStore;
+import io.signalbox.runtime.access.JdbcTerminalLoginStore;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
 import io.signalbox.runtime.activity.StoredContentSearch;
@@ -24,6 +28,7 @@ import io.signalbox.runtime.knowledge.KnowledgeSynchronizer;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
+import io.signalbox.runtime.oidc.TokenSettings;
 import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.recording.JournalRecordingReader;
 import io.signalbox.runtime.recording.PostgresReplayStore;
@@ -118,6 +123,14 @@ public final class SharedServicesModule {
         new PostgresReplayStore(database, keys),
         new JournalRecordingReader(stores, journals, checkpoints),
         new JdbcPersonDirectory(system, database));
+  }
+
+  /** Creates the stores of SCIM and of terminal logins. */
+  public static SignOnServices signOn(
+      Database database, PersonDirectory people, TokenSettings tokens) {
+    return new SignOnServices(
+        new JdbcScimStore(database, people, tokens.issuers()),
+        new JdbcTerminalLoginStore(database));
   }
 
   /** Creates the stores of suites, evaluations and drafts. */

@@ -160,6 +160,11 @@ public record ApiCall(
     return new ApiCall(request, endpoint, path, Optional.of(other), body, seed);
   }
 
+  /** Returns the same request with another body. */
+  public ApiCall withBody(ByteString other) {
+    return new ApiCall(request, endpoint, path, principal, other, seed);
+  }
+
   public ApiCall withIdempotencySeed(String value) {
     return new ApiCall(request, endpoint, path, principal, body, Optional.of(value));
   }

@@ -17,7 +17,16 @@ public final class PathPrefix {
   /** The first path segments that belong to the API. */
   public static final Set<String> API_SEGMENTS =
       Set.of(
-          "v1", "v1beta", "mcp", "a2a", "jobs", "health", "metrics", "openapi.json", ".well-known");
+          "scim",
+          "v1",
+          "v1beta",
+          "mcp",
+          "a2a",
+          "jobs",
+          "health",
+          "metrics",
+          "openapi.json",
+          ".well-known");
 
   private static final AttributeKey<String> KEY = AttributeKey.create("path-prefix", String.class);
   private static final Pattern SYNTAX = Pattern.compile("(?:/[\\w~-][\\w.~-]*)+/?");

@@ -19,7 +19,7 @@ public record PermissionKinds(Set<String> names) {
                       + " connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy provider provider-tool"
-                      + " revocation role run schedule searche secret suite summary taint-rule team thread tool"
+                      + " revocation role run schedule scim searche secret suite summary taint-rule team thread tool"
                       + " usage workflow")
                   .split(" ")));
 

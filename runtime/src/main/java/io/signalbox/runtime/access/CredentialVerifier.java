@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -56,7 +55,7 @@ record CredentialVerifier(
           .orElseThrow()
           .authenticate(bearer)
           .thenApply(this::checkHomeCluster)
-          .thenCompose(reply -> unlessRevoked(() -> TokenIdentity.of(bearer), reply));
+          .thenCompose(reply -> admitToken(bearer, reply));
     }
     return database.call(
         connection ->
@@ -121,7 +120,10 @@ record CredentialVerifier(
             connection, principal, new TokenIdentity("", Optional.of(since), Optional.empty()))) {
       return new Reply.Rejected("token:revoked", "The session has been revoked.");
     }
-    return checkHomeCluster(reply);
+    Reply here = checkHomeCluster(reply);
+    return here instanceof Reply.Authenticated(Principal principal)
+        ? SignInRecorder.record(connection, principal, claims)
+        : here;
   }
 
   Reply signInOptions() {
@@ -214,19 +216,15 @@ record CredentialVerifier(
         : reply;
   }
 
-  /**
-   * Rejects an otherwise valid token if it has been revoked.
-   *
-   * @param token evaluated only for a valid token, because rejected text may not be parseable
-   */
-  private CompletionStage<Reply> unlessRevoked(Supplier<TokenIdentity> token, Reply reply) {
+  /** Rejects an otherwise valid token if it has been revoked, and records its holder if not. */
+  private CompletionStage<Reply> admitToken(String bearer, Reply reply) {
     return reply instanceof Reply.Authenticated(Principal principal)
         ? database.call(
             connection ->
-                TokenRevocationTable.isRevoked(connection, principal, token.get())
+                TokenRevocationTable.isRevoked(connection, principal, TokenIdentity.of(bearer))
                     ? new Reply.Rejected(
                         "token:revoked", "The token is not accepted: it has been revoked.")
-                    : reply)
+                    : SignInRecorder.record(connection, principal, TokenIdentity.claimsOf(bearer)))
         : CompletableFuture.completedStage(reply);
   }
 

@@ -88,7 +88,7 @@ final class OidcClaimMapper {
   }
 
   /** Returns whether the token has an overage marker in place of the claim. */
-  static boolean isLeftOut(JsonNode claims, String claim) {
+  private static boolean isLeftOut(JsonNode claims, String claim) {
     String name = claim.startsWith("/") ? claim.substring(1) : claim;
     return claimValue(claims, claim).isMissingNode()
         && (claims.path("_claim_names").has(name)

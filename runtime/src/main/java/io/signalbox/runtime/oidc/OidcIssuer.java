@@ -116,6 +116,12 @@ public record OidcIssuer(
     }
   }
 
+  /** Returns whether a token of this issuer can belong to the tenant. */
+  public boolean serves(String tenantName) {
+    return tenant.equals(Optional.of(tenantName))
+        || tenants.values().values().stream().anyMatch(it -> it.contains(tenantName));
+  }
+
   /** Returns a copy that accepts tokens for the given audiences. */
   OidcIssuer withAudiences(Set<String> newAudiences) {
     return new OidcIssuer(

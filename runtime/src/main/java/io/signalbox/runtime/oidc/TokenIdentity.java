@@ -1,7 +1,9 @@
 package io.signalbox.runtime.oidc;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.protocol.Json;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import java.text.ParseException;
 import java.time.Instant;
@@ -22,6 +24,15 @@ public record TokenIdentity(String subject, Optional<Instant> issuedAt, Optional
       JWTClaimsSet claims = SignedJWT.parse(bearer).getJWTClaimsSet();
       return new TokenIdentity(
           subject, time(claims.getIssueTime()), time(claims.getExpirationTime()));
+    } catch (ParseException e) {
+      throw new IllegalArgumentException("The text is not a token.", e);
+    }
+  }
+
+  /** Returns the claims of a token that has been verified. */
+  public static JsonNode claimsOf(String bearer) {
+    try {
+      return Json.tree(SignedJWT.parse(bearer).getJWTClaimsSet().toJSONObject());
     } catch (ParseException e) {
       throw new IllegalArgumentException("The text is not a token.", e);
     }

@@ -1,0 +1,67 @@
+package io.signalbox.cli;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Writes the settings with which each coding agent calls a model through the gateway. */
+final class CodingAgentSettings {
+  private CodingAgentSettings() {}
+
+  /**
+   * Returns the settings. Each agent gets a model of its own provider if the list has one.
+   *
+   * @param keyCommand the command that prints the key
+   * @param models the models that the person may use, of which there is at least one
+   */
+  static String describe(String url, String keyCommand, List<String> models) {
+    String openAi = choose(models, "openai/gpt-5", "gpt-5");
+    return """
+      In each shell, first run:
+        KEY=$(%1$s)
+
+      Claude Code
+        ANTHROPIC_BASE_URL=%2$s ANTHROPIC_API_KEY=$KEY claude --model %3$s
+
+      Codex, with these lines in ~/.codex/config.toml:
+        openai_base_url = "%7$s/v1"
+        web_search = "disabled"
+      Then run:
+        CODEX_API_KEY=$KEY codex exec --model %4$s "Summarize README.md."
+
+      Gemini CLI, with this in ~/.gemini/settings.json:
+        {"security": {"auth": {"selectedType": "gemini-api-key"}}}
+      Then run:
+        GOOGLE_GEMINI_BASE_URL=%2$s GEMINI_API_KEY=$KEY gemini --model %5$s
+
+      OpenCode, with this in ~/.config/opencode/opencode.json:
+        {"provider": {"openai": {"options": {"baseURL": "%7$s/v1"}, "models": {%8$s: {}}}}}
+      Then run:
+        OPENAI_API_KEY=$KEY opencode --model %6$s
+      """
+        .formatted(
+            keyCommand,
+            quote(url),
+            quote(choose(models, "anthropic/claude-sonnet", "anthropic/", "claude-")),
+            quote(openAi),
+            quote(choose(models, "gemini/gemini-", "gemini-")),
+            quote("openai/" + openAi),
+            url,
+            CliJson.object().textNode(openAi));
+  }
+
+  /** Of the names with a prefix, the last one in alphabetical order is usually the newest. */
+  private static String choose(List<String> models, String... prefixes) {
+    List<String> chat = models.stream().filter(it -> !it.contains("embed")).toList();
+    return Stream.of(prefixes)
+        .map(prefix -> chat.stream().filter(it -> it.startsWith(prefix)).max(String::compareTo))
+        .flatMap(Optional::stream)
+        .findFirst()
+        .orElse((chat.isEmpty() ? models : chat).getFirst());
+  }
+
+  /** Returns the text as one word of a POSIX shell. */
+  static String quote(String text) {
+    return text.matches("[\\w./:@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,260 @@
+package io.signalbox.runtime.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.Striped;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.access.ScimResource;
+import io.signalbox.protocol.access.ScimResource.Kind;
+import io.signalbox.protocol.access.ScimStore;
+import io.signalbox.runtime.oidc.OidcIssuer;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.Lock;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stores provisioned users and groups, and keeps people in step with them. A person is offboarded
+ * before the change is committed, so a request that fails halfway can be repeated. SCIM never
+ * enables a person whom an administrator has offboarded.
+ */
+public final class JdbcScimStore implements ScimStore {
+  /** The name under which SCIM offboards and enables people. */
+  static final String ACTOR = "scim";
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+
+  private final Database database;
+  private final PersonDirectory people;
+  private final List<OidcIssuer> issuers;
+
+  /** Waiting here takes no connection from the pool, of which offboarding needs a second one. */
+  private final Striped<Lock> writers = Striped.lock(2);
+
+  public JdbcScimStore(Database database, PersonDirectory people, List<OidcIssuer> issuers) {
+    this.database = database;
+    this.people = people;
+    this.issuers = List.copyOf(issuers);
+  }
+
+  @Override
+  public Page search(String tenant, Query query) {
+    return database.callOrRefuse(connection -> ScimTable.search(connection, tenant, query));
+  }
+
+  @Override
+  public Optional<ScimResource> find(String tenant, Kind kind, String id) {
+    return database.callOrRefuse(connection -> ScimTable.find(connection, tenant, kind, id));
+  }
+
+  @Override
+  public ScimResource create(String tenant, Kind kind, ObjectNode attributes) {
+    String id = UUID.randomUUID().toString();
+    if (kind == Kind.USER && !attributes.has("active")) {
+      attributes.put("active", true);
+    }
+    return write(
+        tenant,
+        connection -> {
+          change(connection, tenant, kind, id, Json.object(), attributes);
+          return ScimTable.find(connection, tenant, kind, id).orElseThrow();
+        });
+  }
+
+  @Override
+  public Optional<ScimResource> update(
+      String tenant, Kind kind, String id, UnaryOperator<ObjectNode> change) {
+    return write(
+        tenant,
+        connection -> {
+          Optional<ScimResource> old = ScimTable.find(connection, tenant, kind, id);
+          if (old.isPresent()) {
+            change(
+                connection,
+                tenant,
+                kind,
+                id,
+                old.get().attributes(),
+                change.apply(old.get().attributes()));
+          }
+          return ScimTable.find(connection, tenant, kind, id);
+        });
+  }
+
+  @Override
+  public boolean delete(String tenant, Kind kind, String id) {
+    return write(
+        tenant,
+        connection -> {
+          Optional<ScimResource> old = ScimTable.find(connection, tenant, kind, id);
+          if (old.isPresent()) {
+            change(connection, tenant, kind, id, old.get().attributes(), Json.object());
+          }
+          return old.isPresent();
+        });
+  }
+
+  private <T> T write(String tenant, Database.Work<T> work) {
+    Lock lock = writers.get(tenant);
+    if (!Uninterruptibles.tryLockUninterruptibly(lock, MAX_WAIT)) {
+      throw RefusalException.busy("Too many SCIM changes are waiting. Retry later.");
+    }
+    try {
+      return database.callOrRefuse(
+          connection -> {
+            ScimTable.lock(connection, tenant, false);
+            return work.execute(connection);
+          });
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A resource that does not exist, before or after the change, has no attributes. */
+  private void change(
+      Connection connection,
+      String tenant,
+      Kind kind,
+      String id,
+      ObjectNode before,
+      ObjectNode after)
+      throws SQLException {
+    ScimPrincipals principals = new ScimPrincipals(tenant, issuers);
+    if (after.isEmpty()) {
+      ScimTable.delete(connection, id);
+    } else {
+      ScimTable.save(
+          connection,
+          tenant,
+          kind,
+          id,
+          after,
+          kind == Kind.USER ? principals.of(after) : List.of());
+    }
+    if (kind == Kind.USER) {
+      changeUser(connection, principals, before, after);
+    } else {
+      changeGroup(connection, principals, id, before, after);
+    }
+  }
+
+  private void changeUser(
+      Connection connection, ScimPrincipals principals, JsonNode before, JsonNode after)
+      throws SQLException {
+    String tenant = principals.tenant();
+    List<String> current =
+        new ArrayList<>(ScimTable.known(connection, tenant, principals.of(after)));
+    if (current.isEmpty()) {
+      principals.of(after).stream().limit(1).forEach(current::add);
+    }
+    List<String> all =
+        Stream.concat(
+                ScimTable.known(connection, tenant, principals.of(before)).stream(),
+                current.stream())
+            .distinct()
+            .toList();
+    // These steps have transactions of their own, so they come before this one locks a person.
+    for (String id : all) {
+      Optional<String> disabledBy =
+          PersonTable.find(connection, tenant, id).flatMap(Person::disabledBy);
+      boolean isActive = ScimTable.isActive(connection, tenant, id).orElse(false);
+      if (isActive && disabledBy.equals(Optional.of(ACTOR))) {
+        people.enable(tenant, id, ACTOR);
+      } else if (!isActive && disabledBy.isEmpty()) {
+        people.offboard(
+            tenant, id, ACTOR, "The identity provider deactivated, renamed or deleted the user.");
+      }
+    }
+    for (String id : current) {
+      PersonTable.ensure(connection, tenant, id);
+      Sql.update(
+          connection,
+          """
+          update person set display_name = coalesce(nullif(?, ''), display_name),
+            email = coalesce(nullif(?, ''), email), updated_at = now() where tenant = ? and principal = ?
+          """,
+          after.path("displayName").asText(after.at("/name/formatted").asText()),
+          ScimPrincipals.email(after),
+          tenant,
+          id);
+    }
+    // A new user is in no group yet, which says nothing about the groups that a token has claimed.
+    if (!before.isEmpty()) {
+      for (String id : all) {
+        refreshGroups(
+            connection,
+            principals,
+            id,
+            current.contains(id)
+                ? Set.of()
+                : PersonTable.find(connection, tenant, id).orElseThrow().groups());
+      }
+    }
+  }
+
+  private static void changeGroup(
+      Connection connection, ScimPrincipals principals, String id, JsonNode before, JsonNode after)
+      throws SQLException {
+    Set<String> old = ScimTable.members(before);
+    Set<String> members = ScimTable.members(after);
+    ScimTable.changeMembers(
+        connection,
+        principals.tenant(),
+        id,
+        Sets.difference(members, old),
+        Sets.difference(old, members));
+    Set<String> formerNames = Sets.difference(names(before), names(after));
+    Set<String> users =
+        names(before).equals(names(after))
+            ? Sets.symmetricDifference(old, members)
+            : Sets.union(old, members);
+    for (String person : ScimTable.peopleOf(connection, principals.tenant(), users)) {
+      refreshGroups(connection, principals, person, formerNames);
+    }
+  }
+
+  private static Set<String> names(JsonNode group) {
+    String name = group.path("displayName").asText();
+    return Stream.of(name, "/" + name, group.path("externalId").asText())
+        .collect(Collectors.toSet());
+  }
+
+  /** A person who leaves a group also loses the roles to which only that group was mapped. */
+  private static void refreshGroups(
+      Connection connection, ScimPrincipals principals, String id, Set<String> dropped)
+      throws SQLException {
+    Person person = PersonTable.find(connection, principals.tenant(), id).orElseThrow();
+    Set<String> groups =
+        ScimTable.groupsOf(
+            connection, principals.tenant(), id, Sets.difference(person.groups(), dropped));
+    Set<String> lostRoles =
+        Sets.difference(principals.rolesOf(person.groups()), principals.rolesOf(groups));
+    Sql.update(
+        connection,
+        """
+        update person set groups = ?, roles = ?, updated_at = now(),
+          claims_at = case when ? then claims_at else date_trunc('second', now()) end
+        where tenant = ? and principal = ?
+        """,
+        PersonTable.array(groups),
+        PersonTable.array(Sets.difference(person.roles(), lostRoles)),
+        groups.containsAll(person.groups()),
+        principals.tenant(),
+        id);
+  }
+}

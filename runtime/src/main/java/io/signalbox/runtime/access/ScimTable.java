@@ -1,0 +1,256 @@
+package io.signalbox.runtime.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.ScimResource;
+import io.signalbox.protocol.access.ScimResource.Kind;
+import io.signalbox.protocol.access.ScimStore;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Stores provisioned users and groups, and answers what they say about a principal. */
+final class ScimTable {
+  private static final int FETCH_SIZE = 200;
+  private static final String SELECT =
+      """
+      select id, kind, created_at, modified_at, attributes || jsonb_strip_nulls(jsonb_build_object(
+        'members', (select jsonb_agg(jsonb_build_object('value', user_id) order by user_id)
+          from scim_member where group_id = r.id),
+        'groups', (select jsonb_agg(jsonb_build_object('value', g.id, 'display', g.name) order by g.name)
+          from scim_member join scim_resource g on g.id = group_id where user_id = r.id))) as attributes
+      from scim_resource r where tenant = ? and kind = ?
+      """;
+
+  private ScimTable() {}
+
+  /** Orders the transaction with the tenant's other changes of provisioned people. */
+  static void lock(Connection connection, String tenant, boolean shared) throws SQLException {
+    String function = shared ? "pg_advisory_xact_lock_shared" : "pg_advisory_xact_lock";
+    Sql.query(
+        connection, "select " + function + "(hashtextextended(?, 0))", _ -> true, "scim|" + tenant);
+  }
+
+  static Optional<ScimResource> find(Connection connection, String tenant, Kind kind, String id)
+      throws SQLException {
+    return Sql.query(connection, SELECT + " and id = ?", ScimTable::read, tenant, kind.name(), id)
+        .stream()
+        .findFirst();
+  }
+
+  static ScimStore.Page search(Connection connection, String tenant, ScimStore.Query query)
+      throws SQLException {
+    String kind = query.kind().name();
+    String order = " order by created_at, id";
+    if (query.filter().isEmpty()) {
+      String count = "select count(*) as total from scim_resource where tenant = ? and kind = ?";
+      return new ScimStore.Page(
+          Sql.query(
+              connection,
+              SELECT + order + " offset ? limit ?",
+              ScimTable::read,
+              tenant,
+              kind,
+              query.offset(),
+              query.limit()),
+          Sql.query(connection, count, row -> row.getInt("total"), tenant, kind).getFirst());
+    }
+    String narrowed =
+        query.name().isPresent()
+            ? " and lower(name) = lower(?)"
+            : query.externalId().isPresent() ? " and external_id = ?" : " and ? = ''";
+    try (PreparedStatement statement = connection.prepareStatement(SELECT + narrowed + order)) {
+      Sql.bind(statement, tenant, kind, query.name().or(query::externalId).orElse(""));
+      statement.setFetchSize(FETCH_SIZE);
+      List<ScimResource> items = new ArrayList<>();
+      int total = 0;
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          ScimResource resource = read(row);
+          if (query.filter().get().test(resource)
+              && total++ >= query.offset()
+              && items.size() < query.limit()) {
+            items.add(resource);
+          }
+        }
+      }
+      return new ScimStore.Page(items, total);
+    }
+  }
+
+  /** Creates or replaces a resource. A user without {@code active} stays as active as before. */
+  static void save(
+      Connection connection,
+      String tenant,
+      Kind kind,
+      String id,
+      ObjectNode attributes,
+      Collection<String> principals)
+      throws SQLException {
+    String name = attributes.path(kind.nameAttribute()).asText();
+    String taken =
+        "select 1 from scim_resource where tenant = ? and kind = ? and lower(name) = lower(?) and id <> ?";
+    if (!Sql.query(connection, taken, _ -> true, tenant, kind.name(), name, id).isEmpty()) {
+      throw RefusalException.conflict(
+          "Another %s has the %s '%s'.".formatted(kind.label(), kind.nameAttribute(), name));
+    }
+    Sql.update(
+        connection,
+        """
+        insert into scim_resource as r (id, tenant, kind, name, external_id, principals, active, attributes)
+        values (?, ?, ?, ?, nullif(?, ''), ?, ?, ?::jsonb - 'members' - 'groups')
+        on conflict (id) do update set name = excluded.name, external_id = excluded.external_id,
+          principals = excluded.principals, active = excluded.active and (r.active or ?),
+          attributes = excluded.attributes, modified_at = clock_timestamp()
+        """,
+        id,
+        tenant,
+        kind.name(),
+        name,
+        attributes.path("externalId").asText(),
+        lowerCase(principals),
+        attributes.path("active").asBoolean(true),
+        attributes.toString(),
+        attributes.has("active"));
+  }
+
+  static Set<String> members(JsonNode attributes) {
+    return attributes
+        .path("members")
+        .valueStream()
+        .map(it -> it.path("value").asText())
+        .collect(Collectors.toSet());
+  }
+
+  static void changeMembers(
+      Connection connection, String tenant, String group, Set<String> added, Set<String> removed)
+      throws SQLException {
+    Sql.update(
+        connection,
+        "delete from scim_member where group_id = ? and user_id = any(?)",
+        group,
+        PersonTable.array(removed));
+    Set<String> unknown = new HashSet<>(added);
+    Sql.query(
+            connection,
+            "insert into scim_member select ?, id from scim_resource where tenant = ? and kind = 'USER' and id = any(?) returning user_id",
+            row -> row.getString("user_id"),
+            group,
+            tenant,
+            PersonTable.array(added))
+        .forEach(unknown::remove);
+    if (!unknown.isEmpty()) {
+      throw RefusalException.invalid(
+          "The member '%s' is not the ID of a provisioned user. A group cannot contain groups."
+              .formatted(unknown.iterator().next()));
+    }
+  }
+
+  static void delete(Connection connection, String id) throws SQLException {
+    Sql.update(connection, "delete from scim_resource where id = ?", id);
+  }
+
+  /** Returns the known people for whom these users stand. */
+  static List<String> peopleOf(Connection connection, String tenant, Collection<String> users)
+      throws SQLException {
+    return Sql.query(
+        connection,
+        """
+        select distinct p.principal from scim_resource r, unnest(r.principals) as alias, person p
+        where r.id = any(?) and p.tenant = ? and lower(p.principal) = alias
+        """,
+        row -> row.getString("principal"),
+        PersonTable.array(users),
+        tenant);
+  }
+
+  /** Returns these principals, in any case, as far as they have a record or a key. */
+  static List<String> known(Connection connection, String tenant, Collection<String> principals)
+      throws SQLException {
+    Object names = lowerCase(principals);
+    return Sql.query(
+        connection,
+        """
+        select principal from person where tenant = ? and lower(principal) = any(?) union
+        select principal from api_key where tenant = ? and lower(principal) = any(?) and revoked_at is null
+        """,
+        row -> row.getString("principal"),
+        tenant,
+        names,
+        tenant,
+        names);
+  }
+
+  /** Returns whether an active user stands for the principal, or nothing if no user does. */
+  static Optional<Boolean> isActive(Connection connection, String tenant, String principal)
+      throws SQLException {
+    return Sql.query(
+            connection,
+            "select active from scim_resource where principals @> ?::text[] and tenant = ? order by active desc",
+            row -> row.getBoolean("active"),
+            lowerCase(List.of(principal)),
+            tenant)
+        .stream()
+        .findFirst();
+  }
+
+  /**
+   * Returns a person's groups. For a provisioned person, SCIM decides about each provisioned group,
+   * because it is newer than a token. Every other claimed group stays.
+   */
+  static Set<String> groupsOf(
+      Connection connection, String tenant, String principal, Set<String> claimed)
+      throws SQLException {
+    record Group(Set<String> names, boolean isMember) {}
+    Object names = PersonTable.array(claimed);
+    List<Group> groups =
+        Sql.query(
+            connection,
+            """
+            with users as (select id from scim_resource where principals @> ?::text[] and tenant = ?)
+            select array_remove(array[name, external_id], null) as names, true as is_member
+            from scim_resource where id in (select group_id from scim_member where user_id in (select id from users))
+            union all
+            select array_remove(array[name, '/' || name, external_id], null), false from scim_resource
+            where exists (select from users) and tenant = ? and kind = 'GROUP' and (name = any(?) or external_id = any(?))
+            """,
+            row -> new Group(PersonTable.texts(row, "names"), row.getBoolean("is_member")),
+            lowerCase(List.of(principal)),
+            tenant,
+            tenant,
+            names,
+            names);
+    Set<String> confirmed = new HashSet<>();
+    groups.stream().filter(Group::isMember).forEach(it -> confirmed.addAll(it.names()));
+    Set<String> result = new HashSet<>(claimed);
+    groups.stream()
+        .filter(it -> it.names().stream().noneMatch(confirmed::contains))
+        .forEach(it -> result.removeAll(it.names()));
+    result.addAll(confirmed);
+    return result;
+  }
+
+  private static Object lowerCase(Collection<String> principals) {
+    return PersonTable.array(principals.stream().map(it -> it.toLowerCase(Locale.ROOT)).toList());
+  }
+
+  private static ScimResource read(ResultSet row) throws SQLException {
+    return new ScimResource(
+        Kind.valueOf(row.getString("kind")),
+        row.getString("id"),
+        Sql.parseJson(row.getString("attributes"), ObjectNode.class),
+        row.getTimestamp("created_at").toInstant(),
+        row.getTimestamp("modified_at").toInstant());
+  }
+}

@@ -1,0 +1,104 @@
+package io.signalbox.runtime.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
+import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a person's record in step with the newest token, so that personal keys follow the identity
+ * provider. It writes only for a change, or for a token that is clearly newer than the last.
+ */
+final class SignInRecorder {
+  private static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
+
+  private SignInRecorder() {}
+
+  private record Stored(Set<String> groups, Set<String> roles, Optional<Instant> claimedAt) {}
+
+  /** Returns the holder of a valid token with the groups that it has now. */
+  static Reply record(Connection connection, Principal holder, JsonNode claims)
+      throws SQLException {
+    if (!holder.owner().isPerson()) {
+      return new Reply.Authenticated(holder);
+    }
+    Optional<Stored> stored = find(connection, holder);
+    if (stored.isEmpty()
+        && !ScimTable.isActive(connection, holder.tenant(), holder.id()).orElse(true)) {
+      return new Reply.Rejected(
+          CredentialVerifier.DISABLED_RULE,
+          "The identity provider has deactivated " + holder.id() + ".");
+    }
+    Set<String> groups = groups(connection, holder);
+    Set<String> roles = Sets.difference(holder.roles(), Set.of(Role.EXTERNAL));
+    Instant issued =
+        Instant.ofEpochSecond(
+            Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
+    Optional<Instant> last = stored.flatMap(Stored::claimedAt);
+    boolean differs =
+        stored.filter(it -> it.groups().equals(groups) && it.roles().equals(roles)).isEmpty();
+    if (last.isEmpty() || !issued.isBefore(differs ? last.get() : last.get().plus(MIN_INTERVAL))) {
+      write(connection, holder, roles, claims, issued);
+    }
+    return new Reply.Authenticated(holder.with(Membership.claimed(groups, Optional.empty())));
+  }
+
+  private static void write(
+      Connection connection, Principal holder, Set<String> roles, JsonNode claims, Instant issued)
+      throws SQLException {
+    ScimTable.lock(connection, holder.tenant(), true);
+    PersonTable.ensure(connection, holder.tenant(), holder.id());
+    Timestamp at = Timestamp.from(issued);
+    String unlessNewer =
+        "update person set claims_at = ? where tenant = ? and principal = ? and (claims_at is null or claims_at <= ?)";
+    if (Sql.update(connection, unlessNewer, at, holder.tenant(), holder.id(), at) == 1) {
+      Person.Profile profile = new Person.Profile(text(claims, "name"), text(claims, "email"));
+      PersonTable.recordSignIn(
+          connection, holder.tenant(), holder.id(), profile, groups(connection, holder), roles);
+    }
+    if (claims.path("_claim_names").has("groups") || claims.path("hasgroups").asBoolean()) {
+      LoggerFactory.getLogger(SignInRecorder.class)
+          .warn(
+              "The token of {} has too many groups to list them, so only groups from SCIM decide its teams.",
+              holder.id());
+    }
+  }
+
+  private static Set<String> groups(Connection connection, Principal holder) throws SQLException {
+    return ScimTable.groupsOf(
+        connection, holder.tenant(), holder.id(), holder.membership().groups());
+  }
+
+  private static Optional<Stored> find(Connection connection, Principal holder)
+      throws SQLException {
+    return Sql.query(
+            connection,
+            "select groups, roles, claims_at from person where tenant = ? and principal = ?",
+            row ->
+                new Stored(
+                    PersonTable.texts(row, "groups"),
+                    PersonTable.texts(row, "roles"),
+                    Sql.optionalInstant(row, "claims_at")),
+            holder.tenant(),
+            holder.id())
+        .stream()
+        .findFirst();
+  }
+
+  private static Optional<String> text(JsonNode claims, String name) {
+    return Optional.ofNullable(claims.path(name).textValue())
+        .filter(it -> it.matches("\\P{Cc}{1,255}"));
+  }
+}
