@@ -227,6 +227,7 @@ class ConfigurationInGitJourney {
             .path("paths")
             .propertyStream()
             .filter(it -> it.getValue().has("put") && it.getKey().startsWith("/v1/"))
+            .filter(it -> !it.getKey().startsWith("/v1/owners/")) // A definition holds its owner.
             .map(it -> it.getKey().replaceAll("/\\{.*", ""))
             .toList();
     assertThat(kinds.findValuesAsText("path")).as("the paths in KindAdapters").containsAll(storing);

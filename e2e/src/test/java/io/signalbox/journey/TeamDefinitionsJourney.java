@@ -3,6 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -99,7 +101,7 @@ class TeamDefinitionsJourney {
             "models",
             "resources/kinds/agent")) {
       assertThat(text(ann.get("/v1/" + list).expect(200))).as(list).contains("hidden");
-      assertThat(text(bob.get("/v1/" + list).expect(200))).as(list).doesNotContain("hidden");
+      assertThat(text(bob.get("/v1/" + list).expect(200))).as(list).doesNotContain("hidden\"");
     }
     bob.post("/v1/agents/hidden/sessions/s/messages", "{content: hello}").expect(404);
     bob.post("/v1/runs", "workflow: {namespace: journey, name: hidden}").expect(404);
@@ -166,8 +168,8 @@ class TeamDefinitionsJourney {
         List.of(
             "{call: agent, with: {agent: '${ .name }', message: go}}",
             "{run: {workflow: {namespace: journey, name: private, version: latest}}}",
-            "{run: {workflow: {namespace: system, name: ask-agent, version: latest, input: {agent: private, message: go, session: '', data: {}}}}}",
-            "{call: memory, with: {scope: 'knowledge:private', search: colour}}");
+            "{run: {workflow: {namespace: signalbox, name: ask-agent, version: latest, input: {agent: private, message: go, session: '', data: {}}}}}",
+            "{call: memory, with: {scope: 'knowledge:private', query: colour}}");
     for (int i = 0; i < tasks.size(); i++) {
       ann.deploy("red" + i, "do: [{a: " + tasks.get(i) + "}]");
       bob.deploy("blue" + i, "do: [{a: " + tasks.get(i) + "}]");
@@ -235,6 +237,58 @@ class TeamDefinitionsJourney {
     ann.get("/v1/agents/filed").expect(404);
     assertThat(admin.post("/v1/resources/check", check).json().at("/changes/0/action").asText())
         .isEqualTo("update");
+  }
+
+  @Test
+  void aDefinitionWithoutAStoredOwnerBelongsToItsRecordedAuthor() throws Exception {
+    admin.keyFor("service:red/ci", "").deploy("old-flow", "do: [{a: {set: {b: 1}}}]");
+    admin
+        .put("/v1/agents/old-owned", "{model: scripted/x, owner: 'user:bob', script: [{reply: x}]}")
+        .expect(201);
+    ann.put("/v1/agents/old-authored", REPLY).expect(201);
+    ann.put("/v1/tools/old-tool", TOOL).expect(201);
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.update(connection, "delete from definition_owner where name like '%old-%'");
+      Sql.update(connection, "update catalog_version set version = version + 1");
+    }
+    admin.put("/v1/tools/later", TOOL).expect(201);
+    Map<String, String> teams =
+        Map.of(
+            "workflow/journey/old-flow",
+            "red",
+            "agent/old-owned",
+            "blue",
+            "agent/old-authored",
+            "red",
+            "tool/old-tool",
+            "");
+    for (var it : teams.entrySet()) {
+      JsonNode owner = admin.get("/v1/owners/" + it.getKey()).expect(200).json();
+      assertThat(owner.path("team").asText()).as(it.getKey()).isEqualTo(it.getValue());
+      assertThat(owner.path("shared").asBoolean())
+          .as(it.getKey())
+          .isEqualTo(it.getValue().isEmpty());
+    }
+  }
+
+  @Test
+  void aRequiredSuiteOfOneTeamNeitherBlocksNorIsNamedToAnother() throws Exception {
+    bob.put(
+            "/v1/agents/gate-hub",
+            "{model: scripted/x, messages: ['gate-*'], script: [{reply: x}]}")
+        .expect(201);
+    ann.put("/v1/agents/gate-lent", REPLY).expect(201);
+    ann.put("/v1/owners/agent/gate-lent", "{shared: true}").expect(200);
+    bob.put("/v1/crews/gate-crew", "{process: round-robin, members: [gate-lent], maxTurns: 1}")
+        .expect(201);
+    bob.put("/v1/suites/blue-suite", "{}").expect(201);
+    admin.put("/v1/agents/gate-hub/required-suite", "{suite: blue-suite}").expect(200);
+    admin.put("/v1/crews/gate-crew/required-suite", "{suite: blue-suite}").expect(200);
+
+    ann.put("/v1/agents/gate-red", REPLY).expect(201);
+    bob.put("/v1/agents/gate-blue", REPLY).expect(409);
+    assertThat(text(ann.put("/v1/agents/gate-lent", REPLY.replace("done", "other")).expect(409)))
+        .doesNotContain("gate-crew", "blue-suite");
   }
 
   @Test

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  */
 record OwnerGuard(Principal caller, DefinitionOwners owners) {
 
-  /** MCP clients address agents and workflows as tools with these prefixes. */
-  private static final Pattern RESERVED_TOOL = Pattern.compile("(agent|workflow|crew)[._].*");
+  /** MCP clients see agents, workflows and tools with long names under names of these forms. */
+  private static final Pattern RESERVED_TOOL =
+      Pattern.compile("(agent|workflow|crew)[._].*|.*_[0-9a-f]{8}");
 
   boolean hides(ResourceId id) {
     return !owners.allowsUse(Visibility.of(caller), id);
@@ -37,9 +38,7 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
     return refuseChange(id, owners.find(id));
   }
 
-  /**
-   * Returns the work with the check of the owner before it, and the record of the owner after it.
-   */
+  /** Returns the work that also checks and records the owner, in the same transaction. */
   Work<CatalogReply> owning(ResourceId id, Work<CatalogReply> work) {
     if (!DefinitionOwners.KINDS.contains(id.kind())) {
       return work;
@@ -52,6 +51,12 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
       if (refusal.isPresent()) {
         return refusal.get();
       }
+      if (current.isEmpty()
+          && id.kind().equals(ResourceId.TOOL)
+          && !Visibility.of(caller).overseesAll()
+          && table.listImportPrefixes().stream().anyMatch(id.name()::startsWith)) {
+        return new CatalogReply.Refused(DefinitionOwners.nameTaken(id));
+      }
       Ownership fresh = Ownership.ofNew(caller);
       // Without separation, the name of a deleted definition is free, as it always was.
       boolean isFree =
@@ -60,9 +65,17 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
                   && !current.get().equals(fresh)
                   && !table.listLive().contains(id));
       Ownership next = isFree ? fresh : current.get();
+      if (stored.equals(Optional.of(next))) {
+        return work.execute(connection);
+      }
+      // The checks of the work depend on the owner, and a refused definition must not take the
+      // name.
+      table.put(id, next);
       CatalogReply reply = work.execute(connection);
-      if (!(reply instanceof CatalogReply.Refused) && !stored.equals(Optional.of(next))) {
-        table.put(id, next);
+      if (reply instanceof CatalogReply.Refused) {
+        connection.rollback();
+      } else {
+        ResourceRepository.incrementRevision(connection, caller.tenant());
       }
       return reply;
     };
@@ -76,6 +89,7 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
           refuseChange(id, table.lockAndFind(id).or(() -> owners.find(id)));
       if (refusal.isEmpty()) {
         table.put(id, next);
+        ResourceRepository.incrementRevision(connection, caller.tenant());
       }
       return refusal.orElseGet(CatalogReply.Exists::new);
     };

@@ -4,16 +4,17 @@ import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
  * Reads and writes the owners of definitions. Earlier versions of the gateway stored no owners, so
  * a definition without a row gets its owner from the author that it records.
  */
-record OwnerTable(Connection connection, String tenant) {
+public record OwnerTable(Connection connection, String tenant) {
 
   /** Lists every name that is or was in use, with the author of its latest version. */
   private static final String NAMES =
@@ -78,6 +79,32 @@ record OwnerTable(Connection connection, String tenant) {
     return new DefinitionOwners(all, teams);
   }
 
+  /** Reads the roles and the owners of agents and crews, as this transaction sees them. */
+  public AccessRules readAccessRules() throws SQLException {
+    TenantRoles roles = RoleHistoryReader.read(connection, tenant);
+    return new AccessRules(
+        roles,
+        PolicySet.NONE,
+        roles.teams().separated()
+            ? read(Map.of(), Map.of(), roles.teams())
+            : DefinitionOwners.NONE);
+  }
+
+  /** Returns the prefixes under which MCP servers and OpenAPI services may add tools. */
+  List<String> listImportPrefixes() throws SQLException {
+    return ResourceRows.query(
+            connection,
+            "select"
+                + ResourceRows.COLUMNS
+                + "from resource r where tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
+                + CatalogPager.ONLY_LATEST,
+            tenant)
+        .stream()
+        .map(it -> it.resource().body().path("prefix").asText(it.resource().name() + "."))
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
+
   /** Returns the definitions that exist, at least as a draft. */
   Set<ResourceId> listLive() throws SQLException {
     return listNames().stream().filter(Name::live).map(Name::id).collect(Collectors.toSet());
@@ -115,6 +142,7 @@ record OwnerTable(Connection connection, String tenant) {
         .findFirst();
   }
 
+  /** Stores an owner. Nodes see it once the tenant's revision has been incremented. */
   void put(ResourceId id, Ownership it) throws SQLException {
     Sql.update(
         connection,
@@ -125,22 +153,19 @@ record OwnerTable(Connection connection, String tenant) {
         it.owner().principal(),
         it.owner().team().orElse(""),
         it.shared());
-    ResourceRepository.incrementRevision(connection, tenant);
   }
 
   /** Gives definitions that have no team to a team. One that has got a team meanwhile keeps it. */
   CatalogReply adopt(Map<ResourceId, Ownership> adopted) throws SQLException {
-    List<ResourceId> teamless = new ArrayList<>();
-    // All names are locked in one order, and before the first write locks the tenant's revision.
+
+    // The names are locked in one order, and before the tenant's revision.
     for (ResourceId id :
         adopted.keySet().stream().sorted(Comparator.comparing(ResourceId::describe)).toList()) {
       if (lockAndFind(id).map(DefinitionAdoption::lacksTeam).orElse(true)) {
-        teamless.add(id);
+        put(id, Objects.requireNonNull(adopted.get(id)));
       }
     }
-    for (ResourceId id : teamless) {
-      put(id, Objects.requireNonNull(adopted.get(id)));
-    }
+    ResourceRepository.incrementRevision(connection, tenant);
     return new CatalogReply.Exists();
   }
 

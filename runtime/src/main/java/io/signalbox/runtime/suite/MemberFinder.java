@@ -10,10 +10,14 @@ import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.DraftStore.Candidate;
 import io.signalbox.protocol.suite.DraftStore.Members;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.catalog.AccessRules;
+import io.signalbox.runtime.catalog.OwnerTable;
+import io.signalbox.runtime.delegation.DefinitionReach;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +40,8 @@ final class MemberFinder {
   private final Connection connection;
   private final String tenant;
   private final Map<DraftStore.Key, Optional<Candidate>> known = new HashMap<>();
+
+  private Optional<AccessRules> rules = Optional.empty();
 
   MemberFinder(Connection connection, String tenant) {
     this.connection = connection;
@@ -76,24 +82,39 @@ final class MemberFinder {
       if (!seen.add(next)) {
         continue;
       }
-      if (next.kind().equals(ResourceId.AGENT) && next.name().contains("*")) {
-        open.addAll(findMatches(next.name()));
-      } else {
-        Optional<Candidate> member = findLive(new DraftStore.Key(tenant, next.kind(), next.name()));
-        if (member.isPresent()) {
-          digests.put(member.get().key().text(), member.get().digest());
-          open.addAll(namedBy(member.get()));
-        }
+
+      Optional<Candidate> member = findLive(new DraftStore.Key(tenant, next.kind(), next.name()));
+      if (member.isPresent()) {
+        digests.put(member.get().key().text(), member.get().digest());
+        open.addAll(namedBy(member.get()));
       }
     }
     return new Members(digests);
   }
 
-  private static List<ResourceId> namedBy(Candidate it) {
-    return ReferenceExtractor.extract(it.key().kind(), it.definition()).stream()
-        .map(ResourceReference::target)
-        .filter(target -> KINDS.contains(target.kind()))
-        .toList();
+  /** Returns the tenant's owners, which are read when they are first needed. */
+  AccessRules rules() throws SQLException {
+    if (rules.isEmpty()) {
+      rules = Optional.of(new OwnerTable(connection, tenant).readAccessRules());
+    }
+    return rules.orElseThrow();
+  }
+
+  private List<ResourceId> namedBy(Candidate user) throws SQLException {
+    List<ResourceId> named = new ArrayList<>();
+    for (ResourceReference reference :
+        ReferenceExtractor.extract(user.key().kind(), user.definition())) {
+      ResourceId target = reference.target();
+      if (target.kind().equals(ResourceId.AGENT) && target.name().contains("*")) {
+        DefinitionReach reach = new DefinitionReach(rules());
+        findMatches(target.name()).stream()
+            .filter(it -> reach.ofAgent(user.key().name(), target.name(), it))
+            .forEach(named::add);
+      } else if (KINDS.contains(target.kind())) {
+        named.add(target);
+      }
+    }
+    return named;
   }
 
   /**

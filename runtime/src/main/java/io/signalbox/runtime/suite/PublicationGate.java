@@ -5,7 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.access.Ownership;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.EvaluationStore;
 import io.signalbox.protocol.suite.TrialCounts;
@@ -91,8 +96,10 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
       if (subject.isPresent() && finder.findMembers(subject.get()).contains(key)) {
         return Optional.of(
             refuse(
-                "%s Publish a version of the %s '%s' that does not use it, and then delete it."
-                    .formatted(describe(guard), guard.key().kind(), guard.key().name())));
+                isOfAnotherTeam(guard, finder)
+                    ? describeForeign()
+                    : "%s Publish a version of the %s '%s' that does not use it, and then delete it."
+                        .formatted(describe(guard), guard.key().kind(), guard.key().name())));
       }
     }
     return Optional.empty();
@@ -154,7 +161,13 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
       }
       Optional<Latest> latest = findLatest(guard, subject.get().digest(), members);
       Optional<String> shortfall = findShortfall(guard, latest, members);
-      if (shortfall.isPresent() && obstacles.size() == MAX_OBSTACLES) {
+      if (isOfAnotherTeam(guard, finder)) {
+        if (shortfall.isPresent() && !obstacles.contains(describeForeign())) {
+          obstacles.add(describeForeign());
+        }
+        continue;
+      }
+      if (shortfall.isPresent() && obstacles.size() >= MAX_OBSTACLES) {
         obstacles.add("Further required suites have not passed either.");
         break;
       }
@@ -165,6 +178,25 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
     }
     return new DraftStore.Readiness(
         statuses, Optional.of(String.join(" ", obstacles)).filter(it -> !it.isEmpty()));
+  }
+
+  /** Returns whether the team of the changed definition may not learn of the guarded one. */
+  private boolean isOfAnotherTeam(Guard guard, MemberFinder finder) throws SQLException {
+    if (guard.key().equals(key)) {
+      return false;
+    }
+    DefinitionOwners owners = finder.rules().owners();
+    Ownership own = owners.ownershipOf(new ResourceId(key.kind(), key.name()));
+    return !own.isOfAdministrators()
+        && owners.accessOf(
+                Visibility.ofTeam(own.owner()),
+                new ResourceId(guard.key().kind(), guard.key().name()))
+            != AccessLevel.FULL;
+  }
+
+  private String describeForeign() {
+    return "The %s '%s' is used by a definition outside its team, which must pass a suite before a change becomes live. Ask an administrator to evaluate the change."
+        .formatted(key.kind(), key.name());
   }
 
   private String describe(Guard guard) {
