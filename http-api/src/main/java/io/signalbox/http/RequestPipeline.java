@@ -15,6 +15,7 @@ import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.runs.BlobInliner;
+import io.signalbox.http.runs.ContentMaskFilter;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunCredentialFilter;
@@ -253,7 +254,9 @@ final class RequestPipeline {
             call ->
                 idempotency
                     .handle(
-                        call, credentialFilter.wrap(blobInliner.wrap(match.endpoint().handler())))
+                        call,
+                        ContentMaskFilter.wrap(
+                            credentialFilter.wrap(blobInliner.wrap(match.endpoint().handler()))))
                     .thenCompose(call.readings()::whenStored))
         .whenComplete(
             (response, failure) ->

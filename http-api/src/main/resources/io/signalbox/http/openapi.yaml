@@ -1101,8 +1101,9 @@ paths:
       operationId: eraseContent
       summary: Erase content permanently
       description: >-
-        Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that a guardrail detected in
-        them. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
+        Erases the content of ended runs and idle sessions, selected by ID, by labels or by a value that they
+        hold. A value also selects threads, memories, cases of suites and model comparisons. The response lists what was not searched
+        in `notSearched`, and has a `nextCursor` if the search is unfinished. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
         request erases up to 100 runs. Repeat it while `more` is true. A run's child runs, its own sessions and conversations, its
         events and its stored responses are erased with it. Its forks, and named sessions that other runs used, are listed instead.
         A thread is erased together with up to 10,000 of its runs.
@@ -1119,6 +1120,7 @@ paths:
                 runs: {type: array, items: {type: string}}
                 labels: {type: object, additionalProperties: {type: string}}
                 value: {type: string, example: ada@example.com}
+                cursor: {type: string, description: The `nextCursor` of an earlier erasure of the same value.}
                 session: {type: object, required: [agent, name], properties: {agent: {type: string}, name: {type: string}}}
                 thread: {type: string, description: "The ID of a thread, or a name that only one caller uses."}
                 reason: {type: string}

@@ -118,7 +118,7 @@ public final class SharedServicesModule {
         threads,
         callLog,
         new JoinedThreadActivity(stores),
-        new StoredContentSearch(stores),
+        new StoredContentSearch(stores, memories),
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
         new JournalRecordingReader(stores, journals, checkpoints),

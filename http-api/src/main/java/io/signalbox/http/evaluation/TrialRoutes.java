@@ -10,6 +10,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.http.suite.SuiteRoutes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.suite.Suite;
@@ -88,6 +89,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
             new EvaluationReport(evaluation, lookup.store().tally(evaluation.id())).toJson(false),
             lookup.store().listTrials(evaluation.id(), 0, EvaluationRoutes.MAX_TRIALS).stream()
                 .map(renderer(call, evaluation))
+                .map(it -> (ObjectNode) CredentialMasker.mask(it))
                 .toList());
     return new ApiResponse.RawResponse(
         HttpResponse.create()

@@ -29,6 +29,7 @@ import io.signalbox.http.rest.governance.FreezeRoutes;
 import io.signalbox.http.rest.governance.IncidentRoutes;
 import io.signalbox.http.rest.governance.JournalDeletionRoutes;
 import io.signalbox.http.rest.governance.PolicyRoutes;
+import io.signalbox.http.rest.governance.ValueEraser;
 import io.signalbox.http.rest.ops.AffectedRunRoutes;
 import io.signalbox.http.rest.ops.ChangeRoutes;
 import io.signalbox.http.rest.ops.ClusterRoutes;
@@ -230,7 +231,12 @@ public record RestEndpoints(
                 .endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
             resourceEndpoints(modules, quotas),
-            new AuditRoutes(modules, audit, clock).endpoints(),
+            new AuditRoutes(
+                    modules,
+                    audit,
+                    new ValueEraser(audit, sharedServices.incidents(), sharedServices.memories()),
+                    clock)
+                .endpoints(),
             new JournalDeletionRoutes(modules, audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)

@@ -24,13 +24,17 @@ public record IncidentPosition(
   public static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
   private static final Pattern PLAIN =
-      Pattern.compile("(\\S+) (\\S+) (THREADS|RUNS) (\\S+) (\\d{1,15}) (\\d{1,15}) (\\P{Cntrl}*)");
+      Pattern.compile(
+          "(\\S+) (\\S+) (THREADS|RUNS|SESSIONS|MEMORIES) (\\S+) (\\d{1,15}) (\\d{1,15}) (\\P{Cntrl}*)");
 
   /** The list that the search is reading. */
   public enum Stage {
     START,
     THREADS,
-    RUNS
+    RUNS,
+    /** Only the search of an erasure goes on to this stage and the next. */
+    SESSIONS,
+    MEMORIES
   }
 
   /** Returns the position before a search of this period. */

@@ -2,7 +2,12 @@ package io.signalbox.protocol.incident;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.thread.CallLog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -20,6 +25,12 @@ public interface IncidentSearch {
       CallLog.Visibility runs,
       boolean readsThreads,
       Function<String, UnaryOperator<JsonNode>> masks) {
+    /** Returns a searcher that reads everything of a tenant, for the gateway's own work. */
+    public static Searcher unlimited(String tenant) {
+      return new Searcher(
+          new CallLog.Visibility(tenant, Optional.empty()), true, _ -> UnaryOperator.identity());
+    }
+
     public String tenant() {
       return runs.tenant();
     }
@@ -37,4 +48,27 @@ public interface IncidentSearch {
    * @throws RefusalException if the source is unusable or too many searches are in progress
    */
   ObjectNode search(Searcher searcher, IncidentSource source, IncidentPosition position);
+
+  /**
+   * The things that hold a value.
+   *
+   * @param memories the ids of memories, by their scope
+   * @param notSearched what could not be searched, each with its kind and the reason
+   * @param isFull whether the search stopped because it had found enough for one request
+   * @param next the position at which an unfinished search continues
+   */
+  record Holders(
+      List<String> threads,
+      List<String> runs,
+      List<SessionId> sessions,
+      Map<MemoryScope, List<Long>> memories,
+      JsonNode notSearched,
+      boolean isFull,
+      Optional<IncidentPosition> next) {}
+
+  /**
+   * Finds everything of a tenant that holds a value as a whole word and is not erased yet. It
+   * blocks for up to about 15 seconds.
+   */
+  Holders findHolders(String tenant, String value, IncidentPosition position);
 }

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.trace;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.credential.CredentialMasker;
 import java.util.Optional;
 import java.util.function.Supplier;
 import kamon.Kamon;
@@ -51,7 +52,7 @@ public final class Traces {
     if (sampledId(span).isPresent()
         && Kamon.config().hasPath(CONTENT)
         && Kamon.config().getBoolean(CONTENT)) {
-      String text = content.get().toString();
+      String text = CredentialMasker.mask(content.get()).toString();
       var _ =
           span.tag(
               attribute,

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.credential.CredentialMasker;
 
 /** Cuts texts without splitting a character, and marks each cut. */
 final class Excerpts {
@@ -12,9 +13,13 @@ final class Excerpts {
     return (from > 0 ? "…" : "") + text.substring(from, to) + (to < text.length() ? "…" : "");
   }
 
-  /** Returns the beginning of a text, or of the JSON of any other value. */
+  /**
+   * Returns the beginning of a text, or of the JSON of any other value. It is masked before it is
+   * cut.
+   */
   static String of(JsonNode value, int length) {
-    return of(value.isTextual() ? value.textValue() : value.toString(), 0, length);
+    JsonNode masked = CredentialMasker.mask(value);
+    return of(masked.isTextual() ? masked.textValue() : masked.toString(), 0, length);
   }
 
   static int boundary(String text, int index) {

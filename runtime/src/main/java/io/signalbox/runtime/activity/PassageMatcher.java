@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.runtime.text.LinePrefixes;
 import java.io.IOException;
 import java.text.Normalizer;
@@ -35,11 +36,13 @@ final class PassageMatcher {
   private static final int DISTINCTIVE_LENGTH = 20;
 
   private static final int MAX_NESTING = 4;
+  private static final int MAX_PARTIAL_MATCHES = 1_000;
   private static final Pattern WORD = Pattern.compile("[A-Za-z]+");
 
   private final String exact;
   private final List<Variant> variants;
   private final List<String> others;
+  private final boolean isForErasure;
 
   /** The passage without prefixes. Only a text that has its longest word is worth comparing. */
   private record Variant(String folded, String longestWord) {
@@ -56,6 +59,16 @@ final class PassageMatcher {
 
   /** Creates a matcher for texts that contain all of these passages. */
   PassageMatcher(List<String> passages) {
+    this(passages, false);
+  }
+
+  /** Creates a matcher that also searches credentials, and finds a value only as a whole word. */
+  static PassageMatcher forErasure(String value) {
+    return new PassageMatcher(List.of(value), true);
+  }
+
+  private PassageMatcher(List<String> passages, boolean isForErasure) {
+    this.isForErasure = isForErasure;
     String plain = unescape(passages.getFirst());
     this.exact = fold(plain);
     this.others = passages.stream().skip(1).map(PassageMatcher::normalize).toList();
@@ -82,9 +95,18 @@ final class PassageMatcher {
     return fold(unescape(text));
   }
 
-  /** Returns the first passage with some text around it, if the text matches. */
+  /**
+   * Returns the first passage with some text around it, if the text matches. A credential matches
+   * only a passage that has all of it, so that a search neither shows one nor confirms a guess at a
+   * part.
+   */
   Optional<String> find(String text) {
-    return excerpt(text, others).map(it -> narrow(text, 0).orElse(it));
+    Optional<String> found = excerpt(text, others);
+    if (found.isEmpty() || isForErasure) {
+      return found;
+    }
+    String masked = CredentialMasker.maskExcept(text, it -> exact.contains(fold(it)));
+    return excerpt(masked, others).map(it -> narrow(masked, 0).orElse(it));
   }
 
   /** Searches only the part of a JSON text that the mask leaves visible. */
@@ -162,8 +184,16 @@ final class PassageMatcher {
   }
 
   /** Cuts the excerpt from {@code shown}, whose positions are those of {@code searched}. */
-  private static Optional<String> cut(String shown, String searched, String folded, String needle) {
+  private Optional<String> cut(String shown, String searched, String folded, String needle) {
     int index = folded.indexOf(needle);
+    for (int tries = 0;
+        isForErasure
+            && index >= 0
+            && tries < MAX_PARTIAL_MATCHES
+            && !isWholeWord(searched, index, needle.length());
+        tries++) {
+      index = folded.indexOf(needle, index + 1);
+    }
     if (index < 0) {
       return Optional.empty();
     }
@@ -172,6 +202,23 @@ final class PassageMatcher {
     return Optional.of(
         Excerpts.of(shown, start, Math.min(end + CONTEXT_LENGTH, start + MAX_EXCERPT_LENGTH))
             .replaceAll("[\\n\\r\\t]", " "));
+  }
+
+  /** Erasing "ann@example.com" must not erase "joann@example.com". */
+  private static boolean isWholeWord(String text, int foldedStart, int foldedLength) {
+    return IntStream.of(foldedStart, foldedStart + foldedLength)
+        .map(it -> fold(text, new StringBuilder(), it))
+        .noneMatch(
+            it ->
+                it > 0
+                    && it < text.length()
+                    && isInWord(text.charAt(it - 1))
+                    && isInWord(text.charAt(it)));
+  }
+
+  /** The scripts from Thai upwards mostly have no spaces between words. */
+  private static boolean isInWord(char character) {
+    return Character.isLetterOrDigit(character) && character < 0x0e00;
   }
 
   /** Any number of backslashes counts as one, because JSON inside JSON doubles them. */

@@ -70,6 +70,13 @@ final class RunExposureFinder {
     return state.exposure;
   }
 
+  /** Returns whether the run itself holds the passage, and reports what could not be searched. */
+  boolean holds(String run, Consumer<SearchGap> gaps) {
+    KnownRun state = read(run);
+    state.gaps.forEach(gaps);
+    return state.exposure.isPresent();
+  }
+
   /**
    * Checks the inflows up to a time, oldest first. A run that is being checked had not read the
    * passage before the inflow that leads back to it, so such a cycle adds nothing.

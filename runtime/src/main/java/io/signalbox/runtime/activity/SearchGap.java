@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * Content that a search could not read, so that it may have missed a reader.
  *
- * @param kind {@code thread}, {@code run} or {@code session}
+ * @param kind {@code thread}, {@code run} or {@code session}; for an erasure also {@code memory},
+ *     {@code knowledge} or {@code event}
  * @param id absent if the caller may not know which ones exist
  */
 record SearchGap(String kind, Optional<String> id, Reason reason) {
@@ -24,6 +25,12 @@ record SearchGap(String kind, Optional<String> id, Reason reason) {
     TOO_LARGE,
     @JsonProperty("tooManySources")
     TOO_MANY_SOURCES,
+    @JsonProperty("valueTooShort")
+    VALUE_TOO_SHORT,
+    @JsonProperty("unfinished")
+    UNFINISHED,
+    @JsonProperty("notSupported")
+    NOT_SUPPORTED,
     @JsonProperty("notPermitted")
     NOT_PERMITTED
   }

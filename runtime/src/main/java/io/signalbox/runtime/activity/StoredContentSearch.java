@@ -5,6 +5,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.incident.IncidentPosition;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.incident.IncidentSource;
+import io.signalbox.protocol.memory.MemoryService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,9 +19,11 @@ public final class StoredContentSearch implements IncidentSearch {
   private static final int MAX_SEARCHES_PER_TENANT = 2;
 
   private final ActivityStores stores;
+  private final MemoryService memories;
   private final List<String> searchingTenants = new ArrayList<>();
 
-  public StoredContentSearch(ActivityStores stores) {
+  public StoredContentSearch(ActivityStores stores, MemoryService memories) {
+    this.memories = memories;
     this.stores = stores;
   }
 
@@ -31,6 +34,16 @@ public final class StoredContentSearch implements IncidentSearch {
       return new IncidentPage(stores, searcher, source, position).search();
     } finally {
       leave(searcher.tenant());
+    }
+  }
+
+  @Override
+  public Holders findHolders(String tenant, String value, IncidentPosition position) {
+    enter(tenant);
+    try {
+      return new ValueHolderSearch(stores, memories, tenant, value, position).search();
+    } finally {
+      leave(tenant);
     }
   }
 

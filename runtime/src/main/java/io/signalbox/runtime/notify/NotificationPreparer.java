@@ -73,7 +73,7 @@ final class NotificationPreparer {
       NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
       return Optional.empty();
     }
-    ApprovalView approval = due.approval().get();
+    ApprovalView approval = due.approval().get().masked();
     NotificationChannel channel = due.channel().get();
     Topic topic = due.what().orElseThrow();
     boolean open = approval.status().equals("open");

@@ -65,7 +65,7 @@ public final class ApprovalLinkRoutes {
           "This request has changed",
           "The arguments were changed after this link was sent, so the link is no longer valid.");
     }
-    return ApprovalLinkPage.form(view, link, Optional.empty());
+    return ApprovalLinkPage.form(view.masked(), link, Optional.empty());
   }
 
   private CompletionStage<ApprovalView> loadApproval(Reply.Valid link) {
@@ -137,7 +137,8 @@ public final class ApprovalLinkRoutes {
     }
     if (problem.status() == 422) {
       return loadApproval(link)
-          .thenApply(view -> ApprovalLinkPage.form(view, link, Optional.of(problem.detail())));
+          .thenApply(
+              view -> ApprovalLinkPage.form(view.masked(), link, Optional.of(problem.detail())));
     }
     return completedStage(
         ApprovalLinkPage.errorPage(

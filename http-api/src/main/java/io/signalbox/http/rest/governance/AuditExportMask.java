@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,11 @@ final class AuditExportMask implements UnaryOperator<JsonNode> {
 
   @Override
   public JsonNode apply(JsonNode entry) {
-    if (!RunCredentialMask.appliesTo(call) || !hasContent(entry)) {
+    return hasContent(entry) ? CredentialMasker.mask(maskForWorkflow(entry)) : entry;
+  }
+
+  private JsonNode maskForWorkflow(JsonNode entry) {
+    if (!RunCredentialMask.appliesTo(call)) {
       return entry;
     }
     if (masks.size() >= MAX_CACHED_RUNS) {

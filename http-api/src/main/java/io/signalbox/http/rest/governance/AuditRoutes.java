@@ -12,6 +12,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,11 +47,14 @@ public final class AuditRoutes {
 
   private final ModuleClients modules;
   private final AuditArchive archive;
+  private final ValueEraser values;
   private final InstantSource clock;
 
-  public AuditRoutes(ModuleClients modules, AuditArchive archive, InstantSource clock) {
+  public AuditRoutes(
+      ModuleClients modules, AuditArchive archive, ValueEraser values, InstantSource clock) {
     this.modules = modules;
     this.archive = archive;
+    this.values = values;
     this.clock = clock;
   }
 
@@ -161,19 +165,28 @@ public final class AuditRoutes {
           "runs", "at least one of runs, labels, value, session and thread is required");
     }
     String reason = fields.requiredText("reason");
+    Optional<String> cursor = fields.text("cursor");
+    if (cursor.isPresent() && value.isEmpty()) {
+      fields.addError("cursor", "needs a value");
+    }
     fields.validate();
-    return archive
-        .erase(
-            new ErasureRequest(
-                call.tenant(), runs, labels, value, session, thread, reason, call.caller().id()))
-        .thenApply(
-            result -> {
-              if (result.path("erased").isEmpty() && !result.path("refused").isEmpty()) {
-                throw ProblemException.conflict(result.at("/refused/0/why").asText())
-                    .withMember("refused", result.get("refused"));
-              }
-              return ApiResponse.ok(result);
-            });
+    ErasureRequest request =
+        new ErasureRequest(
+            call.tenant(), runs, labels, value, session, thread, reason, call.caller().id());
+    CompletionStage<JsonNode> erased =
+        value.isPresent()
+            ? Blocking.runOnVirtualThread(() -> values.erase(request, cursor))
+            : archive.erase(request);
+    return erased.thenApply(
+        result -> {
+          if (result.path("erased").isEmpty()
+              && !result.path("refused").isEmpty()
+              && !result.has("nextCursor")) {
+            throw ProblemException.conflict(result.at("/refused/0/why").asText())
+                .withMember("refused", result.get("refused"));
+          }
+          return ApiResponse.ok(result);
+        });
   }
 
   private static SessionId session(String tenant, JsonFieldReader fields) {

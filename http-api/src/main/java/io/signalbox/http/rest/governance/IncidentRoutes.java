@@ -9,6 +9,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
@@ -62,6 +63,11 @@ public record IncidentRoutes(
     }
     IncidentPosition position =
         cursor.map(IncidentPosition::parse).orElseGet(() -> IncidentPosition.start(from, to));
+    if (position.stage().compareTo(IncidentPosition.Stage.RUNS) > 0) {
+      throw ProblemException.invalid(
+              "The cursor belongs to an erasure. Leave it out to start at the beginning.")
+          .withCode(ErrorCode.INVALID_CURSOR);
+    }
     // Every page is recorded, because a client can make up a cursor.
     Blocking.await(audit.recordAndConfirm(note(call, sources.getFirst(), position), AUDIT_TIMEOUT));
     ObjectNode page = search.search(searcher(call), sources.getFirst(), position);

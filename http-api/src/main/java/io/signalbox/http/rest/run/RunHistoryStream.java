@@ -7,6 +7,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +134,7 @@ public final class RunHistoryStream {
     String head = "id: " + event.seq() + "\nevent: " + event.type() + "\ndata: ";
     String data =
         new String(
-            ResponseRenderer.toJsonBytes(mask.isActive() ? mask.apply(Json.tree(event)) : event),
+            ResponseRenderer.toJsonBytes(CredentialMasker.mask(mask.apply(Json.tree(event)))),
             StandardCharsets.UTF_8);
     return ByteString.fromString(head + data + "\n\n");
   }

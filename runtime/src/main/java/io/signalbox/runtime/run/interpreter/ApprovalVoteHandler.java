@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
@@ -33,11 +34,23 @@ final class ApprovalVoteHandler {
   /** An open approval and the task execution that waits for it. */
   private record OpenApproval(TaskExecution execution, ApprovalView approval) {}
 
-  Decision onDecision(RunInput.Decided vote) {
+  Decision onDecision(RunInput.Decided sent) {
     return withOpenApproval(
-        vote.approvalId(),
+        sent.approvalId(),
         open -> {
           ApprovalView approval = open.approval();
+          // The approver edited the arguments as they were shown, with their credentials masked.
+          Optional<JsonNode> edited =
+              sent.arguments()
+                  .flatMap(it -> CredentialMasker.restore(it, approval.arguments().orElse(it)));
+          if (sent.arguments().isPresent() && edited.isEmpty()) {
+            return Decision.refused(
+                invalid(
+                    "A changed value still contains __masked__. Leave that value as it was shown, or write it in full.",
+                    "/arguments",
+                    "must not contain a mask in a changed value"));
+          }
+          RunInput.Decided vote = sent.withArguments(edited);
           Optional<Refusal> refusal =
               checkDecision(vote)
                   .or(() -> ApprovalRules.checkMayDecide(approval, vote.by(), context.now))

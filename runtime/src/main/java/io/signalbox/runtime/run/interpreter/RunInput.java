@@ -92,6 +92,10 @@ public sealed interface RunInput {
       Optional<String> argumentsHash,
       Optional<String> via)
       implements RunInput {
+    Decided withArguments(Optional<JsonNode> other) {
+      return new Decided(approvalId, decision, by, reason, other, argumentsHash, via);
+    }
+
     /** Creates a decision that came through the API and leaves the arguments unchanged. */
     public Decided(String approvalId, String decision, Principal by, Optional<String> reason) {
       this(approvalId, decision, by, reason, Optional.empty(), Optional.empty(), Optional.empty());

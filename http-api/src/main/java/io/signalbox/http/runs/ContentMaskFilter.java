@@ -1,0 +1,79 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint.Handler;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.credential.CredentialMasker;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Masks recognized credentials in the JSON responses that show stored content, whoever reads them.
+ * The reply to a caller's own call and the output of its own run stay as they are, because programs
+ * act on them. Streams and exports that are no JSON document mask their own items.
+ */
+public final class ContentMaskFilter {
+  private static final Pattern CONTENT_ROUTES =
+      Pattern.compile(
+          "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|blobs|memory"
+              + "|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
+              + "|agents/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
+
+  /** These routes answer a caller's own message, hand out a trial's task, or serve a feed. */
+  private static final Pattern EXCEPTIONS = Pattern.compile(".*/(messages|start|events|words)");
+
+  private ContentMaskFilter() {}
+
+  /** Wraps a handler so that its responses are masked. */
+  public static Handler wrap(Handler handler) {
+    return call ->
+        handler
+            .handle(call)
+            .thenCompose(
+                response ->
+                    response instanceof ApiResponse.JsonResponse json
+                            && json.body().isPresent()
+                            && showsContent(call.endpoint().pattern())
+                        ? Blocking.<ApiResponse>runOnVirtualThread(
+                            () ->
+                                new ApiResponse.JsonResponse(
+                                    json.status(),
+                                    json.body().map(it -> mask(call, it)),
+                                    json.headers(),
+                                    json.kept()))
+                        : CompletableFuture.completedStage((ApiResponse) response));
+  }
+
+  private static boolean showsContent(String route) {
+    return CONTENT_ROUTES.matcher(route).matches() && !EXCEPTIONS.matcher(route).matches();
+  }
+
+  private static JsonNode mask(ApiCall call, JsonNode body) {
+    boolean isOwnRun =
+        call.endpoint().pattern().startsWith("/v1/runs")
+            && body.has("digest")
+            && Stream.of("/startedBy", "/owner/principal")
+                .anyMatch(it -> body.at(it).asText().equals(call.caller().id()));
+    if (!(body instanceof ObjectNode object)) {
+      return CredentialMasker.mask(body);
+    }
+    ObjectNode masked = Json.object();
+    object.forEachEntry(
+        (name, value) -> {
+          boolean isKept =
+              (value.isTextual() && RunCredentialMask.IDENTIFYING_FIELDS.contains(name))
+                  || (isOwnRun && name.equals("output"));
+          masked.set(
+              name,
+              isKept
+                  ? value
+                  : CredentialMasker.mask(Json.object().<ObjectNode>set(name, value)).path(name));
+        });
+    return masked;
+  }
+}
