@@ -6,9 +6,12 @@ import io.signalbox.cli.admin.IncidentCommand;
 import io.signalbox.cli.admin.KeysCommand;
 import io.signalbox.cli.admin.KnowledgeCommand;
 import io.signalbox.cli.admin.OpenJobCommand;
+import io.signalbox.cli.admin.PeopleCommand;
 import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
 import io.signalbox.cli.admin.SecretsCommand;
+import io.signalbox.cli.admin.SeparationCommand;
+import io.signalbox.cli.admin.TeamsCommand;
 import io.signalbox.cli.admin.UsageCommand;
 import io.signalbox.cli.demo.DemoCommand;
 import io.signalbox.cli.regression.CompareModelsCommand;
@@ -59,6 +62,9 @@ import picocli.CommandLine.Spec;
       PolicyTemplatesCommand.class,
       LoginCommand.class,
       KeysCommand.class,
+      TeamsCommand.class,
+      PeopleCommand.class,
+      SeparationCommand.class,
       CallsCommand.class,
       KnowledgeCommand.class,
       IncidentCommand.class,

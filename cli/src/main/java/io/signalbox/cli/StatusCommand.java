@@ -29,6 +29,12 @@ final class StatusCommand extends ServerCommand {
     if (ready) {
       status.set("members", readIfAllowed(client, "/v1/cluster").withArray("members"));
       status.set("caller", readIfAllowed(client, "/v1/me"));
+      if (readIfAllowed(client, "/v1/access-settings").path("separation").asText().equals("off")
+          && hasSeveralTeams(client)) {
+        status.put(
+            "warning",
+            "Separation is off, so members of different teams can read each other's content. See the effect of turning it on with `signalbox separation teams --dry-run`.");
+      }
     }
     if (isJsonOutput()) {
       printJson(status);
@@ -41,6 +47,10 @@ final class StatusCommand extends ServerCommand {
               StyledText.plain(String.join(", ", DisplayFormat.texts(pids))),
               StyledText.plain(status.path("data").asText()))
           .print(out);
+      if (status.has("warning")) {
+        TerminalWriter.standardError()
+            .println(AnsiStyle.YELLOW.apply("warning"), " ", status.path("warning").asText());
+      }
       JsonNode caller = status.path("caller");
       if (caller.has("notice")) {
         out.println(caller.path("principal").asText() + ": " + caller.path("notice").asText());
@@ -54,6 +64,23 @@ final class StatusCommand extends ServerCommand {
           : CliException.local("The server is running but is not ready.", "See `signalbox logs`.");
     }
     return 0;
+  }
+
+  /** A team exists if it is defined, or if it has the key of a service. */
+  private static boolean hasSeveralTeams(GatewayClient client) {
+    return Stream.concat(
+                readIfAllowed(client, "/v1/teams")
+                    .path("items")
+                    .valueStream()
+                    .map(it -> it.path("name")),
+                readIfAllowed(client, "/v1/keys")
+                    .path("items")
+                    .valueStream()
+                    .map(it -> it.path("team")))
+            .filter(JsonNode::isTextual)
+            .distinct()
+            .count()
+        > 1;
   }
 
   private static JsonNode readIfAllowed(GatewayClient client, String path) {

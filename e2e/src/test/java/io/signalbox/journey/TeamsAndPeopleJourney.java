@@ -181,6 +181,93 @@ class TeamsAndPeopleJourney {
     other.send("DELETE", "/v1/people/user:admin", "").expect(409);
   }
 
+  @Test
+  void policiesGuardrailsAndFreezesCanNameATeamOrAPerson() throws Exception {
+    try (RecordingService outside = RecordingService.open()) {
+      outside.on("/model", _ -> StubOpenAiModel.says("hello"));
+      outside.on("/tool", _ -> RecordingService.Said.json(200, "{}"));
+      admin
+          .put("/v1/providers/stub", "{kind: openai, baseUrl: '%s/model'}".formatted(outside.url()))
+          .expect(201);
+      admin
+          .put(
+              "/v1/tools/ping",
+              "{kind: http, description: d, risk: read, config: {url: '%s/tool'}}"
+                  .formatted(outside.url()))
+          .expect(201);
+      String grants = "models: ['stub/*'], tools: [ping]";
+      admin
+          .put("/v1/teams/red", "{members: ['user:rita', 'user:both'], %s}".formatted(grants))
+          .expect(201);
+      admin
+          .put("/v1/teams/blue", "{members: ['user:bob', 'user:both'], %s}".formatted(grants))
+          .expect(201);
+
+      admin
+          .put(
+              "/v1/policies/red",
+              "rules: [{effect: deny, tools: [ping], when: \"principal.team == 'red' || principal.endUser == 'eve'\"}]")
+          .expect(201);
+      callTool("bob").expect(200);
+      callTool("rita").expect(403);
+      callTool("both", "Signalbox-Team", "red").expect(403);
+      callTool("bob", "Signalbox-On-Behalf-Of", "eve").expect(403);
+      assertThat(
+              admin
+                  .post("/v1/policies/simulate", "{principal: 'user:rita', tool: ping}")
+                  .json()
+                  .path("decision")
+                  .asText())
+          .isEqualTo("deny");
+      admin.send("DELETE", "/v1/teams/red", "").expect(409);
+
+      String block = "checks: [{detector: words, any: [%s], 'on': [input], action: block}]";
+      admin
+          .put("/v1/guardrails/red", "{teams: [red], %s}".formatted(block.formatted("cherry")))
+          .expect(201);
+      admin
+          .put(
+              "/v1/guardrails/bob",
+              "{principals: ['user:bob'], %s}".formatted(block.formatted("plum")))
+          .expect(201);
+      callModel("bob", "cherry").expect(200);
+      callModel("rita", "plum").expect(200);
+      for (Client.Reply blocked :
+          List.of(
+              callModel("both", "cherry", "Signalbox-Team", "blue"), callModel("bob", "plum"))) {
+        assertThat(blocked.response().body()).contains("guardrail");
+      }
+
+      String freeze = id(admin.post("/v1/freezes", "{scope: 'team:blue', reason: why}"));
+      callModel("bob", "hi").expect(503);
+      callModel("both", "hi", "Signalbox-Team", "red").expect(200);
+      admin.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
+      freeze = id(admin.post("/v1/freezes", "{scope: 'user:bob', reason: why}"));
+      callModel("both", "hi").expect(200);
+      Client bob = person("bob");
+      bob.deploy("bobs", "schedule: {every: PT1H}\ndo: [{a: {set: {b: 1}}}]");
+      String run = bob.start("bobs", "");
+      Eventually.get("the run is frozen", () -> bob.types(run), it -> it.contains("runFrozen"));
+      JsonNode owned = admin.get("/v1/people/user:bob").expect(200).json().path("owned");
+      assertThat(owned.at("/definitions/0/name").asText()).endsWith("/bobs");
+      assertThat(owned.at("/schedules/0/id").asText()).endsWith("/bobs");
+      admin.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
+      bob.completed(run);
+    }
+  }
+
+  private Client.Reply callTool(String name, String... headers) throws Exception {
+    return person(name).post("/v1/tools/ping/call", "arguments: {}", headers);
+  }
+
+  private Client.Reply callModel(String name, String text, String... headers) throws Exception {
+    return person(name)
+        .post(
+            "/v1/chat/completions",
+            "{model: stub/m, messages: [{role: user, content: %s}]}".formatted(text),
+            headers);
+  }
+
   private Client person(String name) {
     return admin.as(ISSUER.token(name));
   }

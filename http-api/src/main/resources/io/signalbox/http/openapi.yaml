@@ -2585,7 +2585,7 @@ paths:
               required: [scope, reason]
               properties:
                 scope:
-                  description: '`agent:NAME`, `tool:NAME`, `namespace:NAME` or `everything`, or an object such as `{"agent": "NAME"}`.'
+                  description: '`agent:NAME`, `tool:NAME`, `namespace:NAME`, `team:NAME`, `user:NAME` or `everything`, or an object such as `{"agent": "NAME"}`.'
                   oneOf: [{type: string}, {type: object, minProperties: 1, maxProperties: 1}]
                 reason: {type: string, minLength: 1, maxLength: 1000}
       responses:
@@ -2709,7 +2709,7 @@ paths:
       tags: [people]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}
       responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, "201": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while a policy or a guardrail names the team, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team even if rules then stop applying to its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while a policy, a guardrail or a freeze names the team, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team even if rules then stop applying to its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/people:
     get:
       operationId: listPeople
@@ -3051,7 +3051,9 @@ paths:
                 principal:
                   oneOf:
                     - {type: string}
-                    - {type: object, required: [id], properties: {id: {type: string}, roles: {type: array, items: {type: string}}, onBehalfOf: {type: string}}}
+                    - {type: object, required: [id], properties: {id: {type: string}, roles: {type: array, items: {type: string}}, onBehalfOf: {type: string}, team: {type: string}, endUser: {type: string}}}
+                team: {type: string, description: The team that pays.}
+                endUser: {type: string}
                 roles: {type: array, items: {type: string}}
                 onBehalfOf: {type: string}
                 agent: {type: string, description: "The agent that requests the call. If omitted, a workflow task requests it."}
@@ -5139,6 +5141,8 @@ components:
       type: object
       required: [checks]
       properties:
+        teams: {type: array, items: {type: string}, description: "Patterns of teams. The guardrail applies to their members and services, whichever team pays."}
+        principals: {type: array, items: {type: string}, description: "Patterns of principals, such as `user:carol`. They match the caller, the owner of a run and the principal for which a call is made."}
         namespaces: {type: array, items: {type: string}, description: "Workflow namespace patterns, in which `*` is a wildcard. An empty list matches all namespaces. `agents` and `tools` work in the same way."}
         agents: {type: array, items: {type: string}}
         tools: {type: array, items: {type: string}}
@@ -5172,6 +5176,8 @@ components:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [namespaces, agents, tools, checks, approvers, onError]
       properties:
+        teams: {type: array, items: {type: string}}
+        principals: {type: array, items: {type: string}}
         namespaces: {type: array, items: {type: string}}
         agents: {type: array, items: {type: string}}
         tools: {type: array, items: {type: string}}

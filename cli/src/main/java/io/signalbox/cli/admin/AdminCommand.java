@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliJson;
+import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
@@ -42,10 +43,19 @@ abstract class AdminCommand extends ServerCommand {
       items.forEach(
           item ->
               table.row(
-                  Stream.of(fields).map(it -> item.path(it).asText("")).toArray(String[]::new)));
+                  Stream.of(fields).map(it -> cell(it, item.path(it))).toArray(String[]::new)));
       table.print(out);
     }
     return 0;
+  }
+
+  private static String cell(String field, JsonNode value) {
+    if (value.isArray()) {
+      return String.join(", ", DisplayFormat.texts(value));
+    }
+    return field.equals("lastSignInAt")
+        ? DisplayFormat.dateTime(value.asText("never"))
+        : value.asText("");
   }
 
   /** Prints the warnings in the response to a save, on standard error. */

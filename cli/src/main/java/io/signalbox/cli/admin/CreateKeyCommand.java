@@ -62,6 +62,12 @@ final class CreateKeyCommand extends AdminCommand {
       description = "When the key expires, such as 2030-01-31T00:00:00Z.")
   private Optional<String> expires = Optional.empty();
 
+  @Option(
+      names = "--name",
+      paramLabel = "TEXT",
+      description = "The name under which the key is listed.")
+  private Optional<String> label = Optional.empty();
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
     String principal = name.contains(":") ? name : "service:" + name;
@@ -84,6 +90,7 @@ final class CreateKeyCommand extends AdminCommand {
     }
     ObjectNode key = CliJson.object().put("principal", principal);
     expires.ifPresent(it -> key.put("expires", it));
+    label.ifPresent(it -> key.put("name", it));
     roles.forEach(key.withArray("roles")::add);
     if (isLimited) {
       limitToChoices(client, principal, key);

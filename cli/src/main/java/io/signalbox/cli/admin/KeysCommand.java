@@ -8,6 +8,7 @@ import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.QueryString;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
 import java.util.List;
@@ -27,18 +28,63 @@ import picocli.CommandLine.Parameters;
       KeysCommand.RevokeKeyCommand.class
     })
 public final class KeysCommand extends AdminCommand {
+  @CommandLine.Mixin private KeyFilterOptions filter = new KeyFilterOptions();
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    return list(client, this);
+    return list(client, filter, this);
   }
 
-  private static int list(GatewayClient client, AdminCommand command) throws CliException {
-    JsonNode keys = client.get("/v1/keys");
+  /** The options that select keys. */
+  static final class KeyFilterOptions {
+    @Option(
+        names = "--principal",
+        paramLabel = "ID",
+        description = "Only the keys of this principal, such as user:carol.")
+    private Optional<String> principal = Optional.empty();
+
+    @Option(
+        names = "--team",
+        paramLabel = "NAME",
+        description = "Only the keys that this team pays for.")
+    private Optional<String> team = Optional.empty();
+
+    @Option(
+        names = "--search",
+        paramLabel = "TEXT",
+        description = "A part of the key's ID, name or principal.")
+    private Optional<String> search = Optional.empty();
+
+    @Option(names = "--mine", description = "Only your own keys, which needs no permission.")
+    private boolean mine;
+
+    /** Returns all pages as one, with the notes on keys that cannot be read. */
+    JsonNode fetch(GatewayClient client) throws CliException {
+      String path = mine ? "/v1/me/keys" : "/v1/keys";
+      QueryString query =
+          QueryString.empty().with("principal", principal).with("team", team).with("q", search);
+      ObjectNode all = (ObjectNode) client.get(path + query.text());
+      while (all.has("nextCursor")) {
+        Optional<String> cursor = Optional.of(all.remove("nextCursor").asText());
+        JsonNode page = client.get(path + query.with("cursor", cursor).text());
+        page.path("items").forEach(it -> all.withArrayProperty("items").add(it));
+        page.path("unreadable").forEach(it -> all.withArrayProperty("unreadable").add(it));
+        page.optional("nextCursor").ifPresent(it -> all.set("nextCursor", it));
+      }
+      return all;
+    }
+  }
+
+  private static int list(GatewayClient client, KeyFilterOptions filter, AdminCommand command)
+      throws CliException {
+    JsonNode keys = filter.fetch(client);
     if (command.wantsJson()) {
       command.showJson(keys);
       return 0;
     }
-    TextTable table = new TextTable("ID", "PRINCIPAL", "ROLES", "CREATED", "EXPIRES");
+    TextTable table =
+        new TextTable(
+            "ID", "PRINCIPAL", "ROLES", "CREATED", "EXPIRES", "LAST USED", "TEAM", "NAME");
     for (JsonNode key : keys.path("items")) {
       List<String> roles = DisplayFormat.texts(key.path("roles"));
       if (key.path("memberDefault").asBoolean()) {
@@ -49,7 +95,10 @@ public final class KeysCommand extends AdminCommand {
           key.path("principal").asText(),
           String.join(", ", roles),
           DisplayFormat.dateTime(key.path("createdAt").asText()),
-          DisplayFormat.dateTime(key.path("expires").asText("never")));
+          DisplayFormat.dateTime(key.path("expires").asText("never")),
+          DisplayFormat.dateTime(key.path("lastUsedAt").asText("-")),
+          key.path("team").asText(),
+          key.path("name").asText());
     }
     table.print(command.output());
     return 0;
@@ -73,9 +122,11 @@ public final class KeysCommand extends AdminCommand {
 
   @CommandLine.Command(name = "list", description = "List the keys without their secrets.")
   static final class ListKeysCommand extends AdminCommand {
+    @CommandLine.Mixin private KeyFilterOptions filter = new KeyFilterOptions();
+
     @Override
     protected int execute(GatewayClient client) throws CliException {
-      return list(client, this);
+      return list(client, filter, this);
     }
   }
 
@@ -112,9 +163,14 @@ public final class KeysCommand extends AdminCommand {
     @Parameters(paramLabel = "ID", description = "The key's ID.")
     private String id = "";
 
+    @Option(
+        names = "--mine",
+        description = "Revoke one of your own keys, which needs no permission.")
+    private boolean mine;
+
     @Override
     protected int execute(GatewayClient client) throws CliException {
-      client.delete("/v1/keys/" + CliPathEncoder.encode(id));
+      client.delete((mine ? "/v1/me/keys/" : "/v1/keys/") + CliPathEncoder.encode(id));
       if (isJsonOutput()) {
         printJson(CliJson.object().put("id", id).put("revoked", true));
       } else {

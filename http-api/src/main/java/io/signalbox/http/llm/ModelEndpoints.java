@@ -101,6 +101,7 @@ public final class ModelEndpoints {
   private AdmittedRequest admit(ApiCall call, ModelEndpointRequest parsed) {
     ModelCallRules rules = authorizer.rules(call);
     String qualified = authorizer.authorize(call, rules, parsed.request());
+    FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
     if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {
       FreezeGuard.requireUnfrozenAgent(
           rules.limits(), qualified.substring(AdmittedRequest.AGENT_PREFIX.length()));

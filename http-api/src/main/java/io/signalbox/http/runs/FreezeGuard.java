@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -26,6 +27,11 @@ public final class FreezeGuard {
       refuse(limits.findFreeze(Freeze.TOOL, request.input().path("tool").asText()));
     }
     refuse(limits.findFreeze(Freeze.NAMESPACE, request.namespace()));
+  }
+
+  /** Fails with 503 if the caller or the team that pays for its request is frozen. */
+  public static void requireUnfrozen(TenantLimits limits, Principal caller) {
+    refuse(limits.findFreeze(caller.caller()));
   }
 
   /** Fails with 503 if a freeze covers direct messages to the agent. */

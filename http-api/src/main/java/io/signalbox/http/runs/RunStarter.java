@@ -107,6 +107,7 @@ public final class RunStarter {
         .thenCompose(
             rules -> {
               FreezeGuard.requireUnfrozen(rules.limits(), startRequest);
+              FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
               return start(call, startRequest);
             });
   }

@@ -2,8 +2,11 @@ package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The principal that started a run, as it was at that time. The permissions of its roles are always
@@ -73,6 +76,29 @@ public record Caller(
   /** Returns the owner of the caller's work, who also pays for it. */
   public Owner owner() {
     return ownedBy.orElseGet(() -> Owner.of(id));
+  }
+
+  /**
+   * Returns the team that pays for the caller's work, and all other teams of the caller and the
+   * owner.
+   */
+  public Set<String> teams(Teams teams) {
+    return Stream.of(
+            owner().team().stream(),
+            principals().stream().flatMap(it -> teams.of(it, Set.of()).stream()),
+            roles.stream()
+                .flatMap(Set::stream)
+                .flatMap(it -> teams.findByRole(it).stream())
+                .map(Team::name))
+        .flatMap(it -> it)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the caller, the owner of its work and the principal for which it acts. */
+  public List<String> principals() {
+    return Stream.concat(Stream.of(id, owner().principal()), behalf.map(Behalf::id).stream())
+        .distinct()
+        .toList();
   }
 
   /** Returns a caller whose work belongs to this owner. */

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import io.signalbox.protocol.reference.ResourceId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +27,11 @@ public interface PersonDirectory {
   /** Accepts new credentials of a disabled person again. The earlier ones stay invalid. */
   Person enable(String tenant, String id, String by);
 
-  /** Lists what belongs to a person, up to {@code limit} things of each kind. */
-  List<Possession> possessions(String tenant, String id, int limit);
+  /**
+   * Lists a person's keys and active runs, and the schedules of these definitions, up to a limit
+   * each.
+   */
+  List<Possession> possessions(String tenant, String id, List<ResourceId> definitions, int limit);
 
   /**
    * The conditions of a list.
@@ -54,7 +58,7 @@ public interface PersonDirectory {
   /**
    * Something that belongs to a person.
    *
-   * @param kind {@code key}, {@code run}, {@code schedule} or a kind of definition
+   * @param kind {@code key}, {@code run} or {@code schedule}
    * @param detail a key's name or a run's status
    */
   record Possession(String kind, String id, Optional<String> detail) {}

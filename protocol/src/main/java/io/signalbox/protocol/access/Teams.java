@@ -2,6 +2,7 @@ package io.signalbox.protocol.access;
 
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Sets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class Teams {
   private final ImmutableSetMultimap<String, String> byGroup;
   private final Set<String> limitedTeams = new HashSet<>();
   private final Set<String> limitedPrincipals = new HashSet<>();
+  private final Set<String> limitedGroups = new HashSet<>();
   private final boolean separated;
   private final Function<String, Set<Grant>> definitionGrants;
 
@@ -44,6 +46,7 @@ public final class Teams {
       }
       if (limitedTeams.contains(team.name())) {
         team.listed().forEach(limitedPrincipals::add);
+        limitedGroups.addAll(team.groups());
       }
       if (!version.deleted()) {
         current.put(team.name(), team);
@@ -69,6 +72,7 @@ public final class Teams {
     this.separated = separated;
     this.limitedTeams.addAll(other.limitedTeams);
     this.limitedPrincipals.addAll(other.limitedPrincipals);
+    this.limitedGroups.addAll(other.limitedGroups);
     this.definitionGrants = definitionGrants;
   }
 
@@ -126,6 +130,14 @@ public final class Teams {
             .collect(Collectors.toSet());
     Optional<String> named = claimed.namedTeam().or(() -> TeamNames.of(principal));
     return new Membership(claimed.groups(), teams, led, named, claimed.endUser(), separated);
+  }
+
+  /**
+   * Returns whether one of the groups is or was in a team that keeps its people from being members
+   * by default.
+   */
+  public boolean limitsGroups(Set<String> groups) {
+    return separated && !Collections.disjoint(limitedGroups, groups);
   }
 
   /** Returns the defined team whose members hold this role. */

@@ -1,25 +1,38 @@
 package io.signalbox.protocol.freeze;
 
+import io.signalbox.protocol.access.Caller;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A kill switch. The covered resources start nothing new on any node until the freeze is lifted,
  * and then continue where they stopped. A freeze causes no failures.
  *
- * @param what the kind of target: {@code agent}, {@code tool}, {@code namespace} or {@code
- *     everything}
- * @param target the name of the agent, tool or namespace; empty for everything
+ * @param what the kind of target: {@code agent}, {@code tool}, {@code namespace}, {@code team},
+ *     {@code user} or {@code everything}
+ * @param target the name of the agent, tool, namespace, team or person; empty for everything
  * @param by the principal that created the freeze
  */
 public record Freeze(String id, String what, String target, String reason, String by, Instant at) {
   public static final String AGENT = "agent";
   public static final String TOOL = "tool";
   public static final String NAMESPACE = "namespace";
+  public static final String TEAM = "team";
+  public static final String PERSON = "user";
   public static final String EVERYTHING = "everything";
 
   /** Returns whether the freeze covers the resource of this kind and name. */
   public boolean covers(String kind, String name) {
     return what.equals(EVERYTHING) || (what.equals(kind) && target.equals(name));
+  }
+
+  /**
+   * Returns whether the freeze names the team that pays for the caller's work, or a person behind
+   * it.
+   */
+  public boolean names(Caller caller) {
+    return (what.equals(TEAM) && caller.owner().team().equals(Optional.of(target)))
+        || (what.equals(PERSON) && caller.principals().contains(scope()));
   }
 
   /** Returns the rule name that journals and refusals report. */

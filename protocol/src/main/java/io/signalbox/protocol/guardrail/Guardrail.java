@@ -2,6 +2,8 @@ package io.signalbox.protocol.guardrail;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Teams;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  * @param reveal the tools that receive the original values instead of pseudonyms
  * @param approvers the approvers of held content, each {@code role:NAME} or {@code user:ID}
  * @param onError the action taken when a detector is unavailable
+ * @param teams patterns for any team of the caller, so that naming another payer avoids no check
+ * @param principals patterns for the caller, the owner of its work or the one for whom it acts
  */
 public record Guardrail(
     String name,
@@ -26,8 +30,13 @@ public record Guardrail(
     List<GuardrailCheck> checks,
     Optional<Reveal> reveal,
     List<String> approvers,
-    GuardrailAction onError) {
+    GuardrailAction onError,
+    Optional<List<String>> teams,
+    Optional<List<String>> principals) {
+  @JsonCreator
   public Guardrail {
+    teams = teams.filter(it -> !it.isEmpty()).map(List::copyOf);
+    principals = principals.filter(it -> !it.isEmpty()).map(List::copyOf);
     namespaces = List.copyOf(namespaces);
     agents = List.copyOf(agents);
     tools = List.copyOf(tools);
@@ -35,8 +44,46 @@ public record Guardrail(
     approvers = List.copyOf(approvers);
   }
 
-  /** Returns whether this guardrail applies at the location. */
+  /** Creates a guardrail for all teams and principals. */
+  public Guardrail(
+      String name,
+      List<String> namespaces,
+      List<String> agents,
+      List<String> tools,
+      List<GuardrailCheck> checks,
+      Optional<Reveal> reveal,
+      List<String> approvers,
+      GuardrailAction onError) {
+    this(
+        name,
+        namespaces,
+        agents,
+        tools,
+        checks,
+        reveal,
+        approvers,
+        onError,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Returns whether this guardrail applies to the caller's work at the location. */
+  public boolean matches(Location where, Caller caller, Teams known) {
+    return matchesLocation(where)
+        && teams
+            .map(it -> caller.teams(known).stream().anyMatch(team -> matches(it, team)))
+            .orElse(true)
+        && principals
+            .map(it -> caller.principals().stream().anyMatch(id -> matches(it, id)))
+            .orElse(true);
+  }
+
+  /** Returns whether this guardrail applies at the location to work that has no caller. */
   public boolean matches(Location where) {
+    return teams.isEmpty() && principals.isEmpty() && matchesLocation(where);
+  }
+
+  private boolean matchesLocation(Location where) {
     return where.namespaces().stream().anyMatch(it -> matches(namespaces, it))
         && matches(agents, where.agent())
         && (where.target().isEmpty() || matches(tools, where.target()));

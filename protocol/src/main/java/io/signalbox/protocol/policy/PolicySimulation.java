@@ -17,6 +17,7 @@ import java.util.Set;
  * @param localTool the name of a tool that a client executes itself; {@code tool} is then empty, so
  *     that a node of an earlier version does not answer for a gateway tool
  * @param workingDirectory the working directory of that client
+ * @param team the team that pays; if absent, it is the one that would pay for a request
  */
 public record PolicySimulation(
     String principal,
@@ -31,7 +32,9 @@ public record PolicySimulation(
     Optional<Instant> at,
     List<Policy> policies,
     Optional<String> localTool,
-    Optional<String> workingDirectory) {
+    Optional<String> workingDirectory,
+    Optional<String> team,
+    Optional<String> endUser) {
   public PolicySimulation {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.freeze.Freeze;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,11 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
   /** Returns the freeze that covers the resource of this kind and name, if any. */
   public Optional<Freeze> findFreeze(String kind, String name) {
     return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();
+  }
+
+  /** Returns a freeze of the caller's team or person. */
+  public Optional<Freeze> findFreeze(Caller caller) {
+    return freezes.stream().filter(it -> it.names(caller)).findFirst();
   }
 
   /** Returns a freeze of a tool whose name passes the test. */

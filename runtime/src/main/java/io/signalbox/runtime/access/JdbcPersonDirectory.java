@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -15,7 +16,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,13 +28,6 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  * themselves, so that enabling the person later revives none of them.
  */
 public final class JdbcPersonDirectory implements PersonDirectory {
-  /** One query for each kind of thing, with the tenant and the person as its parameters. */
-  private static final List<String> POSSESSIONS =
-      List.of(
-          """
-      select 'key' as kind, id, name as detail from api_key
-      where tenant = ? and principal = ? and revoked_at is null""");
-
   private final Database database;
   private final AuditTrail audit;
   private final ActorRef<Topic.Command<KeyRevoked>> revocations;
@@ -134,22 +127,30 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   @Override
-  public List<Possession> possessions(String tenant, String id, int limit) {
+  public List<Possession> possessions(
+      String tenant, String id, List<ResourceId> definitions, int limit) {
+    List<String> workflows =
+        definitions.stream()
+            .filter(it -> it.kind().equals(ResourceId.WORKFLOW))
+            .map(ResourceId::name)
+            .toList();
     return database.callOrRefuse(
-        connection -> {
-          List<Possession> all = new ArrayList<>();
-          for (String query : POSSESSIONS) {
-            all.addAll(
-                Sql.query(
-                    connection,
-                    query + " order by 1, 2 limit ?",
-                    JdbcPersonDirectory::readPossession,
-                    tenant,
-                    id,
-                    limit));
-          }
-          return all;
-        });
+        connection ->
+            Sql.query(
+                connection,
+                """
+        (select 'key' as kind, id, name as detail from api_key
+          where tenant = ? and principal = ? and revoked_at is null order by id limit ?)
+        union all (select 'schedule', id, null from schedule
+          where tenant = ? and id = any (?) order by id limit ?)
+        """,
+                JdbcPersonDirectory::readPossession,
+                tenant,
+                id,
+                limit,
+                tenant,
+                PersonTable.array(workflows),
+                limit));
   }
 
   private static Possession readPossession(ResultSet row) throws SQLException {

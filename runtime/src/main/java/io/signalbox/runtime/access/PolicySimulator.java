@@ -7,6 +7,8 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
@@ -120,6 +122,12 @@ final class PolicySimulator {
     Optional<Caller.Behalf> behalf =
         call.onBehalfOf()
             .map(it -> new Caller.Behalf(it, rules.accessRules().roles().rolesOf(it, Set.of())));
+    Membership membership =
+        rules
+            .accessRules()
+            .roles()
+            .teams()
+            .resolve(call.principal(), Membership.claimed(Set.of(), call.team()));
     PolicyRequest request =
         new PolicyRequest(
             rules,
@@ -129,7 +137,9 @@ final class PolicySimulator {
             new PolicyRequest.Run(
                 "simulation",
                 new WorkflowRef(call.namespace(), call.workflow(), "simulation"),
-                new Caller(call.principal(), Optional.of(call.roles()), behalf),
+                new Caller(call.principal(), Optional.of(call.roles()), behalf)
+                    .withOwner(
+                        new Owner(call.principal(), membership.payingTeam(), call.endUser())),
                 call.labels(),
                 Usage.NONE),
             call.localTool().orElse(call.tool()),

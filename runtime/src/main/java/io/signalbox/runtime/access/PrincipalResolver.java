@@ -4,9 +4,11 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.catalog.TenantRules;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,7 +29,10 @@ final class PrincipalResolver {
     Set<String> explicit =
         authenticated.roles().stream()
             .filter(it -> teams.findByRole(it).isEmpty())
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    if (teams.limitsGroups(membership.groups())) {
+      explicit.add(Role.RESTRICTED);
+    }
     Set<String> roles = tenantRoles.rolesOf(authenticated.id(), explicit, membership.teams());
     Permissions permissions =
         authenticated.localAdmin() ? Permissions.ALL : tenantRoles.rights(roles);

@@ -64,7 +64,15 @@ final class PolicyVariables {
         "roles",
         roles.stream().sorted().toList(),
         "onBehalfOf",
-        caller.behalf().map(Caller.Behalf::id).orElse(""));
+        caller.behalf().map(Caller.Behalf::id).orElse(""),
+        "owner",
+        caller.owner().principal(),
+        "team",
+        caller.owner().team().orElse(""),
+        "teams",
+        caller.teams(request.rules().accessRules().roles().teams()).stream().sorted().toList(),
+        "endUser",
+        caller.owner().endUser().orElse(""));
   }
 
   private static Map<String, Object> run(PolicyRequest.Run run, String namespace) {

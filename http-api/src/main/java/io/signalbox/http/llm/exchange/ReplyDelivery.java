@@ -194,6 +194,7 @@ record ReplyDelivery(
       return;
     }
     TenantLimits limits = Blocking.await(services.directory().rules(call.tenant())).limits();
+    FreezeGuard.requireUnfrozen(limits, call.caller());
     Streams.forEachPair(
         LocalCallFormats.calls(rewriter.api(), body).stream(),
         decisions.stream(),

@@ -14,6 +14,7 @@ import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.PersonDirectory.Possession;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
@@ -170,21 +171,16 @@ public final class PeopleRoutes {
     ObjectNode owned = person.putObject("owned");
     Stream.of("keys", "definitions", "schedules", "runs").forEach(owned::putArray);
     List<Possession> all = new ArrayList<>(revoked);
-    all.addAll(people.possessions(call.tenant(), person.path("id").asText(), MAX_OWNED));
+    String id = person.path("id").asText();
+    List<ResourceId> definitions = Blocking.await(modules.definitionsOf(call.tenant(), id));
+    definitions.stream()
+        .limit(MAX_OWNED)
+        .forEach(it -> owned.withArrayProperty("definitions").add(Json.tree(it)));
+    all.addAll(people.possessions(call.tenant(), id, definitions, MAX_OWNED));
     for (Possession it : all) {
-      switch (it.kind()) {
-        case "key", "schedule", "run" -> {
-          ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
-          it.detail()
-              .ifPresent(detail -> item.put(it.kind().equals("run") ? "status" : "name", detail));
-        }
-        default ->
-            owned
-                .withArrayProperty("definitions")
-                .addObject()
-                .put("kind", it.kind())
-                .put("name", it.id());
-      }
+      ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
+      it.detail()
+          .ifPresent(detail -> item.put(it.kind().equals("run") ? "status" : "name", detail));
     }
     owned.put("truncated", owned.valueStream().anyMatch(it -> it.size() >= MAX_OWNED));
     return person;

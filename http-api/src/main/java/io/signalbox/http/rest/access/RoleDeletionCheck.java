@@ -7,9 +7,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Role;
-import io.signalbox.protocol.catalog.CatalogCommand;
-import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Refuses the deletion of a role that can give somebody more rights, unless it is confirmed. */
 record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
-  private static final int PAGE_SIZE = 500;
+
   private static final String CONFIRM = ", or repeat the request with ?confirm=true.";
 
   /** Matches a condition that can depend on a role without containing its whole name. */
@@ -43,37 +41,24 @@ record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
               + CONFIRM);
     }
     return role.filter(it -> !it.members().isEmpty())
-        .map(it -> checkPolicies(it.name(), Optional.empty()))
+        .<CompletionStage<Boolean>>map(
+            it -> Blocking.runOnVirtualThread(() -> checkPolicies(it.name())))
         .orElseGet(() -> CompletableFuture.completedStage(true));
   }
 
-  private CompletionStage<Boolean> checkPolicies(String role, Optional<String> cursor) {
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.Page.class,
-            replyTo -> new CatalogCommand.List(call.tenant(), "policy", PAGE_SIZE, cursor, replyTo))
-        .thenCompose(
-            page -> {
-              List<String> policies =
-                  page.items().stream()
-                      .filter(it -> testsRole(it.body(), role))
-                      .map(CatalogResource::name)
-                      .toList();
-              if (!policies.isEmpty()) {
-                throw ProblemException.conflict(
-                    "The members of the role '"
-                        + role
-                        + "' lose it, and these policies would then decide"
-                        + " their calls differently: "
-                        + String.join(", ", policies)
-                        + ". Change those policies first"
-                        + CONFIRM);
-              }
-              return page.nextCursor().isEmpty()
-                  ? CompletableFuture.completedStage(true)
-                  : checkPolicies(role, page.nextCursor());
-            });
+  private boolean checkPolicies(String role) {
+    List<String> policies =
+        new CatalogSearch(modules, call.tenant()).names("policy", it -> testsRole(it, role));
+    if (!policies.isEmpty()) {
+      throw ProblemException.conflict(
+          "The members of the role '"
+              + role
+              + "' lose it, and these policies would then decide their calls differently: "
+              + String.join(", ", policies)
+              + ". Change those policies first"
+              + CONFIRM);
+    }
+    return true;
   }
 
   private static boolean testsRole(JsonNode policy, String role) {

@@ -3,15 +3,20 @@ package io.signalbox.http.rest.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.TeamBudget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -175,6 +180,53 @@ public record TeamKind() implements ResourceKind<Team> {
                 .formatted(amount, after.budget().orElseThrow()));
       }
     }
+  }
+
+  /** A member can keep access through other roles, and rules that name the team then miss it. */
+  @Override
+  public CompletionStage<?> beforeDelete(ResourceContext context, String name) {
+    ApiCall call = context.call();
+    if (QueryParameters.choice(call, "confirm", List.of("true", "false"))
+        .equals(Optional.of("true"))) {
+      return CompletableFuture.completedStage(name);
+    }
+    Pattern test =
+        Pattern.compile(
+            "(?s)(?=.*principal)(?=.*team).*['\"](team:)?" + Pattern.quote(name) + "['\"].*");
+    CatalogSearch search = new CatalogSearch(context.resources().modules(), call.tenant());
+    return Blocking.runOnVirtualThread(
+        () -> {
+          List<String> rules = new ArrayList<>();
+          search
+              .names(
+                  "policy",
+                  it -> it.findValuesAsText("when").stream().anyMatch(test.asMatchPredicate()))
+              .forEach(it -> rules.add("policy " + it));
+          search
+              .names(
+                  "guardrail",
+                  it ->
+                      it.path("teams")
+                          .valueStream()
+                          .anyMatch(team -> GlobPattern.matches(team.asText(), name)))
+              .forEach(it -> rules.add("guardrail " + it));
+          search
+              .names(
+                  "freeze",
+                  it ->
+                      Json.MAPPER
+                          .convertValue(it, Freeze.class)
+                          .scope()
+                          .equals(Freeze.TEAM + ":" + name))
+              .forEach(it -> rules.add("freeze " + it));
+          if (!rules.isEmpty()
+              && Blocking.await(context.resources().findIfExists(call, name)).isPresent()) {
+            throw ProblemException.conflict(
+                "These rules would no longer apply to the members of the team '%s': %s. Change them first, or repeat the request with ?confirm=true."
+                    .formatted(name, String.join(", ", rules)));
+          }
+          return name;
+        });
   }
 
   private static BigDecimal dollars(String amount) {

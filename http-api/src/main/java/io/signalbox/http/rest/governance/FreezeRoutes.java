@@ -9,10 +9,13 @@ import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -30,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 public final class FreezeRoutes {
   private static final String KIND = "freeze";
   private static final List<String> NAMED_SCOPES =
-      List.of(Freeze.AGENT, Freeze.TOOL, Freeze.NAMESPACE);
+      List.of(Freeze.AGENT, Freeze.TOOL, Freeze.NAMESPACE, Freeze.TEAM);
 
   private final ModuleClients modules;
   private final NamedResourceHandler freezes;
@@ -77,6 +80,18 @@ public final class FreezeRoutes {
     String missing =
         freeze.what().equals(Freeze.NAMESPACE) ? "workflow in the namespace" : freeze.what();
     String local = freeze.what().equals(Freeze.TOOL) ? ", and to local tools of that name" : "";
+    if (freeze.what().equals(Freeze.TEAM)) {
+      return new NamedResourceHandler(modules, Team.KIND)
+          .findIfExists(call, freeze.target())
+          .handle(
+              (team, failure) ->
+                  failure != null || team.isPresent()
+                      ? json
+                      : json.put(
+                          "notice",
+                          "The team '%1$s' is not defined, so the freeze applies only to the keys of service:%1$s. If the name is misspelled, lift this freeze and create another."
+                              .formatted(freeze.target())));
+    }
     return targetExists(call, freeze)
         .exceptionally(failure -> ProblemMapper.toProblem(failure).status() != 404)
         .thenApply(
@@ -92,6 +107,7 @@ public final class FreezeRoutes {
   private CompletionStage<Boolean> targetExists(ApiCall call, Freeze freeze) {
     String target = freeze.target();
     if (freeze.what().equals(Freeze.EVERYTHING)
+        || freeze.what().equals(Freeze.PERSON)
         || freeze.covers(Freeze.NAMESPACE, MessageOrigin.SYSTEM_NAMESPACE)
         || (freeze.what().equals(Freeze.TOOL) && InternalTools.find(target).isPresent())) {
       return CompletableFuture.completedStage(true);
@@ -144,13 +160,21 @@ public final class FreezeRoutes {
   }
 
   private static String[] validateScope(JsonFieldReader fields, String kind, String name) {
+    if (kind.equals(Freeze.PERSON) || kind.equals("person")) {
+      String person = name.replaceFirst("^" + Owner.PERSON_PREFIX, "");
+      return ApiKeyRoutes.PRINCIPAL.matcher(Owner.PERSON_PREFIX + person).matches()
+          ? new String[] {Freeze.PERSON, person}
+          : invalidScope(fields);
+    }
     return NAMED_SCOPES.contains(kind) && ResourceNames.PATTERN.matcher(name).matches()
         ? new String[] {kind, name}
         : invalidScope(fields);
   }
 
   private static String[] invalidScope(JsonFieldReader fields) {
-    fields.addError("scope", "must be agent:NAME, tool:NAME, namespace:NAME or everything");
+    fields.addError(
+        "scope",
+        "must be agent:NAME, tool:NAME, namespace:NAME, team:NAME, user:NAME or everything");
     return new String[] {"", ""};
   }
 

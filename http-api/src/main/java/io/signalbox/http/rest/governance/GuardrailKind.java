@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
@@ -54,6 +55,16 @@ public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<G
     List<String> namespaces = fields.texts("namespaces");
     List<String> agents = fields.texts("agents");
     List<String> tools = fields.texts("tools");
+    List<String> teams = fields.texts("teams");
+    if (!teams.stream().allMatch(it -> TeamNames.isValid(it.replace('*', 'x')))) {
+      fields.addError("teams", "each must be the name of a team or a pattern such as support-*");
+    }
+    List<String> principals = fields.texts("principals");
+    if (!principals.stream().allMatch(it -> it.contains(":") || it.contains("*"))) {
+      fields.addError(
+          "principals",
+          "each must be a principal such as user:carol or a pattern such as service:*");
+    }
     JsonNode checks = fields.any("checks").orElseGet(Json.MAPPER::createArrayNode);
     Optional<Guardrail.Reveal> reveal =
         fields.object("reveal").map(_ -> parseReveal(fields.nestedObject("reveal")));
@@ -74,7 +85,9 @@ public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<G
         parsedChecks,
         reveal,
         approvers,
-        GuardrailAction.valueOf(onError.toUpperCase(Locale.ROOT)));
+        GuardrailAction.valueOf(onError.toUpperCase(Locale.ROOT)),
+        Optional.of(teams),
+        Optional.of(principals));
   }
 
   private static Guardrail.Reveal parseReveal(JsonFieldReader fields) {

@@ -131,6 +131,8 @@ public final class PolicyRoutes {
     principalFields.matching(field, PRINCIPAL, PRINCIPAL_RULE);
     var roles = new HashSet<>(principalFields.texts("roles"));
     Optional<String> onBehalfOf = principalFields.matching("onBehalfOf", PRINCIPAL, PRINCIPAL_RULE);
+    Optional<String> team = principalFields.text("team");
+    Optional<String> endUser = principalFields.text("endUser");
     boolean present = fields.object("context").isPresent();
     JsonFieldReader context =
         present ? fields.nestedObject("context") : JsonFieldReader.of(Json.object());
@@ -161,6 +163,8 @@ public final class PolicyRoutes {
         at,
         candidates,
         localTool,
-        workingDirectory);
+        workingDirectory,
+        team,
+        endUser);
   }
 }

@@ -34,14 +34,15 @@ public final class FreezeRules {
     }
   }
 
-  /** Returns the freeze on the run's namespace or on the namespace of an ancestor run. */
+  /** Returns the freeze on the run's owner, its namespace or the namespace of an ancestor run. */
   static Optional<Freeze> findFreeze(TenantRules rules, RunStartInfo startInfo) {
     if (rules.limits().freezes().isEmpty()) {
       return Optional.empty();
     }
     return namespaces(startInfo).stream()
         .flatMap(it -> rules.limits().findFreeze(Freeze.NAMESPACE, it).stream())
-        .findFirst();
+        .findFirst()
+        .or(() -> rules.limits().findFreeze(startInfo.starter()));
   }
 
   /** Returns the namespaces of the run and its ancestors. */

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -22,17 +24,17 @@ public final class GuardrailSelector {
   /** Returns the guardrails for a message to this agent and for its reply. */
   static Optional<AppliedGuardrails> forMessage(
       TenantRules rules, RunState state, String agent, boolean cleared) {
-    return select(rules, location(state, agent, ""), cleared);
+    return select(rules, state, location(state, agent, ""), cleared);
   }
 
   /** Returns the guardrails for an external call. */
   public static Optional<AppliedGuardrails> forCall(
       TenantRules rules, RunState state, long id, String target, boolean cleared) {
-    return select(rules, location(state, agent(state, id), target), cleared);
+    return select(rules, state, location(state, agent(state, id), target), cleared);
   }
 
   private static Optional<AppliedGuardrails> select(
-      TenantRules rules, Guardrail.Location where, boolean cleared) {
+      TenantRules rules, RunState state, Guardrail.Location where, boolean cleared) {
     if (rules.guardrails().isEmpty()) {
       return Optional.empty();
     }
@@ -40,9 +42,11 @@ public final class GuardrailSelector {
         Optional.ofNullable(rules.agents().get(where.agent()))
             .map(it -> it.abilities().guardrails())
             .orElse(List.of());
+    Caller caller = state.begun().map(RunStartInfo::starter).orElseGet(() -> Caller.named(""));
+    Teams teams = rules.accessRules().roles().teams();
     List<Guardrail> matching =
         rules.guardrails().values().stream()
-            .filter(it -> it.matches(where) || agentGuardrails.contains(it.name()))
+            .filter(it -> it.matches(where, caller, teams) || agentGuardrails.contains(it.name()))
             .sorted(Comparator.comparing(Guardrail::name))
             .toList();
     return matching.isEmpty()
@@ -80,7 +84,7 @@ public final class GuardrailSelector {
   static Optional<String> findLoopViolation(
       TenantRules rules, RunState state, TaskExecution agent, ToolCall toolCall) {
     Optional<AppliedGuardrails> guards =
-        select(rules, location(state, toolCall.agent(), toolCall.tool()), false);
+        select(rules, state, location(state, toolCall.agent(), toolCall.tool()), false);
     for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
       for (GuardrailCheck check : rule.checks()) {
         if (check.detector().equals("loop")

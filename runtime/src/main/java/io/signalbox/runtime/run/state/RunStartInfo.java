@@ -162,6 +162,11 @@ public record RunStartInfo(
         replay);
   }
 
+  /** Returns the caller that started the run, of which only the ID may be known. */
+  public Caller starter() {
+    return caller.orElseGet(() -> Caller.named(startedBy));
+  }
+
   /** Returns the run's owner. */
   public Owner owner() {
     return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));

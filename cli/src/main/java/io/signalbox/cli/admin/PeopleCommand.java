@@ -1,0 +1,134 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.QueryString;
+import io.signalbox.cli.TextTable;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code people} command, which lists people. Its subcommands end or restore their access. */
+@CommandLine.Command(
+    name = "people",
+    description = "List, show, offboard or enable people.",
+    subcommands = {
+      PeopleCommand.ShowPersonCommand.class,
+      PeopleCommand.OffboardCommand.class,
+      PeopleCommand.EnablePersonCommand.class
+    })
+public final class PeopleCommand extends AdminCommand {
+  private static final String[] COLUMNS = {"id", "displayName", "status", "teams", "lastSignInAt"};
+
+  @Option(names = "--team", paramLabel = "NAME", description = "Only this team's people.")
+  private Optional<String> team = Optional.empty();
+
+  @Option(
+      names = "--status",
+      paramLabel = "STATUS",
+      description = "Only active or only disabled people.")
+  private Optional<String> status = Optional.empty();
+
+  @Option(
+      names = "--search",
+      paramLabel = "TEXT",
+      description = "A part of the ID, name or e-mail address.")
+  private Optional<String> search = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    QueryString query =
+        QueryString.empty().with("team", team).with("status", status).with("q", search);
+    return printItems(client.getAll("/v1/people" + query.text()), "No person matches.", COLUMNS);
+  }
+
+  /** Completes a name without a kind to that of a person. */
+  static String principal(String name) {
+    return name.contains(":") ? name : "user:" + name;
+  }
+
+  private static String path(String person) {
+    return "/v1/people/" + CliPathEncoder.encode(principal(person));
+  }
+
+  private static int print(JsonNode person, AdminCommand command) {
+    if (command.wantsJson()) {
+      command.showJson(person);
+      return 0;
+    }
+    command.printItems(List.of(person), "", COLUMNS);
+    JsonNode owned = person.path("owned");
+    if (owned.valueStream().allMatch(JsonNode::isEmpty)) {
+      return 0;
+    }
+    String revoked = person.has("disabledAt") ? "revoked" : "";
+    TextTable table = new TextTable("OWNS", "NAME", "STATUS");
+    owned
+        .path("keys")
+        .forEach(
+            it ->
+                table.row(
+                    "key",
+                    (it.path("id").asText() + " " + it.path("name").asText()).strip(),
+                    revoked));
+    owned
+        .path("definitions")
+        .forEach(it -> table.row(it.path("kind").asText(), it.path("name").asText(), ""));
+    owned.path("schedules").forEach(it -> table.row("schedule", it.path("id").asText(), "active"));
+    owned
+        .path("runs")
+        .forEach(it -> table.row("run", it.path("id").asText(), it.path("status").asText()));
+    command.output().println("");
+    table.print(command.output());
+    if (owned.path("truncated").asBoolean()) {
+      command.output().println("The person owns more than this list can show.");
+    }
+    return 0;
+  }
+
+  @CommandLine.Command(name = "show", description = "Show a person and what they own.")
+  static final class ShowPersonCommand extends AdminCommand {
+    @Parameters(paramLabel = "PERSON", description = "A person, such as user:carol.")
+    private String person = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return print(client.get(path(person)), this);
+    }
+  }
+
+  @CommandLine.Command(
+      name = "offboard",
+      description = "End all of a person's keys, tokens and sessions, and list what they owned.")
+  static final class OffboardCommand extends AdminCommand {
+    @Parameters(paramLabel = "PERSON", description = "A person, such as user:carol.")
+    private String person = "";
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason for the audit log.")
+    private Optional<String> reason = Optional.empty();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return print(
+          client.delete(path(person) + QueryString.empty().with("reason", reason).text()), this);
+    }
+  }
+
+  @CommandLine.Command(
+      name = "enable",
+      description = "Let a person sign in again. Earlier keys and tokens stay invalid.")
+  static final class EnablePersonCommand extends AdminCommand {
+    @Parameters(paramLabel = "PERSON", description = "A person, such as user:carol.")
+    private String person = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      return print(client.post(path(person) + "/enable", CliJson.object()), this);
+    }
+  }
+}

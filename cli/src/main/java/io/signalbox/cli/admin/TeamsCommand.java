@@ -1,0 +1,152 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code teams} command, which lists teams. Its subcommand creates or changes one. */
+@CommandLine.Command(
+    name = "teams",
+    description = "List teams, or create or change one.",
+    subcommands = TeamsCommand.SetTeamCommand.class)
+public final class TeamsCommand extends AdminCommand {
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    return printItems(
+        client.getAll("/v1/teams"),
+        "There are no teams. Create one with `signalbox teams set NAME`.",
+        "name",
+        "leads",
+        "groups",
+        "models",
+        "tools",
+        "budget",
+        "memberBudget");
+  }
+
+  @CommandLine.Command(
+      name = "set",
+      description = "Create a team, or change the given fields. An empty value clears a field.")
+  static final class SetTeamCommand extends AdminCommand {
+    @Parameters(paramLabel = "NAME", description = "The team's name.")
+    private String name = "";
+
+    @Option(names = "--description", paramLabel = "TEXT", description = "What the team does.")
+    private Optional<String> description = Optional.empty();
+
+    @Option(
+        names = "--members",
+        paramLabel = "A,B",
+        description = "The members, such as user:carol. A name without a kind is a person.")
+    private Optional<String> members = Optional.empty();
+
+    @Option(names = "--leads", paramLabel = "A,B", description = "The people who manage the team.")
+    private Optional<String> leads = Optional.empty();
+
+    @Option(
+        names = "--groups",
+        paramLabel = "A,B",
+        description = "The identity provider's groups whose people are members.")
+    private Optional<String> groups = Optional.empty();
+
+    @Option(
+        names = "--models",
+        paramLabel = "A,B",
+        description = "The models that members may call, such as 'openai/*'.")
+    private Optional<String> models = Optional.empty();
+
+    @Option(
+        names = "--tools",
+        paramLabel = "A,B",
+        description = "The tools that members may call, such as 'shop.*'.")
+    private Optional<String> tools = Optional.empty();
+
+    @Option(
+        names = "--budget",
+        paramLabel = "2000/month",
+        description = "The dollars that the team may spend.")
+    private Optional<String> budget = Optional.empty();
+
+    @Option(
+        names = "--member-budget",
+        paramLabel = "100/month",
+        description = "The dollars that each person may spend.")
+    private Optional<String> memberBudget = Optional.empty();
+
+    @Option(
+        names = "--allowance",
+        paramLabel = "PERSON=200/month",
+        description = "The amount that replaces the member budget for one person.")
+    private Map<String, String> allowances = new HashMap<>();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      String path = "/v1/teams/" + CliPathEncoder.encode(name);
+      ObjectNode team = findOrEmpty(client, path);
+      setList(team, "members", members, PeopleCommand::principal);
+      setList(team, "leads", leads, PeopleCommand::principal);
+      setList(team, "groups", groups, it -> it);
+      setList(team, "models", models, it -> it);
+      setList(team, "tools", tools, it -> it);
+      description.ifPresent(it -> setText(team, "description", it));
+      budget.ifPresent(it -> setText(team, "budget", it));
+      memberBudget.ifPresent(it -> setText(team, "memberBudget", it));
+      allowances.forEach(
+          (person, amount) ->
+              setText(
+                  team.withObjectProperty("allowances"), PeopleCommand.principal(person), amount));
+      JsonNode saved = client.put(path, team);
+      if (isJsonOutput()) {
+        printJson(saved);
+      } else {
+        printWarnings(saved);
+        out.println("Saved the team ", name, ".");
+      }
+      return 0;
+    }
+
+    private static ObjectNode findOrEmpty(GatewayClient client, String path) throws CliException {
+      try {
+        return (ObjectNode) client.get(path);
+      } catch (CliException e) {
+        if (e.status() != 404) {
+          throw e;
+        }
+        return CliJson.object();
+      }
+    }
+
+    private static void setList(
+        ObjectNode team,
+        String field,
+        Optional<String> entries,
+        Function<String, String> complete) {
+      entries.ifPresent(
+          text ->
+              Stream.of(text.split(","))
+                  .map(String::strip)
+                  .filter(it -> !it.isEmpty())
+                  .map(complete)
+                  .forEach(team.putArray(field)::add));
+    }
+
+    private static void setText(ObjectNode object, String field, String text) {
+      if (text.isEmpty()) {
+        object.remove(field);
+      } else {
+        object.put(field, text);
+      }
+    }
+  }
+}
