@@ -107,6 +107,20 @@ class ApprovalLinkJourney {
   }
 
   @Test
+  void theLinkOfAnOffboardedPersonStaysInvalid() throws Exception {
+    channel("leavers");
+    asks("farewell", "notify: [leavers]");
+    String link = link("otto@example.com", "Sign farewell");
+    anybody.get(link).expect(200);
+
+    admin.send("DELETE", "/v1/people/user:otto", "").expect(200);
+    admin.post("/v1/people/user:otto/enable", "{}").expect(200);
+
+    anybody.get(link).expect(404);
+    form(link, "decision=approve&reason=x").expect(404);
+  }
+
+  @Test
   void aLinkDecidesOnceByItsFormAndNeverByLooking() throws Exception {
     channel("mail");
     String run = asks("letter", "notify: [mail], reasonRequired: true, quorum: 2");

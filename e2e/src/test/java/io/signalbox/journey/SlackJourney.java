@@ -107,6 +107,10 @@ class SlackJourney {
           .contains("slack:U999NOBODY", "user:rita", "user:stan", "user:olga", "slack:ops")
           .contains("approval-mapping", "approval-four-eyes", "approval-approvers");
 
+      admin.send("DELETE", "/v1/people/user:olga", "").expect(200);
+      buttons.send(fine, now).problem(403);
+      admin.post("/v1/people/user:olga/enable", "{}").expect(200);
+
       buttons.send(fine, now).expect(200);
       admin.completed(held.path("run").asText());
       assertThat(slack.received("/pay")).hasSize(1);

@@ -107,6 +107,7 @@ class TeamsAndPeopleJourney {
     assertThat(values(admin, "/v1/keys?team=shop&q=NIGHT", "id")).containsExactly(id(created));
     assertThat(values(admin, "/v1/keys?principal=user:moe", "id")).containsExactly(ofMember);
     admin.get("/v1/keys?owner=moe").expect(422);
+    admin.get("/v1/keys?principal=").expect(422);
 
     lead.post("/v1/keys/" + id(created) + "/rotate", "{}").expect(201);
     lead.post("/v1/keys/" + strong + "/rotate", "{}").expect(403);
@@ -144,9 +145,9 @@ class TeamsAndPeopleJourney {
     holder(child).get("/v1/me").expect(401);
 
     for (int i = 0; i < 20; i++) {
-      person("hoarder").post("/v1/me/keys", "name: many").expect(201);
+      person("auth0|hoarder").post("/v1/me/keys", "name: many").expect(201);
     }
-    person("hoarder").post("/v1/me/keys", "name: many").expect(409);
+    person("auth0|hoarder").post("/v1/me/keys", "name: many").expect(409);
     admin.keyFor("service:maps", "").post("/v1/me/keys", "name: a").expect(403);
   }
 
@@ -154,11 +155,15 @@ class TeamsAndPeopleJourney {
   void offboardingEndsEveryCredentialAndEnablingRevivesNone() throws Exception {
     Client token = person("leaver");
     Client key = holder(token.post("/v1/me/keys", "name: laptop"));
-    key.get("/v1/me").expect(200);
+    String secret = token.post("/v1/me/keys", "name: laptop").json().path("secret").asText();
+    String cookie =
+        admin.as("").post("/v1/session", "key: " + secret).expect(204).header("Set-Cookie");
+    Client session = admin.as(cookie.replaceFirst("^[^=]*=([^;]*).*", "$1"));
+    session.get("/v1/me").expect(200);
 
     JsonNode gone = admin.send("DELETE", "/v1/people/user:leaver", "").expect(200).json();
     assertThat(gone.at("/owned/keys/0/name").asText()).isEqualTo("laptop");
-    for (Client refused : List.of(token, key, person("leaver"))) {
+    for (Client refused : List.of(token, key, session, person("leaver"))) {
       Eventually.get(
           "the credential is refused",
           Duration.ofSeconds(2),
@@ -220,6 +225,10 @@ class TeamsAndPeopleJourney {
                   .asText())
           .isEqualTo("deny");
       admin.send("DELETE", "/v1/teams/red", "").expect(409);
+      String forOther = "{arguments: {}, onBehalfOf: 'user:temp'}";
+      admin.post("/v1/tools/ping/call", forOther).expect(200);
+      admin.send("DELETE", "/v1/people/user:temp", "").expect(200);
+      admin.post("/v1/tools/ping/call", forOther).expect(403);
 
       String block = "checks: [{detector: words, any: [%s], 'on': [input], action: block}]";
       admin
@@ -247,7 +256,8 @@ class TeamsAndPeopleJourney {
       Client bob = person("bob");
       bob.deploy("bobs", "schedule: {every: PT1H}\ndo: [{a: {set: {b: 1}}}]");
       String run = bob.start("bobs", "");
-      Eventually.get("the run is frozen", () -> bob.types(run), it -> it.contains("runFrozen"));
+      Eventually.get(
+          "the run is frozen", () -> bob.types(run), it -> it.contains("workflow.frozen"));
       JsonNode owned = admin.get("/v1/people/user:bob").expect(200).json().path("owned");
       assertThat(owned.at("/definitions/0/name").asText()).endsWith("/bobs");
       assertThat(owned.at("/schedules/0/id").asText()).endsWith("/bobs");

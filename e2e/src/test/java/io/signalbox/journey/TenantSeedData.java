@@ -37,6 +37,7 @@ final class TenantSeedData {
         (key, value) ->
             ghosts.values.put(key, value.replaceAll("[0-9a-f](?!\\d*$)|(?<!-)[0-9a-f]$", "c")));
     ghosts.values.put("memory/scope", "agent:ghost");
+    ghosts.values.put("people/id", "user:ghost");
     return ghosts;
   }
 

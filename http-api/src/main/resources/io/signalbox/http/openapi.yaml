@@ -2889,7 +2889,7 @@ paths:
       description: Lists the resources that name this one, which need not exist. It requires the permission to read the resource. Users that the caller may not read are only counted.
       tags: [governance]
       parameters:
-        - {name: kind, in: query, required: true, schema: {enum: [agent, budget, channel, crew, grant, guardrail, key, knowledge, mcp-server, model-route, openapi-service, policy, provider, role, secret, taint-rule, tool, workflow]}}
+        - {name: kind, in: query, required: true, schema: {enum: [agent, budget, channel, crew, grant, guardrail, key, knowledge, mcp-server, model-route, openapi-service, policy, provider, role, secret, taint-rule, team, tool, workflow]}}
         - {name: name, in: query, required: true, description: "The name, which is `NAMESPACE/NAME` for a workflow.", schema: {type: string}}
         - {name: version, in: query, description: Lists only the users that need this version of a workflow., schema: {type: string}}
       responses:

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.reference;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.openapi.OpenApiService;
@@ -57,6 +58,10 @@ public final class ReferenceExtractor {
       }
       case ResourceId.GUARDRAIL, "taint-rule" -> safeguard(root);
       case "budget" -> budget(root);
+      case Team.KIND -> {
+        found.models(root.at("models"));
+        found.tools(root.at("tools"), Relation.SELECTS);
+      }
       case "policy" -> root.at("rules").each().forEach(this::policyRule);
       case StandingGrant.KIND -> {
         if (root.at("localTool").text().isEmpty()) {

@@ -534,7 +534,9 @@ public final class AccessActor {
   }
 
   private Optional<Reply> validate(AccessCommand.CreateKey it) {
-    if (!it.principal().matches("(user|service|agent|hook):[^\\s|]{1,128}")) {
+    // The holder of a personal key is authenticated, and its issuer may use any characters.
+    if (it.createdWith().isEmpty()
+        && !it.principal().matches("(user|service|agent|hook):[^\\s|]{1,128}")) {
       return invalid("/principal", "must be user:NAME, service:NAME, agent:NAME or hook:NAME");
     }
     if (it.roles().stream().anyMatch(role -> !role.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}"))) {

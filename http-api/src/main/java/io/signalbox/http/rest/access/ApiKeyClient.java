@@ -45,6 +45,13 @@ record ApiKeyClient(ModuleClients modules) {
 
   /** Lists the visible keys that match the request's parameters. */
   ApiResponse page(ApiCall call, Visibility visibility, Optional<String> principal) {
+    // A script with an unset variable would otherwise get everybody's keys.
+    for (String name : List.of("principal", "team")) {
+      if (call.request().getUri().query().get(name).equals(Optional.of(""))) {
+        throw ProblemException.invalid(
+            "The query parameter " + name + " is empty. Give it a value, or leave it out.");
+      }
+    }
     Optional<String> cursor = QueryParameters.cursor(call);
     if (cursor.filter(CURSOR.asMatchPredicate().negate()).isPresent()) {
       throw ProblemException.invalid(

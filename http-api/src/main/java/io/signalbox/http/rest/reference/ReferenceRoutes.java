@@ -6,6 +6,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.reference.ResourceId;
 import java.util.List;
@@ -33,7 +34,7 @@ public record ReferenceRoutes(ReferenceChecker checker) {
 
   /** The kinds that only use other resources. */
   static final List<String> OTHER_KINDS =
-      List.of("budget", StandingGrant.KIND, ResourceId.KEY, "policy", "taint-rule");
+      List.of("budget", StandingGrant.KIND, ResourceId.KEY, "policy", "taint-rule", Team.KIND);
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
