@@ -1,5 +1,6 @@
 package io.signalbox.agents.guardrail;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.RefusalException;
@@ -114,7 +115,7 @@ public record JudgeCallLogger(
     return new ModelCallRecord.Origin(
         source.run().tenant(),
         Optional.of(source.run().id()).filter(it -> !it.isEmpty()),
-        CALLER,
+        Owner.of(CALLER),
         where.namespace().isEmpty() ? MessageOrigin.SYSTEM_NAMESPACE : where.namespace(),
         Optional.of(where.agent()).filter(it -> !it.isEmpty()),
         judge,

@@ -1,5 +1,6 @@
 package io.signalbox.agents.guardrail;
 
+import io.signalbox.protocol.access.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +104,7 @@ class JudgeDetectorTest {
             new ModelCallRecord.Origin(
                 "acme",
                 Optional.of("run"),
-                "system:guardrail",
+Owner.of("system:guardrail"),
                 "shop",
                 Optional.of("clerk"),
                 "judge/127.0.0.1",

@@ -1,5 +1,8 @@
 package io.signalbox.boot.thread;
 
+import java.util.HashMap;
+import java.util.Map;
+import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.CALLER;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.request;
@@ -147,7 +150,7 @@ class CallLogTest {
 
   private List<String> usage(CallLog.Visibility visibility, int lastDay, String... by) {
     UsageQuery query =
-        new UsageQuery(List.of(by), LocalDate.of(2026, 3, 1), LocalDate.of(2026, 3, lastDay));
+        new UsageQuery(List.of(by), Map.of(), LocalDate.of(2026, 3, 1), LocalDate.of(2026, 3, lastDay));
     return readAll(1, page -> threads.log.usage(visibility, query, page)).stream()
         .map(it -> it.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
         .toList();
@@ -211,11 +214,10 @@ class CallLogTest {
       Optional<String> model,
       Optional<String> thread,
       Optional<Integer> status) {
-    CallLog.CallFilter filter =
-        new CallLog.CallFilter(
-            Optional.of(CALLER),
-            model,
-            thread,
+    Map<String, String> values = new HashMap<>(Map.of("key", CALLER));
+    model.ifPresent(it -> values.put("model", it));
+    thread.ifPresent(it -> values.put("thread", it));
+    CallLog.CallFilter filter = new CallLog.CallFilter(values,
             ANY,
             status,
             Optional.of(NOON),
@@ -242,20 +244,18 @@ class CallLogTest {
                 Optional.of(first.reference().thread()),
                 Optional.empty()))
         .containsExactly(second.run().id());
-    assertThat(readAll(1, page -> threads.log.listThreads(threads.all(), ANY, ANY, page)))
+    assertThat(readAll(1, page -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), page)))
         .extracting(it -> it.path("name").asText() + it.get("calls"))
         .containsExactly("1", "work2");
     CallLog.PageRequest forged = new CallLog.PageRequest(1, Optional.of("x"));
-    assertThatThrownBy(() -> threads.log.listThreads(threads.all(), ANY, ANY, forged))
+    assertThatThrownBy(() -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), forged))
         .hasMessageContaining("cursor");
   }
 
   private List<String> callIds(Optional<String> id, boolean failedOnly) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-            ANY,
-            ANY,
-            ANY,
+Map.of(),
             ANY,
             Optional.empty(),
             Optional.empty(),
@@ -279,7 +279,7 @@ class CallLogTest {
       assertThat(calls(other, ANY, Optional.of(id), Optional.empty())).isEmpty();
       assertThat(threads.log.seekThread(other, id, CALLER, new CallLog.ThreadStart.Offset(1)))
           .isEmpty();
-      assertThat(threads.log.listThreads(other, ANY, ANY, page).items()).isEmpty();
+      assertThat(threads.log.listThreads(other, CallLog.CallFilter.of(Map.of()), page).items()).isEmpty();
       assertThat(threads.log.readThread(other, id, CALLER, page)).isEmpty();
     }
     assertThat(
@@ -298,7 +298,7 @@ class CallLogTest {
           threads.store.store(
               new ThreadStore.Submission(
                   new RunId(threads.tenant, name),
-                  "key:other",
+                  Owner.of("key:other"),
                   Optional.of(name),
                   chat("a"),
                   true));

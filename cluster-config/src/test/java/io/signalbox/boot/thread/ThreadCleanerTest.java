@@ -1,5 +1,6 @@
 package io.signalbox.boot.thread;
 
+import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -167,7 +168,7 @@ class ThreadCleanerTest {
     Supplier<List<CallLog.Page>> totals =
         () ->
             Stream.of("key", "thread")
-                .map(by -> new UsageQuery(List.of(by), today.minusDays(1), today))
+                .map(by -> new UsageQuery(List.of(by), Map.of(), today.minusDays(1), today))
                 .map(query -> threads.log.usage(threads.all(), query, page))
                 .toList();
     List<CallLog.Page> before = totals.get();
@@ -212,11 +213,11 @@ class ThreadCleanerTest {
     assertThat(ids)
         .filteredOn(
             id ->
-                threads.store.findByClientId(threads.tenant, ThreadFixture.CALLER, id).isPresent())
+                threads.store.findByClientId(threads.tenant, ThreadFixture.OWNER, id).isPresent())
         .containsExactly(ids.getFirst());
-    assertThat(threads.store.findUnknownClientIds(threads.tenant, ThreadFixture.CALLER, ids))
+    assertThat(threads.store.findUnknownClientIds(threads.tenant, ThreadFixture.OWNER, ids))
         .isEqualTo(ids.subList(1, 4));
-    assertThat(threads.store.findUnknownClientIds(threads.tenant, "key:other", ids)).isEqualTo(ids);
+    assertThat(threads.store.findUnknownClientIds(threads.tenant, Owner.of("key:other"), ids)).isEqualTo(ids);
   }
 
   @Test

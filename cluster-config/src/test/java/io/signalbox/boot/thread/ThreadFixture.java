@@ -1,5 +1,6 @@
 package io.signalbox.boot.thread;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** One tenant's threads in a database with encryption at rest. */
 final class ThreadFixture {
   static final String CALLER = "key:app";
+  static final Owner OWNER = Owner.of(CALLER);
   private static final AtomicInteger COUNT = new AtomicInteger();
 
   final String tenant = "tenant-" + COUNT.incrementAndGet();
@@ -97,13 +99,13 @@ final class ThreadFixture {
   StoredCall store(ThreadStore node, Optional<String> name, ClientRequest request, boolean keep) {
     RunId run = new RunId(tenant, UUID.randomUUID().toString());
     ThreadStore.Receipt receipt =
-        node.store(new ThreadStore.Submission(run, CALLER, name, request, keep));
+        node.store(new ThreadStore.Submission(run, OWNER, name, request, keep));
     receipt.durable().toCompletableFuture().join();
     return new StoredCall(run, receipt.reference());
   }
 
   Optional<String> load(StoredCall call) {
-    return store.loadRequest(tenant, CALLER, call.reference()).map(ThreadFixture::text);
+    return store.loadRequest(tenant, OWNER, call.reference()).map(ThreadFixture::text);
   }
 
   static String text(ClientRequest request) {
@@ -116,7 +118,7 @@ final class ThreadFixture {
         new ModelCallRecord.Origin(
             tenant,
             Optional.of(call.run().id()),
-            CALLER,
+            OWNER,
             MessageOrigin.SYSTEM_NAMESPACE,
             Optional.empty(),
             "m",

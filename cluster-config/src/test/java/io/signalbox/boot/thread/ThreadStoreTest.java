@@ -1,6 +1,6 @@
 package io.signalbox.boot.thread;
 
-import static io.signalbox.boot.thread.ThreadFixture.CALLER;
+import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.request;
 import static io.signalbox.boot.thread.ThreadFixture.text;
@@ -63,7 +63,7 @@ class ThreadStoreTest {
     ClientRequest loaded =
         threads
             .anotherNode()
-            .loadRequest(threads.tenant, CALLER, threads.store(sent).reference())
+            .loadRequest(threads.tenant, ThreadFixture.OWNER, threads.store(sent).reference())
             .orElseThrow();
     assertThat(text(loaded)).isEqualTo(body);
     assertThat(loaded.withBody(sent.body())).isEqualTo(sent);
@@ -120,15 +120,15 @@ class ThreadStoreTest {
     String thread = call.reference().thread();
     String clientId = "resp_" + attempt.id();
     ThreadStore node = threads.anotherNode();
-    ThreadStore.PastCall past = node.findByClientId(threads.tenant, CALLER, clientId).orElseThrow();
+    ThreadStore.PastCall past = node.findByClientId(threads.tenant, ThreadFixture.OWNER, clientId).orElseThrow();
     assertThat(past.call()).isEqualTo(attempt);
     assertThat(past.request().map(ThreadFixture::text)).contains(text(chat("private")));
     assertThat(past.response().orElseThrow().path("text").asText()).isEqualTo("done");
     assertThat(node.loadResponse(threads.tenant, thread, attempt.id())).isEqualTo(past.response());
     assertThat(node.loadResponse("other", thread, attempt.id())).isEmpty();
-    assertThat(node.findByClientId(threads.tenant, "key:other", clientId)).isEmpty();
-    assertThat(node.loadRequest(threads.tenant, "key:other", call.reference())).isEmpty();
-    assertThat(node.loadRequest("other", CALLER, call.reference())).isEmpty();
+    assertThat(node.findByClientId(threads.tenant, Owner.of("key:other"), clientId)).isEmpty();
+    assertThat(node.loadRequest(threads.tenant, Owner.of("key:other"), call.reference())).isEmpty();
+    assertThat(node.loadRequest("other", ThreadFixture.OWNER, call.reference())).isEmpty();
 
     String next = "{\"input\":\"more\",\"previous_response_id\":\"" + clientId + "\"}";
     assertThat(threads.store(request(ModelApi.RESPONSES, next)).reference().thread())

@@ -1,5 +1,6 @@
 package io.signalbox.http.evaluation;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -242,9 +243,7 @@ record ModelComparisonRoutes(
   private JsonNode lastCall(ApiCall call, RunId run) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-            Optional.of(call.caller().id()),
-            Optional.empty(),
-            Optional.empty(),
+            Map.of("key", call.caller().id()),
             Optional.of(run.id()),
             Optional.empty(),
             Optional.empty(),

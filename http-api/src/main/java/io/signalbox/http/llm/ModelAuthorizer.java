@@ -1,5 +1,10 @@
 package io.signalbox.http.llm;
 
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.protocol.quota.ModelPayer;
+import io.signalbox.protocol.access.Membership;
+import java.util.List;
+import java.util.Optional;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
@@ -29,6 +34,31 @@ record ModelAuthorizer(ModelDirectory directory) {
     }
     authorizeProviderTools(call, request);
     return qualify(call, rules, request.api(), model);
+  }
+
+  /**
+   * Returns the call as paid by a team that lists the model, or fails with 403 if the caller named
+   * another team. A job keeps its team, and its run chooses the payer of each call.
+   */
+  ApiCall choosePayer(ApiCall call, ModelCallRules rules, String model, String qualified) {
+    Membership membership = call.caller().membership();
+    Optional<String> other = findOtherPayer(call, rules, model, qualified);
+    if (other.isPresent() && membership.namedTeam().isPresent()) {
+      throw ProblemException.notOwner(
+          "The team %s does not list the model %s, but the team %s does. Use a key of that team, or name it in the header Signalbox-Team."
+              .formatted(membership.namedTeam().get(), model, other.get()));
+    }
+    return other
+        .filter(_ -> !JobService.isJobRequest(call))
+        .map(it -> call.withPrincipal(call.caller().with(membership.paidBy(it))))
+        .orElse(call);
+  }
+
+  /** Returns the caller's team that lists the model, if the team that would pay does not. */
+  Optional<String> findOtherPayer(ApiCall call, ModelCallRules rules, String model, String qualified) {
+    return model.startsWith(AdmittedRequest.AGENT_PREFIX)
+        ? Optional.empty()
+        : ModelPayer.findOtherTeam(rules.teams(), call.caller().owner(), call.caller().membership().teams(), model, List.of(qualified));
   }
 
   void authorizeProviderTools(ApiCall call, ClientRequest request) {

@@ -1,7 +1,28 @@
 package io.signalbox.http.llm;
 
+import io.signalbox.http.llm.error.ModelProblems;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 
 /** A parsed request to a model endpoint, and the form of response that it expects. */
-record ModelEndpointRequest(ClientRequest request, AdmittedRequest.Form form) {}
+record ModelEndpointRequest(ClientRequest request, AdmittedRequest.Form form) {
+  private static final String END_USER_FIELD = "onBehalfOf";
+
+  /** Returns the end user that the body names. */
+  Optional<String> endUser() {
+    JsonNode name = request.body().field(END_USER_FIELD);
+    if (!name.isMissingNode() && !name.isNull() && !name.isTextual()) {
+      throw ModelProblems.invalidParameter(END_USER_FIELD, "must be the name of an end user");
+    }
+    return Optional.ofNullable(name.textValue());
+  }
+
+  /** Returns the request without the field for the end user, which no provider knows. */
+  ModelEndpointRequest withoutEndUser() {
+    return request.body().span(END_USER_FIELD).isEmpty()
+        ? this
+        : new ModelEndpointRequest(request.withBody(request.body().without(END_USER_FIELD)), form);
+  }
+}

@@ -94,13 +94,16 @@ public final class ModelEndpoints {
             call ->
                 streamLimiter.withStream(
                     call.tenant(),
-                    () -> exchanges.serve(call, () -> admit(call, parser.apply(call)))))
+                    () -> exchanges.serve(() -> admit(call, parser.apply(call)))))
         .requiresPermission("mcp:write");
   }
 
-  private AdmittedRequest admit(ApiCall call, ModelEndpointRequest parsed) {
-    ModelCallRules rules = authorizer.rules(call);
-    String qualified = authorizer.authorize(call, rules, parsed.request());
+  private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {
+    ApiCall forEndUser = sent.endUser().map(received::forEndUser).orElse(received);
+    ModelEndpointRequest parsed = sent.withoutEndUser();
+    ModelCallRules rules = authorizer.rules(forEndUser);
+    String qualified = authorizer.authorize(forEndUser, rules, parsed.request());
+    ApiCall call = authorizer.choosePayer(forEndUser, rules, parsed.request().model(), qualified);
     FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
     if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {
       FreezeGuard.requireUnfrozenAgent(
@@ -111,14 +114,14 @@ public final class ModelEndpoints {
     if (resolved != parsed.request()) {
       authorizer.authorizeProviderTools(call, resolved);
     }
-    return new AdmittedRequest(
+    return new ModelExchangeService.Admission(call, new AdmittedRequest(
         resolved,
         parsed.form(),
         threadName(call),
         ThreadHeaders.tags(call),
         rules.keepsContent(parsed.request().model()),
         Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
-            .filter(_ -> resolved != parsed.request()));
+            .filter(_ -> resolved != parsed.request())));
   }
 
   /** A replay has a thread of its own, even if its agent names that of the real conversation. */

@@ -1,5 +1,6 @@
 package io.signalbox.http.llm;
 
+import io.signalbox.protocol.quota.ModelCallRules;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -43,7 +44,7 @@ public final class ModelRunAuthorizer {
    */
   public CompletionStage<Void> authorize(
       ApiCall call, String namespace, String workflow, List<JsonNode> inputs) {
-    boolean hasOnlyRoles = call.caller().rights().sets().size() == 1;
+    boolean hasOnlyRoles = call.caller().rights().sets().size() == 1 && call.caller().membership().teams().size() < 2;
     if (hasOnlyRoles
         || !namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
         || !workflow.equals("ask-model")) {
@@ -60,14 +61,16 @@ public final class ModelRunAuthorizer {
     JsonNode request = input.path("request");
     Optional<ModelCallReference> reference = ModelCallReference.find(request);
     ModelApi api = reference.map(ModelCallReference::api).orElse(ModelApi.CHAT);
-    String qualified = authorizer.qualify(call, authorizer.rules(call), api, model);
+    ModelCallRules rules = authorizer.rules(call);
+    String qualified = authorizer.qualify(call, rules, api, model);
     if (!ModelPermissions.allows(call.caller().rights(), model, qualified)) {
       throw ProblemException.notPermitted(ModelPermissions.permission(model));
     }
+    var _ = authorizer.choosePayer(call, rules, model, qualified);
     if (reference.isPresent()) {
       // Another key of the same principal may have stored the request.
       threads
-          .loadRequest(call.tenant(), call.caller().id(), reference.get().stored())
+          .loadRequest(call.tenant(), call.caller().owner(), reference.get().stored())
           .ifPresent(it -> authorizer.authorizeProviderTools(call, it));
     } else if (request instanceof ObjectNode body) {
       authorizer.authorizeProviderTools(

@@ -46,7 +46,7 @@ record ResponsesHistoryResolver(
     Function<String, Optional<ThreadStore.PastCall>> find =
         id ->
             found.computeIfAbsent(
-                id, _ -> threads.findByClientId(call.tenant(), call.caller().id(), id));
+                id, _ -> threads.findByClientId(call.tenant(), call.caller().owner(), id));
     DeliveredResponseFinder delivered =
         new DeliveredResponseFinder(
             threads.heldReplies(),
@@ -94,7 +94,7 @@ record ResponsesHistoryResolver(
     if (ids.isEmpty()) {
       return;
     }
-    List<String> unknown = threads.findUnknownClientIds(call.tenant(), call.caller().id(), ids);
+    List<String> unknown = threads.findUnknownClientIds(call.tenant(), call.caller().owner(), ids);
     if (!unknown.isEmpty()) {
       throw ModelProblems.itemNotFound(unknown.getFirst());
     }

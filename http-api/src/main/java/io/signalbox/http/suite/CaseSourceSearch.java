@@ -85,8 +85,7 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
       var threads =
           callLog.listThreads(
               visibility,
-              query.get("caller"),
-              Optional.empty(),
+              CallLog.CallFilter.of(Map.of("key", query.get("caller").orElseThrow())),
               new CallLog.PageRequest(CaseSaver.MAX_SOURCES, next));
       threads.items().stream()
           .filter(it -> !isReplay(call, it.path("name").asText()))

@@ -21,6 +21,11 @@ public record Owner(String principal, Optional<String> team, Optional<String> en
     return new Owner(principal, TeamNames.of(principal), Optional.empty());
   }
 
+  /** Returns the principal of a person, whose name may be written with or without the prefix. */
+  public static String person(String name) {
+    return name.startsWith(PERSON_PREFIX) ? name : PERSON_PREFIX + name;
+  }
+
   /** Returns whether the owner is a person, whose content is private even within its team. */
   public boolean isPerson() {
     return principal.startsWith(PERSON_PREFIX);

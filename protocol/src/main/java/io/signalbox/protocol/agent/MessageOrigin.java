@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
@@ -15,13 +16,15 @@ import java.util.Optional;
  * @param trace the span of the message, which is the parent of its model calls; absent in old
  *     journals
  * @param replay present if the run is part of a replay
+ * @param ownedBy the run's owner, unless it follows from {@code startedBy}; use {@link #owner}
  */
 public record MessageOrigin(
     List<String> namespaces,
     String startedBy,
     Optional<String> root,
     Optional<SpanId> trace,
-    Optional<ReplayMode.ModelTarget> replay) {
+    Optional<ReplayMode.ModelTarget> replay,
+ Optional<Owner> ownedBy) {
   /**
    * The namespace of the built-in workflows. They run the requests that arrive directly over HTTP,
    * such as model calls, tool calls and jobs.
@@ -34,11 +37,17 @@ public record MessageOrigin(
   @JsonCreator
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);
+ ownedBy = ownedBy.filter(it -> !it.equals(Owner.of(startedBy)));
   }
 
   /** Creates the origin of a message outside a replay. */
   public MessageOrigin(
       List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
-    this(namespaces, startedBy, root, trace, Optional.empty());
+    this(namespaces, startedBy, root, trace, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns the owner of the model calls, who pays for them. */
+  public Owner owner() {
+    return ownedBy.orElseGet(() -> Owner.of(startedBy));
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -115,7 +116,7 @@ public sealed interface SessionEvent {
       return new ModelCallRecord.Origin(
           run.tenant(),
           Optional.of(run.id()),
-          origin.map(MessageOrigin::startedBy).orElse("unknown"),
+          origin.map(MessageOrigin::owner).orElseGet(() -> Owner.of("unknown")),
           origin
               .flatMap(it -> it.namespaces().stream().findFirst())
               .orElse(MessageOrigin.SYSTEM_NAMESPACE),

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.Sent;
@@ -76,6 +77,28 @@ public record Bill(
         needed,
         unpricedModel,
         replay);
+  }
+
+  /**
+   * Returns a copy that is charged to the owner. If another principal started the run, such as an
+   * event, the budgets of that principal still apply too.
+   */
+  public Bill paidBy(Owner owner) {
+    List<Map<String, String>> owned = paths().map(it -> withOwner(it, owner)).toList();
+    List<Map<String, String>> others =
+        Stream.concat(
+                owned.stream().skip(1),
+                paths().filter(it -> !owner.principal().equals(it.get(Budget.KEY))))
+            .toList();
+    return new Bill(tenant, key, owned.getFirst(), most, Optional.of(others).filter(it -> !it.isEmpty()), needed, unpricedModel, replay);
+  }
+
+  private static Map<String, String> withOwner(Map<String, String> path, Owner owner) {
+    Map<String, String> owned = new HashMap<>(path);
+    owned.put(Budget.KEY, owner.principal());
+    owner.team().ifPresent(it -> owned.put(Budget.TEAM, it));
+    owner.endUser().ifPresent(it -> owned.put(Budget.END_USER, it));
+    return owned;
   }
 
   /** Returns a copy which states that the called model has no price. */

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.signalbox.protocol.access.TeamNames;
 import java.time.Duration;
@@ -24,6 +26,8 @@ import java.util.Optional;
  *     absent, counting never restarts
  * @param warn the notification channels and the usage at which they are warned
  * @param unpriced the treatment of models without a price; if absent, they are reported
+ * @param allowances the amounts that replace {@code costMicros} for single keys, of which an empty
+ *     one sets no limit; only {@link TeamBudgets} have them
  */
 public record Budget(
     String name,
@@ -38,8 +42,13 @@ public record Budget(
     OnLimit onLimit,
     Optional<CalendarPeriod> calendar,
     Optional<Warning> warn,
-    Optional<Unpriced> unpriced) {
+    Optional<Unpriced> unpriced,
+ Optional<Map<String, Optional<Long>>> allowances) {
   public static final String EACH = "*";
+
+  /** The value of {@link #KEY} that gives each person a budget, and does not match services. */
+  public static final String EACH_PERSON = Owner.PERSON_PREFIX + EACH;
+
   public static final String NAMESPACE = "namespace";
   public static final String TEAM = "team";
   public static final String KEY = "key";
@@ -47,13 +56,20 @@ public record Budget(
   public static final String TOOL = "tool";
   public static final String MODEL = "model";
   public static final String RUN = "run";
+  public static final String END_USER = "endUser";
 
   /** The levels of the budget tree below the tenant, from the top. */
   public static final List<String> DIMENSIONS =
-      List.of(NAMESPACE, TEAM, KEY, AGENT, TOOL, MODEL, RUN);
+      List.of(NAMESPACE, TEAM, KEY, AGENT, TOOL, MODEL, RUN, END_USER);
 
+  @JsonCreator
   public Budget {
     scope = Map.copyOf(scope);
+  }
+
+  /** Creates a budget without allowances. */
+  public Budget(String name, Map<String, String> scope, Optional<Long> calls, Optional<Long> tokens, Optional<Long> costMicros, Optional<Duration> time, Optional<Duration> period, Optional<Rate> rate, Optional<Integer> concurrency, OnLimit onLimit, Optional<CalendarPeriod> calendar, Optional<Warning> warn, Optional<Unpriced> unpriced) {
+    this(name, scope, calls, tokens, costMicros, time, period, rate, concurrency, onLimit, calendar, warn, unpriced, Optional.empty());
   }
 
   /**
@@ -91,24 +107,47 @@ public record Budget(
 
   /** Returns whether a call with this path counts against the budget. */
   public boolean covers(Map<String, String> path) {
-    return scope.entrySet().stream()
-        .allMatch(
-            it ->
-                valueIn(path, it.getKey())
-                    .filter(value -> it.getValue().equals(EACH) || it.getValue().equals(value))
-                    .isPresent());
+    for (String dimension : scope.keySet()) {
+      if (valueIn(path, dimension).filter(it -> matches(dimension, it)).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
-  /** Returns a call's value in one dimension. Its team follows from its key. */
+  /** Returns whether the scope admits this value in a dimension. */
+  public boolean matches(String dimension, String value) {
+    String wanted = scope.getOrDefault(dimension, EACH);
+    return wanted.equals(EACH)
+        || wanted.equals(value)
+        || (isEach(dimension) && value.startsWith(Owner.PERSON_PREFIX));
+  }
+
+  /** Returns the dimensions whose values are counted separately, in the order of a counter's value. */
+  public List<String> separateDimensions() {
+    return DIMENSIONS.stream().filter(this::isEach).toList();
+  }
+
+  private boolean isEach(String dimension) {
+    String wanted = scope.get(dimension);
+    return EACH.equals(wanted) || (dimension.equals(KEY) && EACH_PERSON.equals(wanted));
+  }
+
+  /** Returns a call's value in one dimension. A team that is not given follows from the key. */
   public static Optional<String> valueIn(Map<String, String> path, String dimension) {
-    return dimension.equals(TEAM)
+    return dimension.equals(TEAM) && !path.containsKey(TEAM)
         ? Optional.ofNullable(path.get(KEY)).flatMap(TeamNames::of)
         : Optional.ofNullable(path.get(dimension));
   }
 
+  /** Returns the limit on the cost of a key's calls, which is its allowance if it has one. */
+  public Optional<Long> costMicrosFor(String key) {
+    return allowances.orElse(Map.of()).getOrDefault(key, costMicros);
+  }
+
   /** Returns whether the budget has a limit on money and the call counts against it. */
   public boolean limitsCostOf(Bill bill) {
-    return costMicros.isPresent() && bill.paths().anyMatch(this::covers);
+    return bill.paths().anyMatch(it -> covers(it) && costMicrosFor(it.getOrDefault(KEY, "")).isPresent());
   }
 
   /** Returns whether calls of models without a price are refused. */

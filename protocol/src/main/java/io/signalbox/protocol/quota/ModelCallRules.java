@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.model.ModelRoute;
 import java.util.Map;
@@ -12,13 +13,14 @@ import java.util.Optional;
  * @param metadataOnly whether the tenant stores the content of none of its model calls
  * @param guardrails all guardrails by name, for the calls that no run selects them for
  * @param hasLocalRules whether a policy or taint rule applies to the calls that clients execute
+ * @param teams the teams, whose lists of models decide which of them pays
  */
 public record ModelCallRules(
     TenantLimits limits,
     Map<String, ModelRoute> routes,
     boolean metadataOnly,
     Map<String, Guardrail> guardrails,
-    boolean hasLocalRules) {
+    boolean hasLocalRules, Teams teams) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {
@@ -32,7 +34,7 @@ public record ModelCallRules(
       Map<String, ModelRoute> routes,
       boolean metadataOnly,
       Map<String, Guardrail> guardrails) {
-    this(limits, routes, metadataOnly, guardrails, false);
+    this(limits, routes, metadataOnly, guardrails, false, Teams.NONE);
   }
 
   /** Creates the rules of a tenant without guardrails. */

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import java.util.List;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Sent;
@@ -51,6 +52,14 @@ public interface QuotaCommand extends Sent {
   /** Discards the counters of a deleted budget. */
   record Drop(String budget, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
 
-  /** Requests the current usage of a budget. */
-  record Show(String budget, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
+  /**
+   * Requests the current usage of a budget, in the order of its counters' values.
+   *
+   * @param containing texts of which a counter's value must contain one
+   * @param from the first value to show
+   */
+  record Show(String budget, Optional<List<String>> containing, Optional<String> from, ActorRef<QuotaReply> replyTo) implements QuotaCommand {
+    /** A reply has this many counters, and then the first of the next page. */
+    public static final int MAX_GAUGES = 1000;
+  }
 }

@@ -1,5 +1,8 @@
 package io.signalbox.protocol.thread;
 
+import java.util.stream.Stream;
+import java.util.Map;
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RefusalException;
@@ -35,16 +38,24 @@ public interface CallLog {
    * The calls that a reader may see.
    *
    * @param namespaces tests a namespace; absent if the reader may see all of them
+   * @param owners decides whose calls the reader may see
    */
-  record Visibility(String tenant, Optional<Predicate<String>> namespaces) {
-    /** Returns the calls in those namespaces in which the principal has the permission. */
+  record Visibility(
+      String tenant, Optional<Predicate<String>> namespaces, io.signalbox.protocol.access.Visibility owners) {
+    /** Creates a view of all owners' calls. It is for the gateway's own work. */
+    public Visibility(String tenant, Optional<Predicate<String>> namespaces) {
+      this(tenant, namespaces, io.signalbox.protocol.access.Visibility.ALL);
+    }
+
+    /** Returns the calls that the principal sees where it has the permission. */
     public static Visibility of(Principal reader, String permission) {
       Permissions rights = reader.rights();
       return new Visibility(
           reader.tenant(),
           rights.allowsInAllNamespaces(permission)
               ? Optional.empty()
-              : Optional.of(namespace -> rights.allowsIn(namespace, permission)));
+              : Optional.of(namespace -> rights.allowsIn(namespace, permission)),
+          io.signalbox.protocol.access.Visibility.of(reader));
     }
 
     /** Returns whether the reader may see threads, which belong to the system namespace. */
@@ -66,21 +77,42 @@ public interface CallLog {
   /**
    * Selects calls. A call must match every condition that is present.
    *
-   * @param thread a thread's id or name
+   * @param values the values by the {@link UsageQuery#FILTERS}; a thread is given by id or name
    * @param to exclusive
    * @param id the id of a call, or of its run or thread
    * @param failedOnly whether to leave out the calls with the status 200
    */
   record CallFilter(
-      Optional<String> caller,
-      Optional<String> model,
-      Optional<String> thread,
+Map<String, String> values,
       Optional<String> run,
       Optional<Integer> status,
       Optional<Instant> from,
       Optional<Instant> to,
       Optional<String> id,
-      boolean failedOnly) {}
+      boolean failedOnly) {
+    /** The key of a value that selects threads by their name. It applies only to lists of threads. */
+    public static final String THREAD_NAME = "name";
+
+    public CallFilter {
+      values = Map.copyOf(values);
+    }
+
+    /** Creates a filter that has only values. */
+    public static CallFilter of(Map<String, String> values) {
+      return new CallFilter(values, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+    }
+
+    /** Returns the value that calls must have in a dimension, if the filter sets one. */
+    public Optional<String> value(String dimension) {
+      return Optional.ofNullable(values.get(dimension));
+    }
+
+    /** Returns whether the filter names a single caller, end user, thread, run or call. */
+    public boolean selectsFew() {
+      return run.isPresent() || id.isPresent()
+          || Stream.of("key", "person", "endUser", "thread", THREAD_NAME).anyMatch(values::containsKey);
+    }
+  }
 
   /** Where the first page of a transcript begins. */
   sealed interface ThreadStart {
@@ -97,7 +129,7 @@ public interface CallLog {
   }
 
   /** A thread with its totals, and a page of its calls from oldest to newest. */
-  record Transcript(ObjectNode thread, Page calls) {}
+  record Transcript(Owner owner, ObjectNode thread, Page calls) {}
 
   /** A call and its response body, which is in the API of the call. */
   record PastResponse(ModelCallRecord call, JsonNode body) {}
@@ -105,12 +137,21 @@ public interface CallLog {
   /** Lists calls, newest first. */
   Page listCalls(Visibility visibility, CallFilter filter, PageRequest page);
 
-  /** Lists threads, newest first. */
+  /**
+   * Returns the user's latest words in each of these calls that added any, by the call's id. The
+   * caller must have checked that the reader may see their content.
+   */
+  Map<String, String> findPromptsOfCalls(String tenant, List<String> calls);
+
+  /** Like {@link #findPromptsOfCalls}, but for the first call of each thread. */
+  Map<String, String> findPromptsOfThreads(String tenant, List<String> threads);
+
+  /** Lists the threads that have a call which matches the filter, newest first. */
   Page listThreads(
-      Visibility visibility, Optional<String> caller, Optional<String> name, PageRequest page);
+      Visibility visibility, CallFilter filter, PageRequest page);
 
   /**
-   * Reads a thread by its id or name. If several callers use the name, this selects the thread of
+   * Reads a thread that the reader may read by its id or name. If several callers use the name, this selects the thread of
    * the preferred caller, and is refused if that caller has none.
    */
   Optional<Transcript> readThread(

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.thread;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RunId;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public interface HeldReplyStore {
    * @param clientIds further ids by which the caller may refer to the response
    */
   boolean handOut(
-      Call call, String responseId, boolean isExclusive, String caller, List<String> clientIds);
+      Call call, String responseId, boolean isExclusive, Owner owner, List<String> clientIds);
 
   /** Returns what has become of the response with this id. */
   State findState(String tenant, String responseId);

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.thread;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -33,14 +34,14 @@ public record ModelCallRecord(
    * On whose behalf a call was made.
    *
    * @param run absent for the gateway's own calls, such as embeddings for a knowledge base
-   * @param caller the principal
+   * @param owner the principal, the team that pays and the end user
    * @param requestedModel the model or route as the caller named it
    * @param tags the caller's tags from the header {@code Signalbox-Tags}
    */
   public record Origin(
       String tenant,
       Optional<String> run,
-      String caller,
+      Owner owner,
       String namespace,
       Optional<String> agent,
       String requestedModel,

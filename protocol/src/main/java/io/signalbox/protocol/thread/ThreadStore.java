@@ -1,5 +1,6 @@
 package io.signalbox.protocol.thread;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -16,7 +17,7 @@ public interface ThreadStore {
   /**
    * A request to store.
    *
-   * @param caller the principal, to which the thread is scoped
+   * @param owner the principal and the end user, to whom the thread is scoped
    * @param threadName the client's name for its conversation; without one, the request joins the
    *     thread whose messages it continues, or starts a new one
    * @param run the run that is about to make the call
@@ -24,7 +25,7 @@ public interface ThreadStore {
    */
   record Submission(
       RunId run,
-      String caller,
+      Owner owner,
       Optional<String> threadName,
       ClientRequest request,
       boolean keepContent) {}
@@ -69,7 +70,7 @@ public interface ThreadStore {
   Receipt store(Submission submission);
 
   /** Loads one of the caller's requests, unless its content was not kept or has been erased. */
-  Optional<ClientRequest> loadRequest(String tenant, String caller, StoredRequest reference);
+  Optional<ClientRequest> loadRequest(String tenant, Owner owner, StoredRequest reference);
 
   /**
    * Adds the attempts of one call to the call log and to the usage totals, and stores the response
@@ -87,11 +88,11 @@ public interface ThreadStore {
   HeldReplyStore heldReplies();
 
   /** Returns those client ids for which {@link #findByClientId} would find no call. */
-  List<String> findUnknownClientIds(String tenant, String caller, List<String> clientIds);
+  List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds);
 
   /**
    * Finds the caller's own call whose response has this {@link Response#clientIds client id},
    * unless the call has been erased.
    */
-  Optional<PastCall> findByClientId(String tenant, String caller, String clientId);
+  Optional<PastCall> findByClientId(String tenant, Owner owner, String clientId);
 }

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.thread;
 
+import java.util.Map;
 import io.signalbox.protocol.RefusalException;
 import java.time.LocalDate;
 import java.util.List;
@@ -8,13 +9,18 @@ import java.util.List;
  * Selects and groups usage totals.
  *
  * @param by the names of the {@link #DIMENSIONS}, and of tags as {@code tag:NAME}
+ * @param values the values that calls must have, by the {@link #FILTERS} and by tags
  * @param firstDay in UTC
  * @param lastDay in UTC, inclusive
  */
-public record UsageQuery(List<String> by, LocalDate firstDay, LocalDate lastDay) {
+public record UsageQuery(List<String> by, Map<String, String> values, LocalDate firstDay, LocalDate lastDay) {
   /** The properties of a call by which totals can be grouped, besides its tags. */
   public static final List<String> DIMENSIONS =
-      List.of("team", "key", "model", "day", "provider", "thread", "agent", "namespace");
+      List.of("team", "key", "model", "day", "provider", "thread", "agent", "namespace", "month", "person", "endUser");
+
+  /** The dimensions by which calls, threads and totals can be selected, besides tags. */
+  public static final List<String> FILTERS =
+      List.of("team", "key", "person", "endUser", "model", "provider", "agent", "namespace", "thread");
 
   /** The prefix of a dimension that names one of the caller's tags. */
   public static final String TAG = "tag:";
@@ -35,9 +41,10 @@ public record UsageQuery(List<String> by, LocalDate firstDay, LocalDate lastDay)
   private static final int MAX_DIMENSIONS = 16;
 
   public UsageQuery {
+    values = Map.copyOf(values);
     by = by.stream().distinct().toList();
     for (String name : by) {
-      if (!DIMENSIONS.contains(name) && !(name.startsWith(TAG) && name.length() > TAG.length())) {
+      if (!DIMENSIONS.contains(name) && !isTag(name)) {
         throw RefusalException.invalid(
             "Usage cannot be grouped by \"%s\". Use %s or tag:NAME."
                 .formatted(name, String.join(", ", DIMENSIONS)));
@@ -53,5 +60,10 @@ public record UsageQuery(List<String> by, LocalDate firstDay, LocalDate lastDay)
           "The period ends on %s, before it begins on %s. Correct from or to."
               .formatted(lastDay, firstDay));
     }
+  }
+
+  /** Returns whether a dimension has the form {@code tag:NAME}. */
+  public static boolean isTag(String dimension) {
+    return dimension.startsWith(TAG) && dimension.length() > TAG.length();
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
@@ -268,6 +269,7 @@ final class TenantCatalogCache {
     TenantRoles roles = RoleHistoryReader.read(connection, tenant);
     DefinitionOwners owners = new OwnerTable(connection, tenant).read(tools, agents, roles.teams());
     AccessRules accessRules = new AccessRules(roles.with(owners), new PolicySet(policies), owners);
+roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
     return new Snapshot(
         new TenantRules(
             version,

@@ -34,12 +34,7 @@ public final class ModelCallPermissionCheck {
 
   public static Result check(
       Permissions rights, Set<String> routes, String model, JsonNode request) {
-    Optional<ModelCallReference> reference = ModelCallReference.find(request);
-    List<String> meanings =
-        routes.contains(model)
-            ? List.of(ModelRoute.PREFIX + model)
-            : ModelNames.candidates(
-                reference.map(ModelCallReference::api).orElse(ModelApi.CHAT), model);
+    List<String> meanings = meanings(routes, model, request);
     List<String> permitted =
         meanings.stream().filter(it -> ModelPermissions.allows(rights, model, it)).toList();
     if (permitted.isEmpty()) {
@@ -54,6 +49,14 @@ public final class ModelCallPermissionCheck {
     }
     // The executor chooses among the meanings. Unless all are permitted, it gets a permitted one.
     return new Result.Allowed(permitted.equals(meanings) ? model : permitted.getFirst());
+  }
+
+  /** Returns the qualified names for which the model's name can stand in this request. */
+  public static List<String> meanings(Set<String> routes, String model, JsonNode request) {
+    return routes.contains(model)
+        ? List.of(ModelRoute.PREFIX + model)
+        : ModelNames.candidates(
+            ModelCallReference.find(request).map(ModelCallReference::api).orElse(ModelApi.CHAT), model);
   }
 
   /** A stored request has no such tools here, because its endpoint checked them. */

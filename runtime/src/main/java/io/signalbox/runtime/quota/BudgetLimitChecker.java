@@ -45,7 +45,7 @@ final class BudgetLimitChecker {
         .or(
             () ->
                 checkTotal(
-                        budget.costMicros(),
+                        budget.costMicrosFor(id.value()),
                         projected.costMicros(),
                         QuotaAmountFormat::dollars,
                         budget,

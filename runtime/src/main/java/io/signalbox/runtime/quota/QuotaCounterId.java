@@ -18,8 +18,7 @@ record QuotaCounterId(String budget, String value, String since) {
   /** Returns the counter that a call with this path is charged to at the given time. */
   static QuotaCounterId of(Budget budget, Map<String, String> path, Instant now) {
     String value =
-        Budget.DIMENSIONS.stream()
-            .filter(it -> Budget.EACH.equals(budget.scope().get(it)))
+        budget.separateDimensions().stream()
             .map(it -> Budget.valueIn(path, it).orElse(""))
             .collect(Collectors.joining(","));
     return new QuotaCounterId(budget.name(), value, periodOf(budget, now));
@@ -33,6 +32,11 @@ record QuotaCounterId(String budget, String value, String since) {
   static QuotaCounterId of(String id) {
     String[] parts = id.split(SEPARATOR, -1);
     return new QuotaCounterId(parts[0], parts[1], parts[2]);
+  }
+
+  /** Returns the text with which the ids of all counters of a budget begin. */
+  static String prefixOf(String budget) {
+    return budget + SEPARATOR;
   }
 
   String text() {

@@ -310,7 +310,7 @@ public final class QuotaEntity
                 it.replyTo(), reporter.delete(it.budget()).thenApply(_ -> new QuotaReply.Done())));
       }
       case QuotaCommand.Show it -> {
-        List<Gauge> gauges = QuotaGauges.of(decider.state(), it.budget());
+        List<Gauge> gauges = QuotaGauges.of(decider.state(), it);
         yield budgets.stream()
             .filter(budget -> budget.name().equals(it.budget()) && budget.costMicros().isPresent())
             .findFirst()

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.quota.QuotaCommand;
+import java.util.Map;
 import io.signalbox.protocol.quota.QuotaReply.Gauge;
 import java.util.List;
 
@@ -8,11 +10,13 @@ final class QuotaGauges {
 
   private QuotaGauges() {}
 
-  static List<Gauge> of(QuotaState state, String budget) {
+  static List<Gauge> of(QuotaState state, QuotaCommand.Show request) {
+    String prefix = QuotaCounterId.prefixOf(request.budget());
     return state.counters().entrySet().stream()
-        .filter(it -> QuotaCounterId.of(it.getKey()).budget().equals(budget))
-        .sorted(java.util.Map.Entry.comparingByKey())
-        .limit(1000)
+        .filter(it -> it.getKey().startsWith(prefix))
+        .filter(it -> isWanted(request, QuotaCounterId.of(it.getKey()).value()))
+        .sorted(Map.Entry.comparingByKey())
+        .limit(QuotaCommand.Show.MAX_GAUGES + 1)
         .map(
             it -> {
               QuotaCounterId id = QuotaCounterId.of(it.getKey());
@@ -21,5 +25,10 @@ final class QuotaGauges {
                   id.value(), id.periodStart(), counter.used(), counter.reserved(), counter.open());
             })
         .toList();
+  }
+
+  private static boolean isWanted(QuotaCommand.Show request, String value) {
+    return value.compareTo(request.from().orElse("")) >= 0
+        && request.containing().map(it -> it.stream().anyMatch(value::contains)).orElse(true);
   }
 }

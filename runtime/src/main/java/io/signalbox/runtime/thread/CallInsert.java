@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -24,7 +25,7 @@ final class CallInsert {
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
       request, response_key, id, tenant, run, caller, namespace, agent, api, requested_model, model,
-      error_code, tags, client_keys, response_held
+      error_code, tags, client_keys, response_held, team, end_user
       """;
   private static final ColumnArrays.Layout CALLS =
       ColumnArrays.Layout.of(
@@ -36,7 +37,7 @@ final class CallInsert {
           response_key uuid, id text, tenant text, run text, caller text, namespace text,
           agent text, api text, requested_model text, model text, error_code text, tags jsonb,
           client_keys uuid[],
-          response_held boolean, generation bigint, response bytea
+          response_held boolean, team text, end_user text, generation bigint, response bytea
           """);
 
   static final String SQL = sql(SHARD);
@@ -69,8 +70,8 @@ final class CallInsert {
     return ThreadDigests.of(tenant, thread, responseId);
   }
 
-  static UUID clientKey(String tenant, String caller, String clientId) {
-    return ThreadDigests.of(tenant, caller, clientId);
+  static UUID clientKey(String tenant, Owner owner, String clientId) {
+    return ThreadDigests.of(tenant, ThreadIdentity.scopeOf(owner), clientId);
   }
 
   void add(int number, ThreadWrite.CallRows rows) {
@@ -120,7 +121,7 @@ final class CallInsert {
         call.id(),
         origin.tenant(),
         origin.run(),
-        origin.caller(),
+origin.owner().principal(),
         origin.namespace(),
         origin.agent(),
         call.api().id(),
@@ -131,10 +132,10 @@ final class CallInsert {
         response
             .map(ThreadStore.Response::clientIds)
             .filter(ids -> !ids.isEmpty())
-            .map(ids -> ids.stream().map(id -> clientKey(origin.tenant(), origin.caller(), id)))
+            .map(ids -> ids.stream().map(id -> clientKey(origin.tenant(), origin.owner(), id)))
             .map(ColumnArrays::literal),
         response.map(ThreadStore.Response::isHeld).filter(it -> it),
-        generation.filter(_ -> thread.isPresent()),
+CallOwnerColumns.storedTeam(origin.owner()), origin.owner().endUser(), generation.filter(_ -> thread.isPresent()),
         body);
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.llm.ModelApi;
@@ -35,7 +36,7 @@ public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, 
             new ModelCallRecord.Origin(
                 scope.tenant(),
                 Optional.empty(),
-                CALLER,
+Owner.of(CALLER),
                 scope.namespace().orElse(MessageOrigin.SYSTEM_NAMESPACE),
                 Optional.empty(),
                 model,

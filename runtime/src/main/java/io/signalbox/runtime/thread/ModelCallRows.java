@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -27,7 +28,7 @@ final class ModelCallRows {
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
       request, id, tenant, run, caller, namespace, agent, api, requested_model, model, error_code,
-      tags
+      tags, team, end_user
       """;
 
   private ModelCallRows() {}
@@ -96,7 +97,7 @@ final class ModelCallRows {
         new ModelCallRecord.Origin(
             row.getString("tenant"),
             Optional.ofNullable(row.getString("run")),
-            row.getString("caller"),
+            CallOwnerColumns.read(row),
             row.getString("namespace"),
             Optional.ofNullable(row.getString("agent")),
             row.getString("requested_model"),
@@ -133,8 +134,8 @@ final class ModelCallRows {
         Json.object()
             .put("id", call.id())
             .put("startedAt", result.startedAt().toString())
-            .put("caller", origin.caller())
             .put("namespace", origin.namespace());
+    putOwner(json, origin.owner());
     origin.run().ifPresent(it -> json.put("run", it));
     call.request().ifPresent(it -> json.put("thread", it.thread()));
     origin
@@ -157,5 +158,11 @@ final class ModelCallRows {
     call.costMicros().ifPresent(it -> json.put("costMicros", it));
     return json.put("priced", call.costMicros().isPresent())
         .set("tags", Json.tree(new TreeMap<>(origin.tags())));
+  }
+
+  static void putOwner(ObjectNode json, Owner owner) {
+    json.put("caller", owner.principal());
+    owner.team().ifPresent(it -> json.put("team", it));
+    owner.endUser().ifPresent(it -> json.put("endUser", it));
   }
 }

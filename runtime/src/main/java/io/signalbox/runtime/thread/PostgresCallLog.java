@@ -31,85 +31,24 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
 
   @Override
   public Page listCalls(Visibility visibility, CallFilter filter, PageRequest page) {
-    Optional<CallLogCursor> cursor = page.cursor().map(CallLogCursor::parse);
-    return read(
-        connection -> {
-          SqlConditions where =
-              SqlConditions.visibleTo(connection, visibility)
-                  .andIf("caller = ?", filter.caller())
-                  .andIf("run = ?", filter.run())
-                  .andIf("status = ?", filter.status())
-                  .andIf("started_at >= ?", filter.from())
-                  .andIf("started_at < ?", filter.to());
-          filter
-              .thread()
-              .ifPresent(
-                  it ->
-                      where.and(
-                          "thread = any (cast(? as uuid[])"
-                              + " || array(select id from model_thread where name = ?))",
-                          ColumnArrays.literal(ThreadDigests.parse(it).stream()),
-                          it));
-          filter
-              .id()
-              .ifPresent(
-                  it ->
-                      where.and(
-                          "(id = ? or run = ? or thread = any (cast(? as uuid[])))",
-                          it,
-                          it,
-                          ColumnArrays.literal(ThreadDigests.parse(it).stream())));
-          if (filter.failedOnly()) {
-            where.and("status <> 200");
-          }
-          cursor.ifPresent(it -> where.and("(started_at, id) < (?, ?)", it.at(), it.id()));
-          return CallLogCursor.page(
-              filter.model().isPresent()
-                  ? ModelCallRows.newestOfModel(
-                      connection, where, filter.model().get(), page.limit() + 1)
-                  : ModelCallRows.newest(connection, where, page.limit() + 1),
-              page.limit(),
-              ModelCallRows::toJson,
-              CallLogCursor::of);
-        });
+    return read(connection -> new CallLister(connection, visibility, page).calls(filter));
   }
 
   @Override
-  public Page listThreads(
-      Visibility visibility, Optional<String> caller, Optional<String> name, PageRequest page) {
-    if (!visibility.includesThreads()) {
-      return EMPTY;
-    }
-    SqlConditions where =
-        new SqlConditions(visibility.tenant()).andIf("caller = ?", caller).andIf("name = ?", name);
-    page.cursor()
-        .map(CallLogCursor::parse)
-        .ifPresent(
-            it ->
-                where.and(
-                    "(created_at, id) < (?, ?)",
-                    it.at(),
-                    ThreadDigests.parse(it.id()).orElseThrow(CallLogCursor::invalid)));
-    return read(
-        connection -> {
-          List<Map.Entry<ThreadRow, ObjectNode>> threads = new ArrayList<>();
-          for (ThreadRow thread :
-              where.query(
-                  connection,
-                  ThreadRow.SELECT
-                      + " order by created_at desc, id desc limit "
-                      + (page.limit() + 1),
-                  ThreadRow::read)) {
-            threads.add(Map.entry(thread, thread.describe(connection)));
-          }
-          return CallLogCursor.page(
-              threads,
-              page.limit(),
-              Map.Entry::getValue,
-              it ->
-                  new CallLogCursor(
-                      it.getKey().createdAt(), ThreadDigests.format(it.getKey().id())));
-        });
+  public Page listThreads(Visibility visibility, CallFilter filter, PageRequest page) {
+    return visibility.includesThreads()
+        ? read(connection -> new CallLister(connection, visibility, page).threads(filter))
+        : EMPTY;
+  }
+
+  @Override
+  public Map<String, String> findPromptsOfCalls(String tenant, List<String> calls) {
+    return read(connection -> new PromptPreviewReader(connection, keys, tenant).ofCalls(calls));
+  }
+
+  @Override
+  public Map<String, String> findPromptsOfThreads(String tenant, List<String> threads) {
+    return read(connection -> new PromptPreviewReader(connection, keys, tenant).ofThreads(threads));
   }
 
   @Override
@@ -122,7 +61,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
         connection -> {
           Optional<ThreadRow> thread =
               ThreadRow.find(
-                  connection, visibility.tenant(), idOrName, Optional.of(preferredCaller));
+                  connection, visibility, idOrName, Optional.of(preferredCaller));
           Optional<ThreadContentReader> content =
               thread.isEmpty()
                   ? Optional.empty()
@@ -132,7 +71,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
           }
           return Optional.of(
               new Transcript(
-                  thread.orElseThrow().describe(connection),
+                  thread.orElseThrow().owner(), thread.orElseThrow().describe(connection, visibility.owners()),
                   new TranscriptReader(
                           connection, content.get(), pricing.forTenant(visibility.tenant()))
                       .read(visibility.tenant(), thread.orElseThrow().id(), page)));
@@ -149,7 +88,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     return read(
         connection -> {
           Optional<ThreadRow> thread =
-              ThreadRow.find(connection, tenant, idOrName, Optional.of(preferredCaller));
+              ThreadRow.find(connection, visibility, idOrName, Optional.of(preferredCaller));
           return thread.isEmpty()
               ? Optional.empty()
               : Optional.of(new ThreadSeeker(connection, tenant, thread.get().id()).seek(start));

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.runtime.storage.Database;
@@ -110,11 +111,11 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
 
   @Override
   public boolean handOut(
-      Call call, String responseId, boolean isExclusive, String caller, List<String> clientIds) {
+      Call call, String responseId, boolean isExclusive, Owner owner, List<String> clientIds) {
     String tenant = call.run().tenant();
     String keys =
         ColumnArrays.literal(
-            clientIds.stream().map(it -> CallInsert.clientKey(tenant, caller, it)));
+            clientIds.stream().map(it -> CallInsert.clientKey(tenant, owner, it)));
     return database.callOrRefuse(
         connection -> {
           int marked =

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
@@ -101,17 +102,17 @@ public final class PostgresThreadStore implements ThreadStore {
 
   private ThreadIdentity identify(Submission submission, SplitRequest split) {
     String tenant = submission.run().tenant();
-    String caller = submission.caller();
+    Owner owner = submission.owner();
     if (submission.threadName().isPresent()) {
-      return ThreadIdentity.named(tenant, caller, submission.threadName().get());
+      return ThreadIdentity.named(tenant, owner, submission.threadName().get());
     }
     JsonNode previous = submission.request().body().field("previous_response_id");
     return Optional.ofNullable(previous.textValue())
-        .flatMap(id -> database.callOrRefuse(it -> findCall(it, tenant, caller, id)))
+        .flatMap(id -> database.callOrRefuse(it -> findCall(it, tenant, owner, id)))
         .flatMap(ModelCallRecord::request)
         .flatMap(it -> ThreadDigests.parse(it.thread()))
-        .map(id -> new ThreadIdentity(id, tenant, caller, Optional.empty(), false))
-        .orElseGet(() -> ThreadIdentity.unnamed(tenant, caller, split));
+        .map(id -> new ThreadIdentity(id, tenant, owner, Optional.empty(), false))
+        .orElseGet(() -> ThreadIdentity.unnamed(tenant, owner, split));
   }
 
   private ThreadWrite planNewThread(ThreadIdentity identity, RunId run, ChainedRequest request) {
@@ -225,12 +226,12 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Optional<ClientRequest> loadRequest(
-      String tenant, String caller, StoredRequest reference) {
-    return database.callOrRefuse(connection -> loadRequest(connection, tenant, caller, reference));
+      String tenant, Owner owner, StoredRequest reference) {
+    return database.callOrRefuse(connection -> loadRequest(connection, tenant, owner, reference));
   }
 
   private Optional<ClientRequest> loadRequest(
-      Connection connection, String tenant, String caller, StoredRequest reference)
+      Connection connection, String tenant, Owner owner, StoredRequest reference)
       throws SQLException {
     Optional<UUID> thread = ThreadDigests.parse(reference.thread());
     Optional<UUID> digest = ThreadDigests.parse(reference.digest());
@@ -238,11 +239,11 @@ public final class PostgresThreadStore implements ThreadStore {
         || digest.isEmpty()
         || Sql.query(
                 connection,
-                "select 1 from model_thread where id = ? and tenant = ? and caller = ?",
+                "select 1 from model_thread where id = ? and tenant = ? and caller = ? and coalesce(end_user, '') = ?",
                 _ -> true,
                 thread.get(),
                 tenant,
-                ColumnArrays.storable(caller))
+                ColumnArrays.storable(owner.principal()), owner.endUser().orElse(""))
             .isEmpty()) {
       return Optional.empty();
     }
@@ -268,10 +269,10 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   @Override
-  public Optional<PastCall> findByClientId(String tenant, String caller, String clientId) {
+  public Optional<PastCall> findByClientId(String tenant, Owner owner, String clientId) {
     return database.callOrRefuse(
         connection -> {
-          Optional<ModelCallRecord> call = findCall(connection, tenant, caller, clientId);
+          Optional<ModelCallRecord> call = findCall(connection, tenant, owner, clientId);
           if (call.isEmpty()) {
             return Optional.empty();
           }
@@ -281,7 +282,7 @@ public final class PostgresThreadStore implements ThreadStore {
                   call.get(),
                   request.isEmpty()
                       ? Optional.empty()
-                      : loadRequest(connection, tenant, caller, request.get()),
+                      : loadRequest(connection, tenant, owner, request.get()),
                   ThreadContentReader.findResponse(
                           connection,
                           keys,
@@ -297,8 +298,8 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   @Override
-  public List<String> findUnknownClientIds(String tenant, String caller, List<String> clientIds) {
-    Function<String, UUID> key = id -> CallInsert.clientKey(tenant, caller, id);
+  public List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds) {
+    Function<String, UUID> key = id -> CallInsert.clientKey(tenant, owner, id);
     SqlConditions where =
         new SqlConditions(tenant)
             .and(NOT_ERASED)
@@ -319,13 +320,13 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   private static Optional<ModelCallRecord> findCall(
-      Connection connection, String tenant, String caller, String clientId) throws SQLException {
+      Connection connection, String tenant, Owner owner, String clientId) throws SQLException {
     return ModelCallRows.findNewest(
         connection,
         new SqlConditions(tenant)
             .and(NOT_ERASED)
             .and(
                 "client_keys @> array[cast(? as uuid)]",
-                CallInsert.clientKey(tenant, caller, clientId)));
+                CallInsert.clientKey(tenant, owner, clientId)));
   }
 }

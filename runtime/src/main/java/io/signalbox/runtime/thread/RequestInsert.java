@@ -19,7 +19,7 @@ final class RequestInsert {
       ColumnArrays.Layout.of(
           """
           n integer, thread uuid, generation bigint, is_new boolean, tenant text, caller text,
-          name text, master text, wrapped bytea, digest uuid, kept boolean, run text,
+          team text, end_user text, name text, master text, wrapped bytea, digest uuid, kept boolean, run text,
           lengths integer[], heads uuid[], added uuid[]
           """);
   private static final ColumnArrays.Layout SEGMENTS =
@@ -35,8 +35,8 @@ final class RequestInsert {
               else (select true from model_thread t
                 where t.id = r.thread and t.generation = r.generation for share skip locked) end
             and (select true from model_segment s where s.id = any (r.added) limit 1) is null),
-        threads as (insert into model_thread (id, generation, tenant, caller, name)
-          select thread, generation, tenant, caller, name from accepted where is_new),
+        threads as (insert into model_thread (id, generation, tenant, caller, team, end_user, name)
+          select thread, generation, tenant, caller, team, end_user, name from accepted where is_new),
         keys as (insert into content_key (persistence_id, master, wrapped)
           select 'thread|' || thread, master, wrapped from accepted where wrapped is not null
           on conflict (persistence_id) do update
@@ -74,7 +74,7 @@ final class RequestInsert {
         thread.generation(),
         rows.isNew(),
         rows.identity().tenant(),
-        rows.identity().caller(),
+        rows.identity().owner().principal(), CallOwnerColumns.storedTeam(rows.identity().owner()), rows.identity().owner().endUser(),
         rows.identity().name(),
         newKey.map(_ -> keys.currentMasterId()),
         newKey.map(keys::wrap),

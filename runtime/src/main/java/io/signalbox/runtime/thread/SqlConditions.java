@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 final class SqlConditions {
   private final List<String> conditions = new ArrayList<>();
   private final List<Object> parameters = new ArrayList<>();
+
+  private SqlConditions() {}
 
   SqlConditions(String tenant) {
     and("tenant = ?", tenant);
@@ -47,6 +50,31 @@ final class SqlConditions {
     return this;
   }
 
+  SqlConditions and(VisibilitySql.Condition condition) {
+    return and(condition.sql(), condition.parameters().toArray());
+  }
+
+  /** Requires a row of a query whose {@code %s} stands for the other conditions. */
+  SqlConditions andExists(String sql, SqlConditions other) {
+    return and("exists (" + other.insertInto(sql) + ")", other.parameters.toArray());
+  }
+
+  /** Returns whether there is a condition besides the tenant. */
+  boolean narrowsTenant() {
+    return conditions.size() > 1;
+  }
+
+  SqlConditions copy() {
+    SqlConditions copy = new SqlConditions();
+    copy.conditions.addAll(conditions);
+    copy.parameters.addAll(parameters);
+    return copy;
+  }
+
+  private String insertInto(String sql) {
+    return sql.replace("%s", String.join(" and ", conditions));
+  }
+
   /** Adds the parameters of the part of the query that follows the conditions. */
   SqlConditions followedBy(Object... values) {
     parameters.addAll(List.of(values));
@@ -62,8 +90,7 @@ final class SqlConditions {
       throws SQLException {
     return Sql.query(
         connection,
-        sql.replace("%s", String.join(" and ", conditions)),
-        mapper,
+insertInto(sql), mapper,
         Stream.concat(Stream.of(leading), parameters.stream()).toArray());
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.access.Owner;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
@@ -13,19 +14,20 @@ import java.util.UUID;
  * @param isOpening true if the request continues nothing, so that its thread is probably new
  */
 record ThreadIdentity(
-    UUID id, String tenant, String caller, Optional<String> name, boolean isOpening) {
+    UUID id, String tenant, Owner owner, Optional<String> name, boolean isOpening) {
 
   /**
    * Identifies a thread by its name, or by its id if the client sends back one that it was given.
    */
-  static ThreadIdentity named(String tenant, String caller, String name) {
+  static ThreadIdentity named(String tenant, Owner owner, String name) {
+ String caller = scopeOf(owner);
     Optional<UUID> given =
         ThreadDigests.parse(name).filter(it -> it.equals(scoped(tenant, caller, it)));
     return new ThreadIdentity(
         given.orElseGet(
             () -> scoped(tenant, caller, ThreadDigests.of("named", tenant, caller, name))),
         tenant,
-        caller,
+        owner,
         Optional.of(name).filter(_ -> given.isEmpty()),
         false);
   }
@@ -39,7 +41,8 @@ record ThreadIdentity(
         first, ThreadDigests.of(tenant, caller, Long.toString(first)).getMostSignificantBits());
   }
 
-  static ThreadIdentity unnamed(String tenant, String caller, SplitRequest request) {
+  static ThreadIdentity unnamed(String tenant, Owner owner, SplitRequest request) {
+ String caller = scopeOf(owner);
     MessageDigest hash = ThreadDigests.sha256();
     List.of("unnamed", tenant, caller).forEach(it -> ThreadDigests.add(hash, it));
     List<RequestBlock> messages = request.blocks(RequestPart.MESSAGES);
@@ -64,8 +67,16 @@ record ThreadIdentity(
     return new ThreadIdentity(
         scoped(tenant, caller, ThreadDigests.finish(hash)),
         tenant,
-        caller,
+        owner,
         Optional.empty(),
         isOpening);
+  }
+
+  /**
+   * Returns the text that keeps the threads and response ids of owners apart. It leaves out the
+   * team, because a conversation goes on when another of a person's teams pays for a call.
+   */
+  static String scopeOf(Owner owner) {
+    return owner.principal() + owner.endUser().map(it -> "\n" + it).orElse("");
   }
 }

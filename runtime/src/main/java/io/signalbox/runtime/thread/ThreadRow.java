@@ -1,5 +1,10 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.runtime.storage.VisibilitySql;
+import java.util.stream.Stream;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
@@ -14,30 +19,37 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** A row of {@code model_thread}, as readers see it. */
-record ThreadRow(UUID id, Optional<String> name, String caller, Instant createdAt) {
-  static final String SELECT = "select id, name, caller, created_at from model_thread where %s";
+record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt) {
+  static final String SELECT = "select id, name, caller, team, end_user, created_at from model_thread where %s";
 
   static ThreadRow read(ResultSet row) throws SQLException {
     return new ThreadRow(
         row.getObject("id", UUID.class),
         Optional.ofNullable(row.getString("name")),
-        row.getString("caller"),
+        CallOwnerColumns.read(row),
         Sql.optionalInstant(row, "created_at").orElseThrow());
   }
 
+  CallLogCursor cursor() {
+    return new CallLogCursor(createdAt, ThreadDigests.format(id));
+  }
+
   /**
-   * Finds a thread by its id, or else by its name. A name that several callers use is refused,
-   * unless the preferred caller is one of them.
+   * Finds a thread that the reader may read by its id, or else by its name. A name that several
+   * owners use is refused, unless the preferred caller is one of them.
    */
   static Optional<ThreadRow> find(
-      Connection connection, String tenant, String idOrName, Optional<String> preferredCaller)
+      Connection connection, CallLog.Visibility reader, String idOrName, Optional<String> preferredCaller)
       throws SQLException {
-    Optional<UUID> id = ThreadDigests.parse(idOrName);
+    SqlConditions readable =
+        new SqlConditions(reader.tenant()).and(CallOwnerColumns.SQL.readable(reader.owners()));
+    String endUser = reader.owners().caller().endUser().orElse("");
     List<SqlConditions> searches = new ArrayList<>();
-    id.ifPresent(it -> searches.add(new SqlConditions(tenant).and("id = ?", it)));
+    ThreadDigests.parse(idOrName).ifPresent(it -> searches.add(readable.copy().and("id = ?", it)));
+    readable.and("name = ?", idOrName);
     preferredCaller.ifPresent(
-        it -> searches.add(new SqlConditions(tenant).and("name = ? and caller = ?", idOrName, it)));
-    searches.add(new SqlConditions(tenant).and("name = ?", idOrName));
+        it -> searches.add(readable.copy().and("caller = ? and coalesce(end_user, '') = ?", it, endUser)));
+    searches.add(readable);
     for (SqlConditions search : searches) {
       List<ThreadRow> found = search.query(connection, SELECT + " limit 2", ThreadRow::read);
       if (found.size() > 1) {
@@ -53,18 +65,20 @@ record ThreadRow(UUID id, Optional<String> name, String caller, Instant createdA
     return Optional.empty();
   }
 
-  /** Describes the thread with the totals of its calls in the log. */
-  ObjectNode describe(Connection connection) throws SQLException {
+  /** Describes the thread with the totals of those of its calls that the reader sees. */
+  ObjectNode describe(Connection connection, Visibility reader) throws SQLException {
     ObjectNode json = Json.object().put("id", ThreadDigests.format(id));
     name.ifPresent(it -> json.put("name", it));
-    json.put("caller", caller).put("createdAt", createdAt.toString());
+    ModelCallRows.putOwner(json, owner);
+ json.put("createdAt", createdAt.toString());
+    VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
     return Sql.query(
             connection,
             """
             select max(started_at) as last_call_at, count(*), sum(input_tokens), sum(cached_tokens),
               sum(output_tokens), coalesce(sum(cost_micros), 0)
-            from model_call where thread = ?
-            """,
+            from model_call where thread = ? and %s
+            """.formatted(listed.sql()),
             row -> {
               Sql.optionalInstant(row, "last_call_at")
                   .ifPresent(it -> json.put("lastCallAt", it.toString()));
@@ -74,7 +88,7 @@ record ThreadRow(UUID id, Optional<String> name, String caller, Instant createdA
                   .put("outputTokens", row.getLong(5))
                   .put("costMicros", row.getBigDecimal(6).toBigInteger());
             },
-            id)
+Stream.concat(Stream.of(id), listed.parameters().stream()).toArray())
         .getFirst();
   }
 }

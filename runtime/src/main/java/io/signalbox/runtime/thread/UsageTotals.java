@@ -41,7 +41,13 @@ final class UsageTotals {
           Map.entry("unpriced_calls", "cast(cost_micros is null and " + COUNTED + " as integer)"),
           Map.entry("failed_calls", "cast(not " + COUNTED + " as integer)"));
 
-  private static final String GROUP = "caller, namespace, agent, model, tags";
+  private static final String FIRST_GROUP = "caller, namespace, agent, model, tags";
+  private static final String GROUP = FIRST_GROUP + ", team, end_user";
+
+  /** Without a team or an end user, a row has the key that earlier versions give it. */
+  private static final String OWNER_KEY =
+      "case when team is null and end_user is null then '' else cast(row(team, end_user) as text) end";
+
   private static final String DAY = "cast(started_at at time zone 'UTC' as date)";
 
   /** The columns of {@code model_call} that {@link #addTo} reads. */
@@ -70,19 +76,19 @@ final class UsageTotals {
   /** Returns the statement that adds the calls of a named query to a shard of the daily totals. */
   static String addToShard(String calls, int shard) {
     return addTo(
-        "model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard", "sum(%2$s)");
+        "model_usage", calls, "shard", Integer.toString(shard), "", ", shard", "sum(%2$s)");
   }
 
   /** Returns the statement that keeps the totals by thread of calls that leave the log. */
   static String addToThreads(String calls) {
     return addTo(
-        "model_thread_usage", calls, "thread", "thread", GROUP + ", thread", "", "sum(%2$s)");
+        "model_thread_usage", calls, "thread", "thread", ", thread", "", "sum(%2$s)");
   }
 
   /** Returns the statement that subtracts the calls of a named query in a shard of the totals. */
   static String subtractInShard(String calls, int shard) {
     return addTo(
-        "model_usage", calls, "shard", Integer.toString(shard), GROUP, ", shard", "-sum(%2$s)");
+        "model_usage", calls, "shard", Integer.toString(shard), "", ", shard", "-sum(%2$s)");
   }
 
   /** Rows are written in the order of their keys, so that two writers cannot deadlock. */
@@ -91,13 +97,13 @@ final class UsageTotals {
       String calls,
       String column,
       String value,
-      String group,
+      String moreGroup,
       String moreKey,
       String sum) {
     return """
     insert into %s as u (tenant, day, dimensions, %s, %s, %s)
     select tenant, %s,
-      cast(encode(substr(sha256(convert_to(cast(row(%s) as text), 'UTF8')), 1, 16), 'hex') as uuid),
+      cast(encode(substr(sha256(convert_to(%s, 'UTF8')), 1, 16), 'hex') as uuid),
       %s, %s, %s
     from %s group by 1, 2, %s order by 1, 2, 3
     on conflict (tenant, day, dimensions%s) do update set %s
@@ -108,12 +114,12 @@ final class UsageTotals {
             GROUP,
             eachTotal("%1$s"),
             DAY,
-            group,
+ "cast(row(%s) as text) || %s".formatted(FIRST_GROUP + moreGroup, OWNER_KEY),
             value,
             GROUP,
             eachTotal(sum),
             calls,
-            group,
+ GROUP + moreGroup,
             moreKey,
             eachTotal("%1$s = u.%1$s + excluded.%1$s"));
   }
@@ -129,10 +135,10 @@ final class UsageTotals {
     }
     long offset = page.cursor().map(Long::parseLong).orElse(0L);
     List<Object> parameters = new ArrayList<>();
-    query.by().stream()
-        .filter(it -> it.startsWith(UsageQuery.TAG))
-        .forEach(it -> parameters.add(it.substring(UsageQuery.TAG.length())));
-    boolean byThread = query.by().contains("thread");
+    CallDimensionSql dimensions = new CallDimensionSql(visibility.tenant(), visibility.owners());
+    StringBuilder groups = new StringBuilder();
+    query.by().forEach(it -> groups.append(dimensions.expression(it, parameters)).append(", "));
+    boolean byThread = query.by().contains("thread") || query.values().containsKey("thread");
     if (byThread) {
       parameters.add(query.firstDay().atStartOfDay().atOffset(ZoneOffset.UTC));
       parameters.add(query.lastDay().plusDays(1).atStartOfDay().atOffset(ZoneOffset.UTC));
@@ -143,7 +149,7 @@ final class UsageTotals {
             .collect(Collectors.joining(", "));
     String sql =
         "select "
-            + query.by().stream().map(it -> expression(it) + ", ").collect(Collectors.joining())
+            + groups
             + eachTotal("coalesce(sum(%1$s), 0)")
             + " from "
             + (byThread ? BY_THREAD : "model_usage")
@@ -151,23 +157,12 @@ final class UsageTotals {
             + (positions.isEmpty() ? "" : " group by " + positions + " order by " + positions)
             + " limit %d offset %d".formatted(page.limit() + 1, offset);
     List<ObjectNode> rows =
-        SqlConditions.visibleTo(connection, visibility)
+        dimensions.filter(SqlConditions.visibleTo(connection, visibility), query.values()).and(CallOwnerColumns.SQL.spending(visibility.owners()))
             .and("day between ? and ?", query.firstDay(), query.lastDay())
             .query(connection, sql, row -> toItem(query, row), parameters.toArray());
     return new CallLog.Page(
         rows.subList(0, Math.min(rows.size(), page.limit())),
         Optional.of(Long.toString(offset + page.limit())).filter(_ -> rows.size() > page.limit()));
-  }
-
-  private static String expression(String dimension) {
-    return switch (dimension) {
-      case "team" -> "substring(caller from '" + TeamNames.IN_PRINCIPAL + "')";
-      case "key" -> "caller";
-      case "model", "agent", "namespace", "day" -> dimension;
-      case "provider" -> "substring(model from '^([^/]+)/')";
-      case "thread" -> "replace(cast(thread as text), '-', '')";
-      default -> "tags ->> cast(? as text)";
-    };
   }
 
   private static ObjectNode toItem(UsageQuery query, ResultSet row) throws SQLException {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Stored;
@@ -55,7 +57,7 @@ final class LostModelCallProjection {
   /** The row that records the loss of the call, or of the session's message, with this key. */
   private record Loss(StoredJournalRow row, String key, Instant at) {}
 
-  private record Owner(String caller, String namespace) {}
+  private record Start(Owner owner, String namespace) {}
 
   private record Dispatch(RunEventBatch batch, RunEvent.CallDispatched event) {}
 
@@ -116,10 +118,10 @@ final class LostModelCallProjection {
     if (sent.isEmpty() || reference.filter(ModelCallReference::countsTokens).isPresent()) {
       return Optional.empty();
     }
-    Owner owner =
+    Start start =
         history
             .findLast(
-                RunEventBatch.class, LostModelCallProjection::owner, "runStarted", "runForked")
+                RunEventBatch.class, LostModelCallProjection::start, "runStarted", "runForked")
             .orElseThrow();
     RunId run = RunId.parse(loss.row().entityId());
     return Optional.of(
@@ -128,8 +130,8 @@ final class LostModelCallProjection {
             new ModelCallRecord.Origin(
                 run.tenant(),
                 Optional.of(run.id()),
-                owner.caller(),
-                owner.namespace(),
+                start.owner(),
+                start.namespace(),
                 Optional.empty(),
                 sent.get().event().target(),
                 reference.map(ModelCallReference::tags).orElse(Map.of())),
@@ -144,12 +146,12 @@ final class LostModelCallProjection {
         .map(it -> new Dispatch(batch, it));
   }
 
-  private static Optional<Owner> owner(RunEventBatch batch) {
+  private static Optional<Start> start(RunEventBatch batch) {
     return Stream.concat(
             events(batch.facts(), RunEvent.RunForked.class)
-                .map(it -> new Owner(it.by(), it.workflow().namespace())),
+                .map(it -> new Start(it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by())), it.workflow().namespace())),
             events(batch.facts(), RunEvent.RunStarted.class)
-                .map(it -> new Owner(it.startedBy(), it.workflow().namespace())))
+                .map(it -> new Start(it.owner(), it.workflow().namespace())))
         .findFirst();
   }
 

@@ -144,7 +144,7 @@ public final class ModelCallExecutor {
             .or(
                 () ->
                     threads.loadRequest(
-                        call.run().tenant(), origin.startedBy(), reference.get().stored()))
+                        call.run().tenant(), origin.owner(), reference.get().stored()))
             .flatMap(it -> addressTo(model, reference.get().api(), it))
             .orElseThrow(
                 () ->
@@ -249,7 +249,7 @@ public final class ModelCallExecutor {
         context.request(),
         id ->
             threads
-                .findByClientId(context.tenant(), context.origin().startedBy(), id)
+                .findByClientId(context.tenant(), context.origin().owner(), id)
                 .map(ThreadStore.PastCall::call));
   }
 

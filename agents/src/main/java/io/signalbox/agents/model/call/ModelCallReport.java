@@ -215,7 +215,7 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
         new ModelCallRecord.Origin(
             context.tenant(),
             Optional.of(context.call().run().id()),
-            context.origin().startedBy(),
+            context.origin().owner(),
             context.origin().namespaces().getFirst(),
             Optional.empty(),
             context.request().model(),

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Caches responses to identical requests of one tenant, for routes that enable caching. Entries are
+ * Caches responses to identical requests of one owner, for routes that enable caching. Entries are
  * held only in this node's memory.
  */
 final class ModelResponseCache {
@@ -28,6 +29,7 @@ final class ModelResponseCache {
 
   private record Key(
       String tenant,
+      Owner owner,
       String caller,
       ModelRoute route,
       ModelApi api,
@@ -45,20 +47,17 @@ final class ModelResponseCache {
 
   ModelCallResult getOrCall(
       ModelFallbackRouter.RoutingRequest routing,
+      Owner owner,
       ClientRequest request,
       Supplier<ModelCallResult> modelCall) {
     ModelRoute route = routing.route();
     if (route.cache().isEmpty()) {
       return modelCall.get();
     }
-    boolean perCaller =
-        route.models().stream()
-            .flatMap(it -> it.when().stream())
-            .anyMatch(it -> !it.callers().isEmpty());
     Key key =
         new Key(
             routing.tenant(),
-            perCaller ? routing.caller() : "",
+            owner, routing.caller(),
             route,
             request.api(),
             request.headers(),

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -32,7 +33,7 @@ final class PlanningCallCache {
 
   private static final long MAX_CHARACTERS = 8 << 20;
 
-  private record Key(String tenant, String caller, String model, HashCode request) {}
+  private record Key(String tenant, Owner owner, String model, HashCode request) {}
 
   private record Entry(Outcome outcome, Instant at) {}
 
@@ -58,7 +59,7 @@ final class PlanningCallCache {
       Key key =
           new Key(
               parent.tenant(),
-              parent.origin().startedBy(),
+              parent.origin().owner(),
               model,
               Hashing.sha256().hashString(request.toString(), StandardCharsets.UTF_8));
       Entry known = entries.getIfPresent(key);

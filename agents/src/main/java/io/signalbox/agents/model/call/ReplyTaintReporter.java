@@ -63,7 +63,7 @@ final class ReplyTaintReporter {
             .map(it -> Json.MAPPER.convertValue(it, JobFacts.class)),
         id ->
             threads
-                .findByClientId(context.tenant(), caller, id)
+                .findByClientId(context.tenant(), context.origin().owner(), id)
                 .flatMap(ReplyTaintReporter::content),
         planner);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.protocol.access.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.llm.ModelApi;
@@ -25,7 +26,7 @@ class HeldInputEstimatorTest {
     return new ModelCallRecord(
         id,
         new ModelCallRecord.Origin(
-            "t", Optional.empty(), "c", "n", Optional.empty(), "m", Map.of()),
+            "t", Optional.empty(), Owner.of("c"), "n", Optional.empty(), "m", Map.of()),
         Optional.empty(),
         ModelApi.RESPONSES,
         "openai/m",

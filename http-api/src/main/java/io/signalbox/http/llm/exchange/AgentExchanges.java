@@ -45,7 +45,7 @@ final class AgentExchanges {
     ObjectNode input =
         Json.object()
             .put("model", request.model())
-            .put("owner", call.caller().id())
+            .put("owner", ownerOf(call))
             .put("instructed", request.body().field("instructions").isTextual())
             .put("agent", request.model().substring(AdmittedRequest.AGENT_PREFIX.length()))
             .put("message", ChatFormat.text(messages.getLast().path("content")))
@@ -118,5 +118,10 @@ final class AgentExchanges {
                 .toList(),
             new ModelReply.Finish(ModelReply.FinishReason.STOP, ""),
             TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
+  }
+
+  /** Returns the text that identifies the caller together with its end user. */
+  static String ownerOf(ApiCall call) {
+    return call.caller().id() + call.caller().owner().endUser().map(it -> "\n" + it).orElse("");
   }
 }

@@ -97,7 +97,7 @@ final class HeldReplyWait {
     ClientRequest request = admitted.request();
     RawJson body = request.body();
     List<String> parts = new ArrayList<>();
-    parts.add(call.caller().id());
+    parts.add(AgentExchanges.ownerOf(call));
     parts.add(admitted.threadName().orElse(""));
     parts.add(request.api().id());
     parts.add(request.model());
@@ -153,7 +153,7 @@ final class HeldReplyWait {
       Blocking.pause(HEAD_START);
     }
     requireClient.run();
-    boolean isFirst = store.handOut(held, responseId, isExclusive, call.caller().id(), clientIds);
+    boolean isFirst = store.handOut(held, responseId, isExclusive, call.caller().owner(), clientIds);
     if (hasBegun()) {
       refreshTenants();
     }

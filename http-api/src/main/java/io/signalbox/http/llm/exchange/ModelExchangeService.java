@@ -59,18 +59,22 @@ public record ModelExchangeService(
   /** A job can have the same approved reply made anew this often. */
   private static final int MAX_REPETITIONS = 100;
 
+  /** An admitted request, and its call with the end user and the team that pays. */
+  public record Admission(ApiCall call, AdmittedRequest request) {}
+
   /**
    * Serves one request on a virtual thread, which lives until the call has ended. The stage
    * completes earlier if the response is streamed.
    *
    * @param admission parses and authorizes the request; it may block
    */
-  public CompletionStage<ApiResponse> serve(ApiCall call, Supplier<AdmittedRequest> admission) {
+  public CompletionStage<ApiResponse> serve(Supplier<Admission> admission) {
     CompletableFuture<ApiResponse> response = new CompletableFuture<>();
     Thread.startVirtualThread(
         () -> {
           try {
-            exchange(call, admission.get(), response);
+            Admission admitted = admission.get();
+ exchange(admitted.call(), admitted.request(), response);
           } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
           }
@@ -188,7 +192,7 @@ public record ModelExchangeService(
             : threads.store(
                 new ThreadStore.Submission(
                     target.run(),
-                    call.caller().id(),
+call.caller().owner(),
                     admitted.threadName(),
                     admitted.request(),
                     admitted.keepContent()));
@@ -197,7 +201,7 @@ public record ModelExchangeService(
         admitted.isForAgent()
             ? AgentExchanges.input(call, admitted.request())
             : inline
-                ? InlineModelCalls.input(call.caller().id(), admitted, losses)
+                ? InlineModelCalls.input(AgentExchanges.ownerOf(call), admitted, losses)
                 : Json.object()
                     .put("model", admitted.request().model())
                     .set(

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Budgets and rate limits. Reading one budget includes its usage. */
+/** Budgets and rate limits. {@link BudgetRoutes} reads them. */
 public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Budget> {
 
   @Override
@@ -40,7 +40,7 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
 
   @Override
   public ResourceAccess access() {
-    return ResourceAccess.ADMIN_ONLY;
+    return ResourceAccess.OWN_READ_ROUTES;
   }
 
   @Override
@@ -68,17 +68,6 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
             });
   }
 
-  @Override
-  public CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
-    return context
-        .quotas()
-        .ask(
-            context.call().tenant(),
-            QuotaReply.Gauges.class,
-            replyTo -> new QuotaCommand.Show(stored.name(), replyTo))
-        .thenApply(gauges -> BudgetJson.withUsage(toJson(stored), toBudget(stored), gauges));
-  }
-
   /** Drops the recorded usage, so that a later budget with the same name starts at zero. */
   @Override
   public CompletionStage<?> afterDelete(ResourceContext context, String name) {
@@ -96,6 +85,10 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
 
   @Override
   public ObjectNode toJson(CatalogResource it) {
+ return storedToJson(it);
+ }
+
+ static ObjectNode storedToJson(CatalogResource it) {
     return BudgetJson.toJson(toBudget(it))
         .put("version", it.version())
         .put("digest", it.digest())

@@ -14,5 +14,7 @@ public enum ResourceAccess {
    * ResourceKind#ownNames} returns, and may send a PUT, which {@link ResourceKind#beforeStore} must
    * check.
    */
-  ADMIN_OR_OWN
+  ADMIN_OR_OWN,
+  /** The kind has GET routes of its own, and writing requires {@code admin:KIND:write}. */
+  OWN_READ_ROUTES
 }

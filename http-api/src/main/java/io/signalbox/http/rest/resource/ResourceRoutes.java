@@ -41,23 +41,26 @@ public final class ResourceRoutes<T> {
 
   public List<HttpEndpoint> endpoints() {
     String item = kind.path() + "/{name}";
-    return Stream.concat(
+    Stream<HttpEndpoint> reads =
+        Stream.of(HttpEndpoint.get(kind.path(), this::list), HttpEndpoint.get(item, this::get));
+    return Stream.of(
+            withReadAccess(reads),
             Stream.of(
-                withReadAccess(HttpEndpoint.get(kind.path(), this::list)),
-                withReadAccess(HttpEndpoint.get(item, this::get)),
                 kind.access() == ResourceAccess.ADMIN_OR_OWN
                     ? HttpEndpoint.put(item, this::put).adminOrOwn()
                     : HttpEndpoint.put(item, this::put).admin(),
                 HttpEndpoint.delete(item, this::delete).admin()),
             kind.extraEndpoints().stream())
+        .flatMap(it -> it)
         .toList();
   }
 
-  private HttpEndpoint withReadAccess(HttpEndpoint endpoint) {
+  private Stream<HttpEndpoint> withReadAccess(Stream<HttpEndpoint> reads) {
     return switch (kind.access()) {
-      case ADMIN_ONLY -> endpoint.admin();
-      case ADMIN_WRITES -> endpoint;
-      case ADMIN_OR_OWN -> endpoint.adminOrOwn();
+      case ADMIN_ONLY -> reads.map(HttpEndpoint::admin);
+      case ADMIN_WRITES -> reads;
+      case OWN_READ_ROUTES -> Stream.empty();
+case ADMIN_OR_OWN -> reads.map(HttpEndpoint::adminOrOwn);
     };
   }
 

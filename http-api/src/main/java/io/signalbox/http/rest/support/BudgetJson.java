@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.support;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ExactDecimalNodes;
@@ -28,6 +29,8 @@ public final class BudgetJson {
   private static final int DEFAULT_WARNING_PERCENT = 80;
   private static final int MAX_CHANNELS = 10;
   private static final Pattern CHANNEL = Pattern.compile("[!-~]{1,128}");
+
+  private static final String PERSON = "person";
 
   private BudgetJson() {}
 
@@ -63,7 +66,7 @@ public final class BudgetJson {
           "limits",
           "must set calls, tokens, money or time, unless the budget has rate or concurrency");
     }
-    if (scope.containsValue(Budget.EACH) && period.neverResets() && hasLimits) {
+    if ((scope.containsValue(Budget.EACH) || scope.containsValue(Budget.EACH_PERSON)) && period.neverResets() && hasLimits) {
       fields.addError("period", "is required if each value of the scope has its own budget");
     }
     scopes.findErrors(scope).forEach(it -> fields.addError("scope", it));
@@ -103,6 +106,10 @@ public final class BudgetJson {
       }
     } else if (node.isPresent()) {
       scope.putAll(fields.textMap("scope"));
+    }
+    // A person is a key, and can be named in either way.
+    if (scope.containsKey(PERSON) && !scope.containsKey(Budget.KEY) && !scope.get(PERSON).isBlank()) {
+      scope.put(Budget.KEY, Owner.person(scope.remove(PERSON)));
     }
     scope.forEach(
         (dimension, value) -> {
@@ -225,12 +232,25 @@ public final class BudgetJson {
       item.set("used", amountsToJson(gauge.used()));
       item.set("reserved", amountsToJson(gauge.reserved()));
       item.put("open", gauge.open());
+      Optional<Long> money = definition.costMicrosFor(gauge.value());
+      ObjectNode limits = item.putObject("limits").setAll(limitsToJson(definition));
+      money.ifPresentOrElse(it -> limits.put("money", dollars(it)), () -> limits.remove("money"));
+      item.set("remaining", remainingToJson(definition, money, gauge.used().plus(gauge.reserved())));
     }
     gauges
         .unpricedModels()
         .filter(it -> !it.isEmpty())
         .ifPresent(it -> budget.set("unpricedModels", Json.tree(it)));
     return budget;
+  }
+
+  private static ObjectNode remainingToJson(Budget budget, Optional<Long> money, QuotaAmounts spent) {
+    ObjectNode left = Json.object();
+    budget.calls().ifPresent(it -> left.put("calls", Math.max(0, it - spent.calls())));
+    budget.tokens().ifPresent(it -> left.put("tokens", Math.max(0, it - spent.tokens())));
+    money.ifPresent(it -> left.put("money", dollars(Math.max(0, it - spent.costMicros()))));
+    budget.time().map(it -> Duration.ofMillis(Math.max(0, it.toMillis() - spent.millis()))).ifPresent(it -> left.put("time", it.toString()));
+    return left;
   }
 
   public static ObjectNode amountsToJson(QuotaAmounts it) {

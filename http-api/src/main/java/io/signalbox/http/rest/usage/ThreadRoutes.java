@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.usage;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -13,20 +14,23 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The routes for the call log and for threads. They show only the caller's namespaces. */
+/**
+ * The routes for the call log and for threads. They show only the caller's namespaces, and the
+ * owners that it may see. A caller without the permission sees its own.
+ */
 public record ThreadRoutes(CallLog log, ThreadActivity activity) {
-  private static final Instant EARLIEST = Instant.EPOCH;
-  private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
-
   public List<HttpEndpoint> endpoints() {
-    return List.of(
+    return Stream.of(
         HttpEndpoint.get("/v1/model-calls", HttpEndpoint.blocking(this::listCalls)),
         HttpEndpoint.get("/v1/threads", HttpEndpoint.blocking(this::listThreads)),
-        HttpEndpoint.get("/v1/threads/{id}", HttpEndpoint.blocking(this::transcript)));
+        HttpEndpoint.get("/v1/threads/{id}", HttpEndpoint.blocking(this::transcript)))
+        .map(HttpEndpoint::ownWithoutPermission).toList();
   }
 
   static CallLog.Visibility visibility(ApiCall call) {
-    return CallLog.Visibility.of(call.caller(), call.endpoint().permission(call.path()));
+    return call.isLimitedToOwn()
+        ? new CallLog.Visibility(call.tenant(), Optional.empty(), call.visibility())
+        : CallLog.Visibility.of(call.caller(), call.endpoint().permission(call.path()));
   }
 
   private static CallLog.PageRequest page(ApiCall call) {
@@ -34,32 +38,16 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
   }
 
   private ApiResponse listCalls(ApiCall call) {
-    CallLog.CallFilter filter =
-        new CallLog.CallFilter(
-            call.query("caller").or(() -> call.query("key")),
-            call.query("model"),
-            call.query("thread"),
-            call.query("run"),
-            call.query("status")
-                .map(_ -> (int) QueryParameters.number(call, "status", 200, 100, 599)),
-            time(call, "from"),
-            time(call, "to"),
-            call.query("id"),
-            QueryParameters.choice(call, "failed", List.of("true", "false"))
-                .equals(Optional.of("true")));
+    CallLog.CallFilter filter = new CallFilterParameters(call).forCalls();
     CallLog.Page page = log.listCalls(visibility(call), filter, page(call));
+    new PromptPreviews(log, call).addToCalls(page.items());
     return QueryParameters.pageResponse(page.items(), page.nextCursor());
   }
 
-  /** Reads a time and limits it to the range that the database can compare. */
-  private static Optional<Instant> time(ApiCall call, String name) {
-    return QueryParameters.time(call, name)
-        .map(it -> it.isBefore(EARLIEST) ? EARLIEST : it.isAfter(LATEST) ? LATEST : it);
-  }
-
   private ApiResponse listThreads(ApiCall call) {
-    CallLog.Page page =
-        log.listThreads(visibility(call), call.query("caller"), call.query("name"), page(call));
+    CallLog.CallFilter filter = new CallFilterParameters(call).forThreads();
+    CallLog.Page page = log.listThreads(visibility(call), filter, page(call));
+    new PromptPreviews(log, call).addToThreads(page.items());
     return QueryParameters.pageResponse(page.items(), page.nextCursor());
   }
 
@@ -88,6 +76,7 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
         activity
             .readThread(visibility(call), id, caller, page)
             .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
+    call.noteReading(transcript.owner(), "thread", transcript.thread().path("id").asText());
     ObjectNode body = Json.object().setAll(transcript.thread());
     position.ifPresent(it -> body.put("offset", it.offset()));
     body.putArray("items").addAll(transcript.calls().items());

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.usage;
 
+import java.util.Map;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -27,19 +28,20 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
   private static final int DEFAULT_DAYS = 30;
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(HttpEndpoint.get("/v1/usage", HttpEndpoint.blocking(this::usage)));
+    return List.of(HttpEndpoint.get("/v1/usage", HttpEndpoint.blocking(this::usage)).ownWithoutPermission());
   }
 
   private ApiResponse usage(ApiCall call) {
-    LocalDate lastDay =
-        day(call, "to", Duration.ofNanos(1))
-            .orElseGet(() -> LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC));
+    CallFilterParameters filters = new CallFilterParameters(call);
+    Map<String, String> values = filters.values("by", "format");
+    // A time that ends a period is not part of it.
+    LocalDate lastDay = day(filters.to().map(it -> it.minusNanos(1)).orElseGet(clock::instant));
     UsageQuery query =
         new UsageQuery(
             Stream.of(call.query("by").orElse("key,model,day").split(",", -1))
                 .map(String::strip)
                 .toList(),
-            day(call, "from", Duration.ZERO).orElse(lastDay.minusDays(DEFAULT_DAYS - 1)),
+            values, filters.from().map(UsageRoutes::day).orElse(lastDay.minusDays(DEFAULT_DAYS - 1)),
             lastDay);
     boolean csv =
         QueryParameters.choice(call, "format", List.of("json", "csv"))
@@ -73,23 +75,7 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
                     .toList()));
   }
 
-  /** Reads a date, or the UTC day of a time. A time that ends a period is not part of it. */
-  private static Optional<LocalDate> day(ApiCall call, String name, Duration earlier) {
-    return call.query(name)
-        .map(
-            text -> {
-              try {
-                if (text.matches("\\d{4}-.*")) {
-                  return text.contains("T")
-                      ? LocalDate.ofInstant(Instant.parse(text).minus(earlier), ZoneOffset.UTC)
-                      : LocalDate.parse(text);
-                }
-              } catch (DateTimeException _) {
-                // This is reported below, like a year that does not have four digits.
-              }
-              throw ProblemException.invalid(
-                  "The query parameter %s must be a date such as 2026-01-31, not \"%s\"."
-                      .formatted(name, text));
-            });
+  private static LocalDate day(Instant time) {
+    return LocalDate.ofInstant(time, ZoneOffset.UTC);
   }
 }

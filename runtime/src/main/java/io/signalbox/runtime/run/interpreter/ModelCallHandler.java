@@ -1,5 +1,11 @@
 package io.signalbox.runtime.run.interpreter;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.signalbox.protocol.quota.ModelPayer;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -89,6 +95,25 @@ public final class ModelCallHandler {
                 startInfo.startedBy(),
                 startInfo.parent().flatMap(ParentRun::root),
                 Optional.empty(),
-                startInfo.replay().map(ReplayMode::modelTarget))));
+                startInfo.replay().map(ReplayMode::modelTarget), Optional.of(payer(call, startInfo, rules)))));
+  }
+
+  /** A run can call the models of all of a person's teams, and each team pays for its own. */
+  private static Owner payer(
+      RunEvent.CallDispatched call, RunStartInfo startInfo, TenantRules rules) {
+    Owner owner = startInfo.owner();
+    Teams teams = rules.accessRules().roles().teams();
+    if (!owner.isPerson() || teams.defined().isEmpty()) {
+      return owner;
+    }
+    Set<String> memberOf = new HashSet<>(teams.of(owner.principal(), Set.of()));
+    startInfo.caller().filter(it -> it.id().equals(owner.principal())).flatMap(Caller::roles).orElse(Set.of())
+        .forEach(role -> teams.findByRole(role).ifPresent(it -> memberOf.add(it.name())));
+    List<String> meanings =
+        ModelCallPermissionCheck.meanings(
+            rules.modelRoutes().keySet(), call.target(), call.arguments().path("request"));
+    return ModelPayer.findOtherTeam(teams, owner, memberOf, call.target(), meanings)
+        .map(team -> new Owner(owner.principal(), Optional.of(team), owner.endUser()))
+        .orElse(owner);
   }
 }

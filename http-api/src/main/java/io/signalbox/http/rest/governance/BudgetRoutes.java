@@ -1,0 +1,202 @@
+package io.signalbox.http.rest.governance;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.BudgetJson;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetViewer;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.TeamBudgets;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The routes that read stored budgets and those of teams. A caller without the permission sees the
+ * budgets that concern it, with what is left of them. Methods block.
+ */
+public record BudgetRoutes(
+    ModuleClients modules, QuotaQueryClient quotas, ModelDirectory directory, InstantSource clock) {
+  /** Begins a cursor that is a name. The catalog's own cursors are numbers. */
+  private static final String AFTER_NAME = "n.";
+
+  public List<HttpEndpoint> endpoints() {
+    return Stream.of(
+            HttpEndpoint.get("/v1/budgets", HttpEndpoint.blocking(this::list)),
+            HttpEndpoint.get("/v1/budgets/{name}", HttpEndpoint.blocking(this::get)))
+        .map(HttpEndpoint::adminOrOwn)
+        .toList();
+  }
+
+  private ApiResponse list(ApiCall call) {
+    QueryParameters.requireOnly(call, "limit", "cursor", "mine", "team", "person");
+    ModelCallRules rules = Blocking.await(directory.rules(call.tenant()));
+    List<BudgetViewer> viewers = viewers(call, rules);
+    if (viewers.isEmpty()) {
+      return listAll(call, rules);
+    }
+    List<Budget> budgets =
+        byName(rules, nameInCursor(call)).filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it))).toList();
+    List<Budget> page = budgets.stream().limit(QueryParameters.limit(call)).toList();
+    List<CompletionStage<ObjectNode>> items =
+        page.stream().map(it -> withUsage(call.tenant(), toJson(it, viewers), it, viewers, Optional.empty())).toList();
+    return QueryParameters.pageResponse(
+        items.stream().map(Blocking::await).toList(), nextCursor(budgets, page));
+  }
+
+  /** Lists the stored budgets, newest first, and then those of teams. */
+  private ApiResponse listAll(ApiCall call, ModelCallRules rules) {
+    boolean isPastStored = QueryParameters.cursor(call).orElse("").startsWith(AFTER_NAME);
+    CatalogReply.Page stored =
+        isPastStored ? new CatalogReply.Page(List.of(), Optional.empty()) : Blocking.await(resources().findPage(call));
+    List<Budget> ofTeams =
+        stored.nextCursor().isPresent()
+            ? List.of()
+            : byName(rules, isPastStored ? nameInCursor(call) : "").filter(TeamBudgets::isOfTeam).toList();
+    List<Budget> page = ofTeams.stream().limit(Math.max(0, QueryParameters.limit(call) - stored.items().size())).toList();
+    ApiResponse.JsonResponse response =
+        ListResponses.resources(call, stored.items(), BudgetKind::storedToJson, stored.nextCursor().or(() -> nextCursor(ofTeams, page)));
+    page.forEach(it -> ((ArrayNode) response.body().orElseThrow().path("items")).add(toJson(it, List.of())));
+    return response;
+  }
+
+  private static Stream<Budget> byName(ModelCallRules rules, String after) {
+    return rules.limits().budgets().stream()
+        .filter(it -> it.name().compareTo(after) > 0)
+        .sorted(Comparator.comparing(Budget::name));
+  }
+
+  private static String nameInCursor(ApiCall call) {
+    String cursor = QueryParameters.cursor(call).orElse(AFTER_NAME);
+    if (!cursor.startsWith(AFTER_NAME)) {
+      throw ProblemException.invalid(
+              "The cursor does not belong to this list. Leave it out to start at the beginning.")
+          .withCode(ErrorCode.INVALID_CURSOR);
+    }
+    return cursor.substring(AFTER_NAME.length());
+  }
+
+  private static Optional<String> nextCursor(List<Budget> all, List<Budget> page) {
+    return Optional.of(AFTER_NAME + (page.isEmpty() ? "" : page.getLast().name()))
+        .filter(_ -> all.size() > page.size());
+  }
+
+  private ApiResponse get(ApiCall call) {
+    QueryParameters.requireOnly(call, "cursor", "mine", "team", "person");
+    String name = call.path("name");
+    ModelCallRules rules = Blocking.await(directory.rules(call.tenant()));
+    List<BudgetViewer> viewers = viewers(call, rules);
+    Optional<Budget> cached = byName(rules, "").filter(it -> it.name().equals(name)).findFirst();
+    Optional<String> from = QueryParameters.cursor(call);
+    if (viewers.isEmpty() && cached.filter(TeamBudgets::isOfTeam).isEmpty()) {
+      CatalogResource stored = Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
+      return ApiResponse.ok(Blocking.await(withUsage(call.tenant(), BudgetKind.storedToJson(stored), BudgetKind.toBudget(stored), viewers, from)));
+    }
+    Budget budget =
+        cached
+            .filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)))
+            .orElseThrow(() -> ProblemException.notFound("There is no budget with this name.").withCode(ErrorCode.forMissing("budget")));
+    return ApiResponse.ok(Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers, from)));
+  }
+
+  /**
+   * Returns the views that all limit the response: the caller's own, unless it sees everything, and
+   * that of each filter. A filter shows what that person, or a lead of that team, would see.
+   */
+  private static List<BudgetViewer> viewers(ApiCall call, ModelCallRules rules) {
+    Membership membership = call.caller().membership();
+    List<BudgetViewer> viewers = new ArrayList<>();
+    if (!call.visibility().overseesAll() || call.visibility().caller().endUser().isPresent()) {
+      viewers.add(new BudgetViewer(call.visibility(), membership.teams()));
+    }
+    if (QueryParameters.choice(call, "mine", List.of("true", "false")).equals(Optional.of("true"))) {
+      viewers.add(viewerOf(call.caller().owner(), membership.teams(), Set.of()));
+    }
+    Optional<String> team = call.query("team");
+    team.ifPresent(it -> viewers.add(viewerOf(new Owner("", team, Optional.empty()), Set.of(it), Set.of(it))));
+    call.query("person")
+        .map(Owner::person)
+        .ifPresent(
+            it -> {
+              // The groups of a person are known only from its own credentials.
+              Set<String> teams = team.map(Set::of).orElseGet(() -> rules.teams().of(it, Set.of()));
+              viewers.add(viewerOf(new Owner(it, team, Optional.empty()), teams, Set.of()));
+            });
+    return viewers;
+  }
+
+  private static BudgetViewer viewerOf(Owner owner, Set<String> teams, Set<String> led) {
+    return new BudgetViewer(new Visibility(owner, Set.of(), led, Visibility.Reach.TEAMS), teams);
+  }
+
+  private static ObjectNode toJson(Budget budget, List<BudgetViewer> viewers) {
+    ObjectNode json = BudgetJson.toJson(budget);
+    budget.allowances().ifPresent(all -> {
+      ObjectNode shown = json.putObject("allowances");
+      all.keySet().stream().sorted()
+          .filter(person -> viewers.stream().allMatch(it -> it.sees(budget, person)))
+          .forEach(person -> shown.put(person, budget.costMicrosFor(person).map(BudgetJson::dollars).orElse(null)));
+    });
+    return TeamBudgets.isOfTeam(budget) ? json.put("source", "team") : json;
+  }
+
+  private CompletionStage<ObjectNode> withUsage(
+      String tenant, ObjectNode json, Budget budget, List<BudgetViewer> viewers, Optional<String> from) {
+    Optional<List<String>> hints = viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
+    return quotas
+        .ask(tenant, QuotaReply.Gauges.class, replyTo -> new QuotaCommand.Show(budget.name(), hints, from, replyTo))
+        .thenApply(
+            all -> {
+              List<QuotaReply.Gauge> gauges = new ArrayList<>(all.gauges());
+              if (gauges.size() > QuotaCommand.Show.MAX_GAUGES) {
+                String next = gauges.removeLast().value();
+                if (viewers.stream().allMatch(it -> it.sees(budget, next))) {
+                  json.put("nextCursor", next);
+                }
+              } else if (from.isEmpty() && !viewers.isEmpty()) {
+                viewers.getLast().ownCounter(budget).ifPresent(it -> addIfUnused(gauges, budget, it));
+              }
+              gauges.removeIf(gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
+              return BudgetJson.withUsage(json, budget, new QuotaReply.Gauges(gauges, all.unpricedModels().filter(_ -> viewers.isEmpty())));
+            });
+  }
+
+  /** A caller that has made no call in this period still learns what is left. */
+  private void addIfUnused(List<QuotaReply.Gauge> gauges, Budget budget, String value) {
+    var since = budget.periodStart(clock.instant());
+    if (gauges.stream().noneMatch(it -> it.value().equals(value) && it.since().equals(since))) {
+      QuotaAmounts none = new QuotaAmounts(0, 0, 0, 0);
+      gauges.add(new QuotaReply.Gauge(value, since, none, none, 0));
+    }
+  }
+
+  private NamedResourceHandler resources() {
+    return new NamedResourceHandler(modules, "budget");
+  }
+}

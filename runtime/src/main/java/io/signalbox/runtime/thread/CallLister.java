@@ -1,0 +1,156 @@
+package io.signalbox.runtime.thread;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Lists the calls and threads that a reader may see, newest first, within one transaction. */
+record CallLister(Connection connection, CallLog.Visibility reader, CallLog.PageRequest page) {
+  private static final Set<String> OWNER_DIMENSIONS = Set.of("team", "key", "person", "endUser");
+
+  /** The planner multiplies conditions that imply each other, and would then sort whole teams. */
+  private static final String READ_IN_INDEX_ORDER =
+      "select set_config('enable_sort', 'off', true), set_config('jit', 'off', true)";
+
+  @FunctionalInterface
+  private interface Query<T> {
+    List<T> execute(SqlConditions where) throws SQLException;
+  }
+
+  CallLog.Page calls(CallLog.CallFilter filter) throws SQLException {
+    Visibility owners = reader.owners();
+    SqlConditions where =
+        SqlConditions.visibleTo(connection, reader).and(CallOwnerColumns.SQL.listed(owners));
+    addCallConditions(where, filter, Maps.filterKeys(filter.values(), it -> !it.equals("model")));
+    cursor().ifPresent(it -> where.and("(started_at, id) < (?, ?)", it.at(), it.id()));
+    Optional<String> model = filter.value("model");
+    List<ModelCallRecord> calls =
+        newest(
+            where,
+            filter,
+            it ->
+                model.isPresent()
+                    ? ModelCallRows.newestOfModel(connection, it, model.get(), page.limit() + 1)
+                    : ModelCallRows.newest(connection, it, page.limit() + 1),
+            CallLogCursor::of);
+    return CallLogCursor.page(
+        calls,
+        page.limit(),
+        it -> {
+          ObjectNode item = ModelCallRows.toJson(it);
+          if (!owners.listsContentOf(it.origin().owner())) {
+            item.putObject("tags");
+          }
+          return item;
+        },
+        CallLogCursor::of);
+  }
+
+  /** A thread matches the conditions on its owner itself, and the others by one of its calls. */
+  CallLog.Page threads(CallLog.CallFilter filter) throws SQLException {
+    Visibility owners = reader.owners();
+    SqlConditions where =
+        new SqlConditions(reader.tenant()).and(CallOwnerColumns.SQL.listed(owners));
+    dimensions().filter(where, Maps.filterKeys(filter.values(), OWNER_DIMENSIONS::contains));
+    filter
+        .value(CallLog.CallFilter.THREAD_NAME)
+        .ifPresent(it -> where.and("name = ?", it).and(CallOwnerColumns.SQL.readable(owners)));
+    Map<String, String> ofCalls =
+        Maps.filterKeys(
+            filter.values(),
+            it ->
+                !OWNER_DIMENSIONS.contains(it)
+                    && !it.equals("model")
+                    && !it.equals(CallLog.CallFilter.THREAD_NAME));
+    SqlConditions calls = new SqlConditions(reader.tenant());
+    addCallConditions(calls, filter, ofCalls);
+    filter.value("model").ifPresent(it -> calls.and("? in (model, requested_model)", it));
+    if (calls.narrowsTenant()) {
+      where.andExists(
+          "select from model_call where thread = model_thread.id and %s",
+          calls.and(CallOwnerColumns.SQL.listed(owners)));
+    }
+    cursor()
+        .ifPresent(
+            it ->
+                where.and(
+                    "(created_at, id) < (?, ?)",
+                    it.at(),
+                    ThreadDigests.parse(it.id()).orElseThrow(CallLogCursor::invalid)));
+    String sql = ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
+    List<Map.Entry<ThreadRow, ObjectNode>> threads = new ArrayList<>();
+    for (ThreadRow thread :
+        newest(where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor)) {
+      ObjectNode item = thread.describe(connection, owners);
+      threads.add(
+          Map.entry(thread, owners.listsContentOf(thread.owner()) ? item : item.without("name")));
+    }
+    return CallLogCursor.page(threads, page.limit(), Map.Entry::getValue, it -> it.getKey().cursor());
+  }
+
+  private void addCallConditions(
+      SqlConditions where, CallLog.CallFilter filter, Map<String, String> values) {
+    dimensions()
+        .filter(where, values)
+        .andIf("run = ?", filter.run())
+        .andIf("status = ?", filter.status())
+        .andIf("started_at >= ?", filter.from())
+        .andIf("started_at < ?", filter.to());
+    filter
+        .id()
+        .ifPresent(
+            it ->
+                where.and(
+                    "(id = ? or run = ? or thread = any (cast(? as uuid[])))",
+                    it,
+                    it,
+                    ColumnArrays.literal(ThreadDigests.parse(it).stream())));
+    if (filter.failedOnly()) {
+      where.and("status <> 200");
+    }
+  }
+
+  /** Returns the rows of a page and one more. A filter for few rows has a better index of its own. */
+  private <T> List<T> newest(
+      SqlConditions where,
+      CallLog.CallFilter filter,
+      Query<T> query,
+      Function<T, CallLogCursor> position)
+      throws SQLException {
+    List<UnaryOperator<SqlConditions>> parts =
+        CallOwnerColumns.indexedParts(reader.owners(), filter.value("team"));
+    if (parts.size() == 1 || filter.selectsFew()) {
+      return query.execute(where);
+    }
+    Sql.query(connection, READ_IN_INDEX_ORDER, _ -> true);
+    List<T> rows = new ArrayList<>();
+    for (UnaryOperator<SqlConditions> part : parts) {
+      rows.addAll(query.execute(part.apply(where.copy())));
+    }
+    Comparator<CallLogCursor> order =
+        Comparator.comparing(CallLogCursor::at).thenComparing(CallLogCursor::id);
+    rows.sort(Comparator.comparing(position, order.reversed()));
+    return rows.subList(0, Math.min(rows.size(), page.limit() + 1));
+  }
+
+  private CallDimensionSql dimensions() {
+    return new CallDimensionSql(reader.tenant(), reader.owners());
+  }
+
+  private Optional<CallLogCursor> cursor() {
+    return page.cursor().map(CallLogCursor::parse);
+  }
+}
