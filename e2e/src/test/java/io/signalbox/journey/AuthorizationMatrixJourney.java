@@ -87,6 +87,7 @@ class AuthorizationMatrixJourney {
   private static final Set<String> EVERYBODYS =
       Set.of(
           "GET /v1/me",
+"GET /v1/usage", "GET /v1/model-calls", "GET /v1/threads", "GET /v1/budgets",
           "GET /v1/me/readings",
           "GET /v1/me/keys",
           "GET /v1/teams",
@@ -192,6 +193,10 @@ class AuthorizationMatrixJourney {
         .toString()
         .matches("(POST|DELETE) /v1/me/keys.*|GET /v1/teams/.*|.* /v1/me/logins/.*")) {
       soft.assertThat(reply.status()).as("only its own: %s", route).isIn(201, 404);
+      return;
+    }
+    if (route.toString().matches("GET /v1/(threads|budgets)/\\{\\w+}")) {
+      soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
       return;
     }
     if (EVERYBODYS.contains(route.toString())) {

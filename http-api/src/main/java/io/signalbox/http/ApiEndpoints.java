@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.http.rest.governance.BudgetRoutes;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -89,6 +91,7 @@ final class ApiEndpoints {
     List<HttpEndpoint> core =
         Stream.of(
                 rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
+                new BudgetRoutes(modules, new QuotaQueryClient(system, settings.askTimeout()), dependencies.models(), clock).endpoints(),
                 mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
                 new JobRoutes(
                         jobs,

@@ -837,9 +837,21 @@ paths:
         Returns the totals of all model calls in the caller's namespaces, with one item for each group, in the order of the
         groups. Totals are kept by UTC day, and they survive retention and erasure. A CSV report of more than 10,000 rows is
         refused unless `limit` is set.
+        A caller without the permission sees its own, and a lead those of its team. `tag:NAME=VALUE` filters by a tag. An unknown or repeated parameter is refused.
       tags: [usage]
       parameters:
-        - {name: by, in: query, description: "A comma-separated list of `team`, `key`, `model`, `day`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
+        - {name: by, in: query, description: "A comma-separated list of `team`, `person`, `key`, `endUser`, `model`, `day`, `month`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
+        - {$ref: "#/components/parameters/CallTeam"}
+        - {$ref: "#/components/parameters/CallPerson"}
+        - {$ref: "#/components/parameters/CallCaller"}
+        - {$ref: "#/components/parameters/CallKey"}
+        - {$ref: "#/components/parameters/CallEndUser"}
+        - {$ref: "#/components/parameters/CallModel"}
+        - {$ref: "#/components/parameters/CallProvider"}
+        - {$ref: "#/components/parameters/CallAgent"}
+        - {$ref: "#/components/parameters/CallNamespace"}
+        - {$ref: "#/components/parameters/CallThread"}
+        - {$ref: "#/components/parameters/CallMonth"}
         - {name: from, in: query, description: "The first day, as a date or a time within it. The default period has 30 days.", schema: {type: string, examples: ["2026-01-01"]}}
         - {name: to, in: query, description: "The last day as a date, or the time at which the period ends. The default is today.", schema: {type: string, examples: ["2026-01-31"]}}
         - {name: format, in: query, description: "`Accept: text/csv` also selects CSV.", schema: {enum: [json, csv]}}
@@ -862,19 +874,28 @@ paths:
     get:
       operationId: listModelCalls
       summary: List model calls
-      description: Lists the calls in the caller's namespaces without their content, newest first. Each attempt with a model is one item.
+      description: >-
+        Lists the calls in the caller's namespaces, newest first. Each attempt with a model is one item.
+        A caller without the permission sees its own, and a lead those of its team. `tag:NAME=VALUE` filters by a tag. An unknown or repeated parameter is refused.
       tags: [usage]
       parameters:
-        - {name: caller, in: query, description: A principal., schema: {type: string}}
-        - {name: key, in: query, description: "The same as `caller`, under the name that usage reports use.", schema: {type: string}}
-        - {name: model, in: query, description: "`PROVIDER/MODEL`, or the name that the caller sent.", schema: {type: string}}
-        - {name: thread, in: query, description: The ID or name of a thread., schema: {type: string}}
+        - {$ref: "#/components/parameters/CallTeam"}
+        - {$ref: "#/components/parameters/CallPerson"}
+        - {$ref: "#/components/parameters/CallCaller"}
+        - {$ref: "#/components/parameters/CallKey"}
+        - {$ref: "#/components/parameters/CallEndUser"}
+        - {$ref: "#/components/parameters/CallModel"}
+        - {$ref: "#/components/parameters/CallProvider"}
+        - {$ref: "#/components/parameters/CallAgent"}
+        - {$ref: "#/components/parameters/CallNamespace"}
+        - {$ref: "#/components/parameters/CallThread"}
+        - {$ref: "#/components/parameters/CallMonth"}
         - {name: run, in: query, schema: {type: string}}
         - {name: id, in: query, description: "The ID of a call, or of its run or thread.", schema: {type: string}}
         - {name: status, in: query, schema: {type: integer, minimum: 100, maximum: 599}}
         - {name: failed, in: query, description: Returns only calls whose status is not 200., schema: {type: boolean, default: false}}
-        - {name: from, in: query, schema: {type: string, format: date-time}}
-        - {name: to, in: query, schema: {type: string, format: date-time}}
+        - {name: from, in: query, description: A time or the first day in UTC., schema: {type: string}}
+        - {name: to, in: query, description: The time at which the period ends or the last day in UTC., schema: {type: string}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -891,10 +912,28 @@ paths:
     get:
       operationId: listThreads
       summary: List threads
-      description: Lists threads with their totals, newest first. Threads belong to the namespace `signalbox`.
+      description: >-
+        Lists threads with their totals, newest first. Threads belong to the namespace `signalbox`. A thread matches a filter on calls if one of its calls does.
+        A caller without the permission sees its own, and a lead those of its team. `tag:NAME=VALUE` filters by a tag. An unknown or repeated parameter is refused.
       tags: [usage]
       parameters:
-        - {name: caller, in: query, description: A principal., schema: {type: string}}
+        - {$ref: "#/components/parameters/CallTeam"}
+        - {$ref: "#/components/parameters/CallPerson"}
+        - {$ref: "#/components/parameters/CallCaller"}
+        - {$ref: "#/components/parameters/CallKey"}
+        - {$ref: "#/components/parameters/CallEndUser"}
+        - {$ref: "#/components/parameters/CallModel"}
+        - {$ref: "#/components/parameters/CallProvider"}
+        - {$ref: "#/components/parameters/CallAgent"}
+        - {$ref: "#/components/parameters/CallNamespace"}
+        - {$ref: "#/components/parameters/CallThread"}
+        - {$ref: "#/components/parameters/CallMonth"}
+        - {name: run, in: query, schema: {type: string}}
+        - {name: id, in: query, description: "The ID of a call, or of its run or thread.", schema: {type: string}}
+        - {name: status, in: query, schema: {type: integer, minimum: 100, maximum: 599}}
+        - {name: failed, in: query, description: Returns only calls whose status is not 200., schema: {type: boolean, default: false}}
+        - {name: from, in: query, description: A time or the first day in UTC., schema: {type: string}}
+        - {name: to, in: query, description: The time at which the period ends or the last day in UTC., schema: {type: string}}
         - {name: name, in: query, description: The name that the client sent., schema: {type: string}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
@@ -2535,19 +2574,22 @@ paths:
     get:
       operationId: listBudgets
       summary: List budgets
-      description: Lists all budgets and rate limits, without their usage.
+      description: >-
+        Lists all budgets and rate limits without their usage, followed by those that teams define. With a filter, and for a caller
+        without the permission, it lists the budgets that apply by name, with their usage. A lead also sees those of the team's members.
       tags: [budgets]
-      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}, {$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/budgets/{name}:
-    parameters: [{$ref: "#/components/parameters/Name"}]
+    parameters: [{name: name, in: path, required: true, description: "The name of a stored budget. `team:TEAM` and `team:TEAM:member:PERIOD` can only be read.", schema: {type: string}}]
     get:
       operationId: getBudget
       summary: Get a budget
-      description: Returns the budget and its current usage.
+      description: Returns the budget and its current usage. A caller without the permission can read the budgets that apply to it.
       tags: [budgets]
+      parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200": {description: The budget., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -3324,7 +3366,10 @@ paths:
     get:
       operationId: listModels
       summary: List available models
-      description: Lists the routes, agents and priced models that the caller may use.
+      description: >-
+        Lists the routes, agents and priced models that the caller may use. An entry also has `pricing` (`input`, `output`, `cachedInput` and
+        `cacheWrite`, in dollars per million tokens), `max_input_tokens` and `max_tokens` if they are known, and the `team` that would pay.
+        A route has its `models`, and the prices and sizes of the first.
       tags: [models]
       responses:
         "200": {description: The response in OpenAI's format., content: {application/json: {schema: {type: object}}}}
@@ -3585,6 +3630,20 @@ components:
     bearer: {type: http, scheme: bearer, description: An API key.}
   parameters:
     ModelName: {name: model, in: path, required: true, description: The name of a model or route. It may contain slashes., schema: {type: string}}
+    CallTeam: {name: team, in: query, description: "The team that pays.", schema: {type: string}}
+    CallPerson: {name: person, in: query, description: "A person, with or without `user:`.", schema: {type: string}}
+    CallCaller: {name: caller, in: query, description: "A principal.", schema: {type: string}}
+    CallKey: {name: key, in: query, description: "The same as `caller`, under the name that usage reports use.", schema: {type: string}}
+    CallEndUser: {name: endUser, in: query, description: "The end user that `onBehalfOf` named.", schema: {type: string}}
+    CallModel: {name: model, in: query, description: "`PROVIDER/MODEL`. Calls and threads are also found by the name that the caller sent.", schema: {type: string}}
+    CallProvider: {name: provider, in: query, description: "The name of a provider.", schema: {type: string}}
+    CallAgent: {name: agent, in: query, description: "The name of a hosted agent.", schema: {type: string}}
+    CallNamespace: {name: namespace, in: query, description: "A namespace.", schema: {type: string}}
+    CallThread: {name: thread, in: query, description: "The ID or name of a thread.", schema: {type: string}}
+    CallMonth: {name: month, in: query, description: "A month in UTC, such as `2026-01`, instead of `from` and `to`.", schema: {type: string}}
+    BudgetsMine: {name: mine, in: query, description: "Only what applies to the caller's own calls.", schema: {type: boolean}}
+    BudgetsTeam: {name: team, in: query, description: "Only what applies to this team and its members.", schema: {type: string}}
+    BudgetsPerson: {name: person, in: query, description: "Only what applies to this person. Add `team` if the person is in it through a group.", schema: {type: string}}
     ModelThread: {name: Signalbox-Thread, in: header, description: The name of the conversation that the call belongs to., schema: {type: string, maxLength: 200}}
     ModelTags: {name: Signalbox-Tags, in: header, description: "Up to ten tags for usage reports, such as `team=support,env=prod`.", schema: {type: string}}
     Job: {name: job, in: path, required: true, description: A job name chosen by the caller., schema: {type: string, minLength: 1, maxLength: 200}}
@@ -3654,6 +3713,7 @@ components:
       additionalProperties: true
       properties:
         model: {type: string, description: "`PROVIDER/MODEL`, the name of a route, or `agent:NAME`. A name without a provider is resolved by its prefix and by the endpoint."}
+        onBehalfOf: {type: string, maxLength: 128, description: "The end user for whom the call is made, like the header `Signalbox-On-Behalf-Of`. It is not sent to the provider."}
     SecretInput:
       type: object
       required: [value]
@@ -3707,6 +3767,7 @@ components:
         cacheWrite: {type: number, minimum: 0}
         cacheWrite1h: {type: number, minimum: 0}
         reasoning: {type: number, minimum: 0}
+        maxInputTokens: {type: integer, minimum: 1}
         maxOutputTokens: {type: integer, minimum: 1}
     ProviderPage:
       type: object
@@ -3814,8 +3875,11 @@ components:
       required: [calls, inputTokens, cachedInputTokens, outputTokens, costMicros, cacheWriteTokens, reasoningTokens, unpricedCalls, failedCalls]
       additionalProperties: true
       properties:
-        team: {type: [string, "null"], description: "`TEAM` for the principals `service:TEAM` and `service:TEAM/NAME`."}
+        team: {type: [string, "null"], description: "The team that pays, which is `TEAM` for the principals `service:TEAM` and `service:TEAM/NAME`."}
         key: {type: string, description: The principal that made the calls.}
+        person: {type: [string, "null"], description: "The principal, if it is a person."}
+        endUser: {type: [string, "null"]}
+        month: {type: string, examples: ["2026-01"]}
         model: {type: string}
         day: {type: string, format: date}
         provider: {type: [string, "null"]}
@@ -3838,6 +3902,9 @@ components:
         id: {type: string}
         startedAt: {type: string, format: date-time}
         caller: {type: string}
+        team: {type: string, description: The team that pays.}
+        endUser: {type: string}
+        preview: {type: string, description: "One line of the prompt, with credentials masked. Only lists have it, and only for content that the caller reads without an audit."}
         namespace: {type: string}
         run: {type: string}
         thread: {type: string}
@@ -3857,7 +3924,7 @@ components:
         reasoningTokens: {type: integer}
         costMicros: {type: integer, description: The cost in millionths of a US dollar. Absent if the model has no price or the call was lost.}
         priced: {type: boolean}
-        tags: {type: object, additionalProperties: {type: string}}
+        tags: {type: object, description: A list leaves out the tags of calls whose content it hides., additionalProperties: {type: string}}
     Thread:
       type: object
       description: A thread, with the totals of its entries in the call log.
@@ -3866,6 +3933,9 @@ components:
         id: {type: string}
         name: {type: string}
         caller: {type: string}
+        team: {type: string, description: The team that pays.}
+        endUser: {type: string}
+        preview: {type: string, description: "One line of the prompt, with credentials masked. Only lists have it, and only for content that the caller reads without an audit."}
         createdAt: {type: string, format: date-time}
         lastCallAt: {type: string, format: date-time}
         calls: {type: integer}
@@ -5779,13 +5849,14 @@ components:
       type: object
       properties:
         warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
-        name: {$ref: "#/components/schemas/Name"}
+        name: {type: string}
         scope:
           description: >-
             The calls that count towards the budget. Omit it or use `tenant` for all calls. Otherwise, use a string such as
-            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately. A scope that no call can
+            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately, and `key:user:*` or
+            `person:*` each person. `endUser` needs a `team` or a `key`. A scope that no call can
             match is refused.
-          oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, team: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}}}]
+          oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, team: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}, person: {type: string}, endUser: {type: string}}}]
         limits:
           type: object
           additionalProperties: false
@@ -5809,6 +5880,9 @@ components:
         rate: {type: object, required: [calls], additionalProperties: false, properties: {calls: {type: integer, minimum: 1}, per: {type: string, format: duration, default: PT1S}, burst: {type: integer, minimum: 1}}}
         concurrency: {type: integer, minimum: 1}
         onLimit: {enum: [fail, wait], default: fail, description: Whether a run fails or waits at the limit. Direct tool calls always fail with 429.}
+        source: {enum: [team], readOnly: true, description: Present if a team defines the budget.}
+        allowances: {type: object, readOnly: true, additionalProperties: {type: [number, "null"]}, description: "The dollars that replace `limits.money` for single people. Null means that their allowance has another period."}
+        nextCursor: {type: string, readOnly: true, description: "Continues `usage` if the budget has more than 1,000 counters."}
         version: {type: string, readOnly: true}
         digest: {type: string, readOnly: true}
         createdAt: {type: string, format: date-time, readOnly: true}
@@ -5822,6 +5896,8 @@ components:
         until: {type: string, format: date-time, description: "The end of that period. If it has passed, no call has been counted since."}
         used: {$ref: "#/components/schemas/Amounts"}
         reserved: {$ref: "#/components/schemas/Amounts"}
+        limits: {type: object, description: The totals that apply to this value., properties: {calls: {type: integer}, tokens: {type: integer}, money: {type: number}, time: {type: string, format: duration}}}
+        remaining: {type: object, description: What is left of each total after usage and reservations., properties: {calls: {type: integer}, tokens: {type: integer}, money: {type: number}, time: {type: string, format: duration}}}
         open: {type: integer, description: The number of calls that are in flight or whose outcome has not been reported.}
     Amounts:
       type: object

@@ -15,10 +15,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** Measures how fast the call log and the usage report answer when the log has a million calls. */
+/** Measures how fast the call log and the usage report answer when the log has a million calls, for an administrator and for the developers and leads of 40 teams. */
 public final class UsageBenchmark implements Benchmark {
   private static final int WARM_UP_REQUESTS = 5;
   private static final int REQUESTS = 40;
+  private static final int BUSY_DEVELOPER = 1;
+  private static final int QUIET_LEAD = (BenchCompany.TEAMS - 1) * BenchCompany.TEAM_SIZE;
 
   @Override
   public Set<String> options() {
@@ -36,11 +38,18 @@ public final class UsageBenchmark implements Benchmark {
           GatewayProcess.start(scratch.folder().resolve("ours"), database, List.of())) {
         ProgressLog.print("writing " + calls + " calls");
         CallHistory.write(database, calls);
+        ProgressLog.print("creating teams and keys");
+        BenchCompany company = new BenchCompany(server);
+        company.makeCalls(BUSY_DEVELOPER);
+        measure(company, "developer", BUSY_DEVELOPER, "/v1/me/keys", results);
+        measure(company, "lead", 0, "/v1/keys", results);
+        measure(company, "developer of a quiet team", QUIET_LEAD + 1, "/v1/me/keys", results);
+        measure(company, "lead of a quiet team", QUIET_LEAD, "/v1/keys", results);
         for (String path : paths()) {
           ProgressLog.print(path);
           results.put(
               "ms at p95: " + path.replaceAll("to=.*", "to=(20 days ago)"),
-              p95Millis(server, path));
+              p95Millis(server.connect(), path));
         }
       }
     }
@@ -48,28 +57,38 @@ public final class UsageBenchmark implements Benchmark {
     return 0;
   }
 
+  private static void measure(BenchCompany company, String role, int person, String keys, BenchmarkResults results) throws IOException {
+    for (String path : List.of("/v1/model-calls", "/v1/threads", "/v1/usage?by=day,model", "/v1/usage?by=person", "/v1/budgets", keys, "/v1/runs")) {
+      ProgressLog.print(role + ": " + path);
+      results.put("ms at p95, " + role + ": " + path, p95Millis(company.connectAs(person), path));
+    }
+  }
+
   /** The filters include those whose matches are rare or old, which an index by time misses. */
   private static List<String> paths() {
     return List.of(
         "/v1/model-calls",
         "/v1/model-calls?key=service:team-0",
-        "/v1/model-calls?key=service:team-99",
+        "/v1/model-calls?key=service:team-39",
+"/v1/model-calls?team=team-39",
+"/v1/threads?team=team-39",
         "/v1/model-calls?key=" + CallHistory.RETIRED_KEY,
         "/v1/model-calls?model=route/fast",
         "/v1/model-calls?model=" + CallHistory.RETIRED_MODEL,
-        "/v1/model-calls?key=service:team-99&model=openai/model-4&status=429",
+        "/v1/model-calls?key=service:team-9&model=openai/model-4&status=429",
         "/v1/model-calls?status=499",
         "/v1/model-calls?to=" + Instant.now().minus(Duration.ofDays(20)),
         "/v1/usage?by=day,model",
         "/v1/usage?by=day,key",
         "/v1/usage?by=tag:team",
+"/v1/usage?by=month,team",
         "/v1/usage?by=key,model,day",
-        "/v1/usage?by=key,model,day&format=csv");
+        "/v1/usage?by=key,model,day&format=csv&limit=10000");
   }
 
-  private static double p95Millis(GatewayProcess server, String path) throws IOException {
+  private static double p95Millis(BenchHttpConnection opened, String path) throws IOException {
     LatencyRecorder latencies = new LatencyRecorder();
-    try (BenchHttpConnection connection = server.connect()) {
+    try (BenchHttpConnection connection = opened) {
       for (int i = -WARM_UP_REQUESTS; i < REQUESTS; i++) {
         long start = System.nanoTime();
         BenchHttpConnection.Response response = connection.get(path);

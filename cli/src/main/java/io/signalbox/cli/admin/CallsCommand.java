@@ -19,20 +19,15 @@ import picocli.CommandLine.Parameters;
     name = "calls",
     description = "List model calls, or show the conversation of one call.")
 public final class CallsCommand extends AdminCommand {
+  private static final int PROMPT_WIDTH = 40;
+
   @Parameters(
       arity = "0..1",
       paramLabel = "ID",
       description = "The ID of a call, run or thread, or `last` for the newest call that matches.")
   private Optional<String> id = Optional.empty();
 
-  @Option(
-      names = "--key",
-      paramLabel = "PRINCIPAL",
-      description = "Only the calls of this principal, such as service:support.")
-  private Optional<String> key = Optional.empty();
-
-  @Option(names = "--model", paramLabel = "MODEL", description = "Only the calls of this model.")
-  private Optional<String> model = Optional.empty();
+  @CommandLine.Mixin private CallFilterOptions filters = new CallFilterOptions();
 
   @Option(names = "--failed", description = "Only the calls that failed.")
   private boolean failed;
@@ -49,10 +44,8 @@ public final class CallsCommand extends AdminCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     QueryString query =
-        QueryString.empty()
+        filters.toQuery()
             .with("id", id.filter(it -> !it.equals("last")))
-            .with("caller", key.map(it -> it.contains(":") ? it : "service:" + it))
-            .with("model", model)
             .with("failed", Optional.of("true").filter(_ -> failed))
             .with("limit", id.isPresent() ? Optional.of("1") : limit)
             .with("cursor", cursor);
@@ -71,7 +64,7 @@ public final class CallsCommand extends AdminCommand {
   }
 
   private void printList(JsonNode page) {
-    TextTable table = new TextTable("ID", "STARTED", "KEY", "MODEL", "STATUS", "TOKENS", "COST");
+    TextTable table = new TextTable("ID", "STARTED", "KEY", "MODEL", "STATUS", "TOKENS", "COST", "PROMPT");
     for (JsonNode call : page.path("items")) {
       table.row(
           call.path("id").asText(),
@@ -81,12 +74,18 @@ public final class CallsCommand extends AdminCommand {
           TranscriptFormatter.status(call),
           DisplayFormat.count(
               call.path("inputTokens").asLong() + call.path("outputTokens").asLong()),
-          TranscriptFormatter.cost(call));
+          TranscriptFormatter.cost(call), shorten(call.path("preview").asText()));
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {
       out.println(AnsiStyle.DIM.apply("Next page: --cursor " + page.path("nextCursor").asText()));
     }
+  }
+
+  private static String shorten(String prompt) {
+    return prompt.codePointCount(0, prompt.length()) <= PROMPT_WIDTH
+        ? prompt
+        : prompt.substring(0, prompt.offsetByCodePoints(0, PROMPT_WIDTH - 1)) + "…";
   }
 
   private int showConversation(GatewayClient client, JsonNode call) throws CliException {

@@ -27,17 +27,10 @@ public final class UsageCommand extends AdminCommand {
       split = ",",
       paramLabel = "GROUP",
       description =
-          "Any of day, team, key, model, provider, agent, namespace, thread and tag:NAME (default day,key,model).")
+          "Any of day, month, team, person, key, endUser, model, provider, agent, namespace, thread and tag:NAME (default day,key,model).")
   private List<String> by = List.of();
 
-  @Option(
-      names = "--from",
-      paramLabel = "DATE",
-      description = "The first day in UTC. The default period has 30 days.")
-  private Optional<String> from = Optional.empty();
-
-  @Option(names = "--to", paramLabel = "DATE", description = "The last day in UTC (default today).")
-  private Optional<String> to = Optional.empty();
+  @CommandLine.Mixin private CallFilterOptions filters = new CallFilterOptions();
 
   @Option(names = "--csv", description = "Print CSV for a spreadsheet.")
   private boolean csv;
@@ -46,10 +39,8 @@ public final class UsageCommand extends AdminCommand {
   protected int execute(GatewayClient client) throws CliException {
     List<String> groups = by.isEmpty() ? List.of("day", "key", "model") : by;
     QueryString query =
-        QueryString.empty()
-            .with("by", Optional.of(String.join(",", groups)))
-            .with("from", from)
-            .with("to", to);
+        filters.toQuery()
+            .with("by", Optional.of(String.join(",", groups)));
     if (csv) {
       client
           .getText("/v1/usage" + query.with("format", Optional.of("csv")).text())

@@ -35,19 +35,19 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
       return listForGemini(call);
     }
     ObjectNode list = Json.object().put("object", "list").put("has_more", false);
-    list.putArray("data").addAll(names(call, api(call)).map(ModelListing::entry).toList());
+    list.putArray("data").addAll(entries(call, names(call, api(call))));
     return ApiResponse.ok(list);
   }
 
   ApiResponse find(ApiCall call) {
     String name = require(call, api(call));
-    return ApiResponse.ok(api(call) == ModelApi.GEMINI ? geminiEntry(name) : entry(name));
+    return ApiResponse.ok(entries(call, Stream.of(name)).getFirst());
   }
 
   private ApiResponse listForGemini(ApiCall call) {
     ObjectNode list = Json.object();
     list.putArray("models")
-        .addAll(names(call, ModelApi.GEMINI).map(ModelListing::geminiEntry).toList());
+        .addAll(entries(call, names(call, ModelApi.GEMINI)));
     return ApiResponse.ok(list);
   }
 
@@ -75,7 +75,9 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
   private Stream<String> names(ApiCall call, ModelApi api) {
     CatalogLister catalog = new CatalogLister(modules, call);
     ModelCallRules rules = authorizer.rules(call);
-    Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it);
+    boolean namesTeam = call.caller().membership().namedTeam().isPresent();
+    Predicate<String> isOfOtherTeam = it -> authorizer.findOtherPayer(call, rules, it, authorizer.qualify(call, rules, api, it)).isPresent();
+    Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it) && !(namesTeam && isOfOtherTeam.test(it));
     Stream<String> models =
         pricedModels(call)
             .sorted()
@@ -103,6 +105,38 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
         ModelPermissions.namedModels(call.caller().rights())
             .filter(model -> patterns.stream().anyMatch(it -> GlobPattern.matches(it, model)));
     return Stream.concat(priced.stream().filter(it -> !it.endsWith("*")), permitted).distinct();
+  }
+
+  private List<ObjectNode> entries(ApiCall call, Stream<String> names) {
+    ModelCallRules rules = authorizer.rules(call);
+    ModelApi api = api(call);
+    return names.map(name -> describe(call, rules, api, name)).toList();
+  }
+
+  /** A route has the prices and sizes of its first model. The field names are the vendors' own. */
+  private ObjectNode describe(ApiCall call, ModelCallRules rules, ModelApi api, String name) {
+    boolean isGemini = api == ModelApi.GEMINI;
+    ObjectNode entry = isGemini ? geminiEntry(name) : entry(name);
+    String qualified = authorizer.qualify(call, rules, api, name);
+    List<String> targets =
+        rules.findRoute(qualified).stream().flatMap(it -> it.models().stream()).map(ModelRoute.Target::model).toList();
+    if (!targets.isEmpty()) {
+      entry.set("models", Json.tree(targets));
+    }
+    authorizer
+        .findOtherPayer(call, rules, name, qualified)
+        .or(call.caller().owner()::team)
+        .ifPresent(it -> entry.put("team", it));
+    authorizer
+        .directory()
+        .describe(call.tenant(), targets.isEmpty() ? qualified : targets.getFirst())
+        .ifPresent(
+            facts -> {
+              entry.set("pricing", Json.tree(facts.pricing()));
+              facts.maxInputTokens().ifPresent(it -> entry.put(isGemini ? "inputTokenLimit" : "max_input_tokens", it));
+              facts.maxOutputTokens().ifPresent(it -> entry.put(isGemini ? "outputTokenLimit" : "max_tokens", it));
+            });
+    return entry;
   }
 
   private static ObjectNode entry(String name) {

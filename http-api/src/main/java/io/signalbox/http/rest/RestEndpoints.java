@@ -1,6 +1,5 @@
 package io.signalbox.http.rest;
 
-import io.signalbox.http.rest.governance.BudgetRoutes;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.crew.CrewRoutes;
@@ -175,7 +174,6 @@ public record RestEndpoints(
             new CurrentCallerRoutes(modules).endpoints(),
             new ReadingRoutes(audit).endpoints(),
             new SummaryRoutes(modules, quotas, clock).endpoints(),
-            new BudgetRoutes(modules, quotas, sharedServices.models(), clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
             new ThreadRoutes(sharedServices.callLog(), sharedServices.threadActivity()).endpoints(),
             new IncidentRoutes(modules, sharedServices.incidents(), AuditTrail.of(system), clock)

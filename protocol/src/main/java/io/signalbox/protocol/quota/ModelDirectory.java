@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import java.util.Optional;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,11 @@ public interface ModelDirectory {
         }
 
         @Override
+        public Optional<ModelFacts> describe(String tenant, String model) {
+          return Optional.empty();
+        }
+
+        @Override
         public CompletionStage<ModelCallRules> rules(String tenant) {
           return CompletableFuture.completedStage(ModelCallRules.NONE);
         }
@@ -31,6 +37,9 @@ public interface ModelDirectory {
 
   /** Returns the models to offer in lists, as {@code provider/model}. */
   Set<String> listed(String tenant);
+
+  /** Returns the prices and sizes of {@code provider/model}, if it has a price. It may block. */
+  Optional<ModelFacts> describe(String tenant, String model);
 
   /** Returns the tenant's routes and limits. */
   CompletionStage<ModelCallRules> rules(String tenant);

@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.protocol.quota.ModelFacts;
+import java.util.Optional;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.protocol.llm.ModelApi;
@@ -28,5 +30,10 @@ public record ConfiguredModelDirectory(ModelDispatcher models, ModelCallRulesSou
   @Override
   public CompletionStage<ModelCallRules> rules(String tenant) {
     return rulesSource.of(tenant);
+  }
+
+  @Override
+  public Optional<ModelFacts> describe(String tenant, String model) {
+    return models.providers().prices().forTenant(tenant).describe(model);
   }
 }

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  *
  * @param tiers the rates for long prompts, in ascending order of their thresholds
  * @param maxOutputTokens the length of the longest response that the model can produce
+ * @param maxInputTokens the length of the longest prompt, which lists of models show
  */
-public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> maxOutputTokens) {
+public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> maxOutputTokens, Optional<Integer> maxInputTokens) {
   /** The rates for all tokens of a call that has more than {@code above} input tokens. */
   public record Tier(long above, TokenRates rates) {}
 
@@ -29,6 +30,10 @@ public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> m
       throw new IllegalArgumentException(
           "Each tier needs a positive value of its own for above, not " + thresholds + ".");
     }
+    if (maxInputTokens.filter(it -> it < 1).isPresent()) {
+      throw new IllegalArgumentException(
+          "max-input-tokens must be at least 1, not " + maxInputTokens.get() + ".");
+    }
     if (maxOutputTokens.filter(it -> it < 1).isPresent()) {
       throw new IllegalArgumentException(
           "max-output-tokens must be at least 1, not " + maxOutputTokens.get() + ".");
@@ -37,7 +42,7 @@ public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> m
 
   /** Creates a price with one rate for input and one for output, in dollars per million tokens. */
   public ModelPrice(double input, double output) {
-    this(TokenRates.of(input, output), List.of(), Optional.empty());
+    this(TokenRates.of(input, output), List.of(), Optional.empty(), Optional.empty());
   }
 
   /** Reads prices that are keyed by model name. */
@@ -50,13 +55,12 @@ public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> m
     try {
       Config price = prices.getConfig(ConfigUtil.joinPath(model));
       return new ModelPrice(
-          readRates(price, "max-output-tokens", "tiers"),
+          readRates(price, "max-input-tokens", "max-output-tokens", "tiers"),
           price.hasPath("tiers")
               ? price.getConfigList("tiers").stream().map(ModelPrice::readTier).toList()
               : List.of(),
-          price.hasPath("max-output-tokens")
-              ? Optional.of(price.getInt("max-output-tokens"))
-              : Optional.empty());
+Optional.of("max-output-tokens").filter(price::hasPath).map(price::getInt),
+Optional.of("max-input-tokens").filter(price::hasPath).map(price::getInt));
     } catch (ConfigException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "prices.\"" + model + "\" is not a valid price. " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.quota.ModelFacts;
 import io.signalbox.protocol.llm.TokenUsage;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,18 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel, Map<String, Strin
   /** Returns the length of the longest response that the model can produce, if it is known. */
   public Optional<Integer> maxOutputTokens(String model) {
     return candidates(model).flatMap(it -> it.maxOutputTokens().stream()).findFirst();
+  }
+
+  /** Returns the prices and sizes of a model, if it has a price. */
+  public Optional<ModelFacts> describe(String model) {
+    return find(model)
+        .map(ModelPrice::rates)
+        .map(
+            it ->
+                new ModelFacts(
+                    new ModelFacts.Rates(it.input(), it.output(), it.cachedInput(), it.cacheWrite()),
+                    candidates(model).flatMap(price -> price.maxInputTokens().stream()).findFirst(),
+                    maxOutputTokens(model)));
   }
 
   /** Returns the provider's models that have a shipped price and can be called by that name. */

@@ -83,6 +83,6 @@ public final class StoredProviderPrices implements TenantPrices {
             price.output(),
             price.reasoning().orElse(price.output())),
         List.of(),
-        price.maxOutputTokens());
+        price.maxOutputTokens(), price.maxInputTokens());
   }
 }

@@ -57,7 +57,7 @@ record KindAdapters(List<KindAdapter> all) {
                     PROTECTED, "A value cannot be read, so a file only names its source."),
                 List.of()))
         : new NamedKindAdapter(
-            description, it -> kind.toSpec(it.remove(RESPONSE_FIELDS)), KindAdapters::fileOrigin);
+            description, it -> kind.toSpec(it.remove(RESPONSE_FIELDS)), KindAdapters::derivedOrigin);
   }
 
   private static int rank(KindAdapter adapter) {
@@ -95,7 +95,7 @@ record KindAdapters(List<KindAdapter> all) {
   }
 
   private static NamedKindAdapter named(KindDescription kind, List<String> responseFields) {
-    return new NamedKindAdapter(kind, without(responseFields), KindAdapters::fileOrigin);
+    return new NamedKindAdapter(kind, without(responseFields), KindAdapters::derivedOrigin);
   }
 
   private static KindAdapter state(String kind, String path, String reason) {
@@ -107,9 +107,12 @@ record KindAdapters(List<KindAdapter> all) {
     return response -> response.remove(RESPONSE_FIELDS).remove(fields);
   }
 
-  private static Optional<String> fileOrigin(JsonNode item) {
-    return Optional.of("defined in the gateway's settings")
-        .filter(_ -> item.path("source").asText().equals("file"));
+  private static Optional<String> derivedOrigin(JsonNode item) {
+    return switch (item.path("source").asText()) {
+      case "file" -> Optional.of("defined in the gateway's settings");
+      case "team" -> Optional.of("defined by a team");
+      default -> Optional.empty();
+    };
   }
 
   private static ObjectNode toolSpec(ObjectNode response) {

@@ -157,10 +157,11 @@ final class ProviderParser {
         rate(price, "cacheWrite"),
         rate(price, "cacheWrite1h"),
         rate(price, "reasoning"),
-        price
-            .any("maxOutputTokens")
-            .filter(it -> !it.isNull())
-            .map(_ -> price.integer("maxOutputTokens", 1, 1, Integer.MAX_VALUE)));
+tokenLimit(price, "maxOutputTokens"), tokenLimit(price, "maxInputTokens"));
+  }
+
+  private static Optional<Integer> tokenLimit(JsonFieldReader price, String name) {
+    return price.any(name).filter(it -> !it.isNull()).map(_ -> price.integer(name, 1, 1, Integer.MAX_VALUE));
   }
 
   private static double requiredRate(JsonFieldReader price, String name) {

@@ -1,0 +1,180 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks who pays for model calls, and who sees them, while teams are separated. */
+class TeamSpendingJourney {
+  private static final RecordingService MODEL = open();
+  private static final String TEAM = "Signalbox-Team";
+  private static final String END_USER = "Signalbox-On-Behalf-Of";
+  private static final String THREAD = "Signalbox-Thread";
+
+  /** Each call of openai/dear costs one dollar, and reserves as much. */
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          LiveGateway.masterKey()
+              + """
+              signalbox.agents.models {
+                openai { base-url = "%s/v1" }
+                prices { "openai/dear" { input = 0, output = 200000 } }
+              }
+              """
+                  .formatted(MODEL.url()));
+
+  private final Client admin = GATEWAY.client();
+
+  private static RecordingService open() {
+    try {
+      return RecordingService.open();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @BeforeAll
+  static void separate() throws Exception {
+    MODEL.on("/v1/chat", new GullibleModel()::answer);
+    GATEWAY.client().put("/v1/access-settings", "{separation: teams}").expect(200);
+  }
+
+  @AfterAll
+  static void close() {
+    MODEL.close();
+  }
+
+  private void team(String name, String fields) throws Exception {
+    Client.Reply reply = admin.put("/v1/teams/" + name, "{" + fields + "}");
+    assertThat(reply.status()).as(reply.response().body()).isIn(200, 201);
+  }
+
+  private static Client.Reply ask(Client client, String model, String text, String... headers)
+      throws Exception {
+    return client.post(
+        "/v1/chat/completions",
+        "{model: openai/%s, max_tokens: 5, messages: [{role: user, content: \"%s\"}]}"
+            .formatted(model, text),
+        headers);
+  }
+
+  private static List<String> column(Client client, String path, String field, String... headers)
+      throws Exception {
+    JsonNode items = client.get(path, headers).expect(200).json().path("items");
+    return items.valueStream().map(it -> it.path(field).asText("")).toList();
+  }
+
+  @Test
+  void aLeadSeesWhatAMemberSpentAndNothingOfWhatItWrote() throws Exception {
+    team("search", "members: ['user:ann', 'user:bob'], leads: ['user:lea'], models: ['openai/*']");
+    Client ann = admin.keyFor("user:ann", "");
+    Client bob = admin.keyFor("user:bob", "");
+    Client lea = admin.keyFor("user:lea", "");
+    String key = "sk-proj-" + "aB3dE6gH9jK2mN5pQ8sT1vW4yZ7cF0hL3nR6uX9a";
+    String thread =
+        ask(ann, "dear", "private\\n words " + key, THREAD, "private-name", "Signalbox-Tags", "topic=private")
+            .expect(200)
+            .header(THREAD);
+    ask(admin.keyFor("service:search/bot", ""), "dear", "shared words").expect(200);
+
+    assertThat(column(ann, "/v1/model-calls", "preview"))
+        .satisfiesExactly(
+            it -> assertThat(it).isEqualTo("shared words"),
+            it -> assertThat(it).startsWith("private words").doesNotContain(key));
+    assertThat(column(bob, "/v1/threads", "preview")).containsExactly("shared words");
+    assertThat(column(bob, "/v1/usage?by=key", "key")).isEmpty();
+    assertThat(column(lea, "/v1/model-calls", "caller")).containsExactly("service:search/bot", "user:ann");
+    assertThat(column(lea, "/v1/usage?by=month&person=ann", "month")).containsExactly(YearMonth.now(ZoneOffset.UTC).toString());
+    assertThat(column(lea, "/v1/usage?by=team", "costMicros")).containsExactly("2000000");
+    assertThat(column(lea, "/v1/threads?person=ann&model=openai/dear", "id")).containsExactly(thread);
+    String next = lea.get("/v1/threads?limit=1").json().path("nextCursor").asText();
+    assertThat(column(lea, "/v1/threads?limit=1&cursor=" + next, "id")).containsExactly(thread);
+    for (String list : List.of("model-calls", "threads", "usage?by=tag:topic,thread")) {
+      assertThat(lea.get("/v1/" + list).expect(200).response().body()).doesNotContain("private");
+    }
+    for (String guess : List.of("threads?name=private-name", "model-calls?thread=private-name", "usage?tag:topic=private")) {
+      assertThat(column(lea, "/v1/" + guess, "calls")).as(guess).isEmpty();
+      assertThat(column(ann, "/v1/" + guess, "calls")).as(guess).hasSize(1);
+    }
+    lea.get("/v1/threads/" + thread).problem(404);
+    bob.get("/v1/threads/private-name").problem(404);
+    assertThat(column(admin, "/v1/model-calls?team=search", "preview")).containsExactly("shared words", "");
+    admin.get("/v1/threads/" + thread).expect(200);
+    assertThat(ann.get("/v1/me/readings").response().body()).contains(thread);
+    admin.get("/v1/usage?teams=search").problem(422);
+
+    admin.post("/v1/audit/erasures", "{thread: '%s', reason: asked}".formatted(thread)).expect(200);
+    assertThat(column(ann, "/v1/model-calls?person=ann", "preview")).containsExactly("");
+  }
+
+  @Test
+  void anAllowanceReplacesTheMemberBudgetAndKeepsWhatWasSpent() throws Exception {
+    String fields = "members: ['user:cy', 'user:di'], leads: ['user:lou'], models: ['openai/*'], budget: 3/month, memberBudget: 1/month";
+    team("ads", fields);
+    Client cy = admin.keyFor("user:cy", "");
+    Client di = admin.keyFor("user:di", "");
+    String members = "/v1/budgets/team:ads:member:month";
+    assertThat(cy.get(members).expect(200).json().at("/usage/0/remaining/money").asInt()).isEqualTo(1);
+    assertThat(ask(cy, "unpriced", "a").response().body()).contains("has no price");
+    ask(cy, "dear", "a").expect(200);
+    ask(cy, "dear", "b").expect(429);
+
+    team("ads", fields + ", allowances: {'user:cy': 2/month}");
+    ask(cy, "dear", "c").expect(200);
+    ask(cy, "dear", "d").expect(429);
+    ask(di, "dear", "e").expect(200);
+    Client lou = admin.keyFor("user:lou", "");
+    assertThat(ask(lou, "dear", "f").expect(429).response().body()).contains("budget team:ads has");
+
+    assertThat(di.get("/v1/budgets").expect(200).response().body()).contains("team:ads", "user:di").doesNotContain("user:cy");
+    assertThat(lou.get(members).json().findValuesAsText("value")).contains("user:cy", "user:di");
+    admin.keyFor("service:other", "").get(members).problem(404);
+    assertThat(column(admin, "/v1/budgets", "name")).contains("team:ads");
+  }
+
+  @Test
+  void theTeamThatListsAModelPaysUnlessAnotherWasNamed() throws Exception {
+    team("alpha", "members: ['user:eve'], models: [openai/gpt-5-mini]");
+    team("beta", "members: ['user:eve'], models: [openai/dear]");
+    Client eve = admin.keyFor("user:eve", "");
+    ask(eve, "dear", "a", TEAM, "alpha").expect(403);
+    ask(eve, "dear", "b").expect(200);
+    String body = "{model: openai/%s, messages: [{role: user, content: c}]}";
+    eve.post("/jobs/mixed/v1/chat/completions", body.formatted("gpt-5-mini")).expect(200);
+    eve.post("/jobs/mixed/v1/chat/completions", body.formatted("dear")).expect(200);
+    assertThat(column(eve, "/v1/model-calls", "team")).containsExactly("beta", "alpha", "beta");
+
+    assertThat(eve.get("/v1/models").json().findValuesAsText("team")).containsExactly("beta", "alpha");
+    JsonNode models = eve.get("/v1/models", TEAM, "alpha").json().path("data");
+    assertThat(models).hasSize(1);
+    assertThat(models.at("/0/pricing/input").asDouble()).isPositive();
+    assertThat(models.at("/0/max_input_tokens").asInt()).isPositive();
+  }
+
+  @Test
+  void endUsersHaveThreadsAndBudgetsOfTheirOwn() throws Exception {
+    admin.put("/v1/budgets/customers", "{scope: {team: shop, endUser: '*'}, limits: {calls: 1}, period: P1M}").expect(201);
+    Client shop = admin.keyFor("service:shop", "");
+    String body = "{model: openai/dear, onBehalfOf: first, messages: [{role: user, content: a}]}";
+    String first = shop.post("/v1/chat/completions", body, THREAD, "chat").expect(200).header(THREAD);
+    assertThat(MODEL.received().getLast().body()).doesNotContain("onBehalfOf");
+    ask(shop, "dear", "b", END_USER, "first").expect(429);
+    String second = ask(shop, "dear", "a", THREAD, "chat", END_USER, "second").expect(200).header(THREAD);
+
+    assertThat(second).isNotEqualTo(first);
+    shop.get("/v1/threads/" + first, END_USER, "second").problem(404);
+    assertThat(column(shop, "/v1/usage?by=endUser", "endUser")).containsExactly("first", "second");
+    assertThat(shop.get("/v1/budgets/customers").json().findValuesAsText("value")).containsExactly("first", "second");
+    assertThat(shop.get("/v1/budgets/customers", END_USER, "second").json().findValuesAsText("value")).containsExactly("second");
+  }
+}
