@@ -87,7 +87,10 @@ class AuthorizationMatrixJourney {
   private static final Set<String> EVERYBODYS =
       Set.of(
           "GET /v1/me",
-"GET /v1/usage", "GET /v1/model-calls", "GET /v1/threads", "GET /v1/budgets",
+          "GET /v1/usage",
+          "GET /v1/model-calls",
+          "GET /v1/threads",
+          "GET /v1/budgets",
           "GET /v1/me/readings",
           "GET /v1/me/keys",
           "GET /v1/teams",

@@ -28,7 +28,7 @@ class TeamSpendingJourney {
               + """
               signalbox.agents.models {
                 openai { base-url = "%s/v1" }
-                prices { "openai/dear" { input = 0, output = 200000 } }
+                prices { "openai/dear" { input = 0, output = 200000 }, "openai/gpt-5-mini" { input = 1, output = 1 } }
               }
               """
                   .formatted(MODEL.url()));
@@ -82,7 +82,14 @@ class TeamSpendingJourney {
     Client lea = admin.keyFor("user:lea", "");
     String key = "sk-proj-" + "aB3dE6gH9jK2mN5pQ8sT1vW4yZ7cF0hL3nR6uX9a";
     String thread =
-        ask(ann, "dear", "private\\n words " + key, THREAD, "private-name", "Signalbox-Tags", "topic=private")
+        ask(
+                ann,
+                "dear",
+                "private\\n words " + key,
+                THREAD,
+                "private-name",
+                "Signalbox-Tags",
+                "topic=private")
             .expect(200)
             .header(THREAD);
     ask(admin.keyFor("service:search/bot", ""), "dear", "shared words").expect(200);
@@ -93,24 +100,35 @@ class TeamSpendingJourney {
             it -> assertThat(it).startsWith("private words").doesNotContain(key));
     assertThat(column(bob, "/v1/threads", "preview")).containsExactly("shared words");
     assertThat(column(bob, "/v1/usage?by=key", "key")).isEmpty();
-    assertThat(column(lea, "/v1/model-calls", "caller")).containsExactly("service:search/bot", "user:ann");
-    assertThat(column(lea, "/v1/usage?by=month&person=ann", "month")).containsExactly(YearMonth.now(ZoneOffset.UTC).toString());
+    assertThat(column(lea, "/v1/model-calls", "caller"))
+        .containsExactly("service:search/bot", "user:ann");
+    assertThat(column(lea, "/v1/usage?by=month&person=ann", "month"))
+        .containsExactly(YearMonth.now(ZoneOffset.UTC).toString());
     assertThat(column(lea, "/v1/usage?by=team", "costMicros")).containsExactly("2000000");
-    assertThat(column(lea, "/v1/threads?person=ann&model=openai/dear", "id")).containsExactly(thread);
+    assertThat(column(lea, "/v1/threads?person=ann&model=openai/dear", "id"))
+        .containsExactly(thread);
     String next = lea.get("/v1/threads?limit=1").json().path("nextCursor").asText();
     assertThat(column(lea, "/v1/threads?limit=1&cursor=" + next, "id")).containsExactly(thread);
     for (String list : List.of("model-calls", "threads", "usage?by=tag:topic,thread")) {
       assertThat(lea.get("/v1/" + list).expect(200).response().body()).doesNotContain("private");
     }
-    for (String guess : List.of("threads?name=private-name", "model-calls?thread=private-name", "usage?tag:topic=private")) {
+    for (String guess :
+        List.of(
+            "threads?name=private-name",
+            "model-calls?thread=private-name",
+            "usage?tag:topic=private")) {
       assertThat(column(lea, "/v1/" + guess, "calls")).as(guess).isEmpty();
       assertThat(column(ann, "/v1/" + guess, "calls")).as(guess).hasSize(1);
     }
     lea.get("/v1/threads/" + thread).problem(404);
     bob.get("/v1/threads/private-name").problem(404);
-    assertThat(column(admin, "/v1/model-calls?team=search", "preview")).containsExactly("shared words", "");
+    assertThat(column(admin, "/v1/model-calls?team=search", "preview"))
+        .containsExactly("shared words", "");
     admin.get("/v1/threads/" + thread).expect(200);
-    assertThat(ann.get("/v1/me/readings").response().body()).contains(thread);
+    Eventually.get(
+        "the reading is shown",
+        () -> ann.get("/v1/me/readings").response().body(),
+        it -> it.contains(thread));
     admin.get("/v1/usage?teams=search").problem(422);
 
     admin.post("/v1/audit/erasures", "{thread: '%s', reason: asked}".formatted(thread)).expect(200);
@@ -119,12 +137,14 @@ class TeamSpendingJourney {
 
   @Test
   void anAllowanceReplacesTheMemberBudgetAndKeepsWhatWasSpent() throws Exception {
-    String fields = "members: ['user:cy', 'user:di'], leads: ['user:lou'], models: ['openai/*'], budget: 3/month, memberBudget: 1/month";
+    String fields =
+        "members: ['user:cy', 'user:di'], leads: ['user:lou'], models: ['openai/*'], budget: 3/month, memberBudget: 1/month";
     team("ads", fields);
     Client cy = admin.keyFor("user:cy", "");
     Client di = admin.keyFor("user:di", "");
     String members = "/v1/budgets/team:ads:member:month";
-    assertThat(cy.get(members).expect(200).json().at("/usage/0/remaining/money").asInt()).isEqualTo(1);
+    assertThat(cy.get(members).expect(200).json().at("/usage/0/remaining/money").asInt())
+        .isEqualTo(1);
     assertThat(ask(cy, "unpriced", "a").response().body()).contains("has no price");
     ask(cy, "dear", "a").expect(200);
     ask(cy, "dear", "b").expect(429);
@@ -136,7 +156,9 @@ class TeamSpendingJourney {
     Client lou = admin.keyFor("user:lou", "");
     assertThat(ask(lou, "dear", "f").expect(429).response().body()).contains("budget team:ads has");
 
-    assertThat(di.get("/v1/budgets").expect(200).response().body()).contains("team:ads", "user:di").doesNotContain("user:cy");
+    assertThat(di.get("/v1/budgets").expect(200).response().body())
+        .contains("team:ads", "user:di")
+        .doesNotContain("user:cy");
     assertThat(lou.get(members).json().findValuesAsText("value")).contains("user:cy", "user:di");
     admin.keyFor("service:other", "").get(members).problem(404);
     assertThat(column(admin, "/v1/budgets", "name")).contains("team:ads");
@@ -154,7 +176,8 @@ class TeamSpendingJourney {
     eve.post("/jobs/mixed/v1/chat/completions", body.formatted("dear")).expect(200);
     assertThat(column(eve, "/v1/model-calls", "team")).containsExactly("beta", "alpha", "beta");
 
-    assertThat(eve.get("/v1/models").json().findValuesAsText("team")).containsExactly("beta", "alpha");
+    assertThat(eve.get("/v1/models").json().findValuesAsText("team"))
+        .containsExactly("beta", "alpha");
     JsonNode models = eve.get("/v1/models", TEAM, "alpha").json().path("data");
     assertThat(models).hasSize(1);
     assertThat(models.at("/0/pricing/input").asDouble()).isPositive();
@@ -163,18 +186,28 @@ class TeamSpendingJourney {
 
   @Test
   void endUsersHaveThreadsAndBudgetsOfTheirOwn() throws Exception {
-    admin.put("/v1/budgets/customers", "{scope: {team: shop, endUser: '*'}, limits: {calls: 1}, period: P1M}").expect(201);
+    admin
+        .put(
+            "/v1/budgets/customers",
+            "{scope: {team: shop, endUser: '*'}, limits: {calls: 1}, period: P1M}")
+        .expect(201);
     Client shop = admin.keyFor("service:shop", "");
     String body = "{model: openai/dear, onBehalfOf: first, messages: [{role: user, content: a}]}";
-    String first = shop.post("/v1/chat/completions", body, THREAD, "chat").expect(200).header(THREAD);
-    assertThat(MODEL.received().getLast().body()).doesNotContain("onBehalfOf");
+    String first =
+        shop.post("/v1/chat/completions", body, THREAD, "chat").expect(200).header(THREAD);
+    assertThat(MODEL.received("/v1/chat/completions").getLast().body())
+        .doesNotContain("onBehalfOf");
     ask(shop, "dear", "b", END_USER, "first").expect(429);
-    String second = ask(shop, "dear", "a", THREAD, "chat", END_USER, "second").expect(200).header(THREAD);
+    String second =
+        ask(shop, "dear", "a", THREAD, "chat", END_USER, "second").expect(200).header(THREAD);
 
     assertThat(second).isNotEqualTo(first);
     shop.get("/v1/threads/" + first, END_USER, "second").problem(404);
     assertThat(column(shop, "/v1/usage?by=endUser", "endUser")).containsExactly("first", "second");
-    assertThat(shop.get("/v1/budgets/customers").json().findValuesAsText("value")).containsExactly("first", "second");
-    assertThat(shop.get("/v1/budgets/customers", END_USER, "second").json().findValuesAsText("value")).containsExactly("second");
+    assertThat(shop.get("/v1/budgets/customers").json().findValuesAsText("value"))
+        .containsExactly("first", "second");
+    assertThat(
+            shop.get("/v1/budgets/customers", END_USER, "second").json().findValuesAsText("value"))
+        .containsExactly("second");
   }
 }

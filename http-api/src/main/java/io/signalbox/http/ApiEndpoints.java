@@ -1,7 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.http.rest.support.QuotaQueryClient;
-import io.signalbox.http.rest.governance.BudgetRoutes;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -16,6 +14,8 @@ import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.access.TerminalLoginRoutes;
+import io.signalbox.http.rest.governance.BudgetRoutes;
+import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.DefinitionGuard;
@@ -91,7 +91,12 @@ final class ApiEndpoints {
     List<HttpEndpoint> core =
         Stream.of(
                 rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-                new BudgetRoutes(modules, new QuotaQueryClient(system, settings.askTimeout()), dependencies.models(), clock).endpoints(),
+                new BudgetRoutes(
+                        modules,
+                        new QuotaQueryClient(system, settings.askTimeout()),
+                        dependencies.models(),
+                        clock)
+                    .endpoints(),
                 mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
                 new JobRoutes(
                         jobs,

@@ -1,9 +1,9 @@
 package io.signalbox.agents.guardrail;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.llm.ModelApi;

@@ -1,6 +1,5 @@
 package io.signalbox.agents.guardrail;
 
-import io.signalbox.protocol.access.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -104,7 +104,7 @@ class JudgeDetectorTest {
             new ModelCallRecord.Origin(
                 "acme",
                 Optional.of("run"),
-Owner.of("system:guardrail"),
+                Owner.of("system:guardrail"),
                 "shop",
                 Optional.of("clerk"),
                 "judge/127.0.0.1",

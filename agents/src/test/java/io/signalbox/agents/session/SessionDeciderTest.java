@@ -70,7 +70,8 @@ class SessionDeciderTest {
             "user:alice",
             Optional.empty(),
             Optional.empty(),
-            Optional.of(new ReplayMode.ModelTarget(replay, ReplayMode.LIVE)), Optional.empty());
+            Optional.of(new ReplayMode.ModelTarget(replay, ReplayMode.LIVE)),
+            Optional.empty());
     return new SessionCommand.Converse(
         it.run(),
         key,

@@ -65,7 +65,11 @@ final class BenchCompany {
     try (BenchHttpConnection connection = connectAs(person)) {
       for (int i = 0; i < REAL_CALLS; i++) {
         ObjectNode request = Json.object().put("model", "scripted/echo");
-        request.putArray("messages").addObject().put("role", "user").put("content", ("Question " + i + ". ").repeat(300));
+        request
+            .putArray("messages")
+            .addObject()
+            .put("role", "user")
+            .put("content", ("Question " + i + ". ").repeat(300));
         require(connection.post("/v1/chat/completions", request.toString(), JSON));
       }
     }

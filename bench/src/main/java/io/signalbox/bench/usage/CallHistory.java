@@ -5,7 +5,8 @@ import java.io.IOException;
 
 /**
  * Writes a synthetic history of 30 days straight into the tables of the call log and the usage
- * totals, with threads and runs. Its callers are the people and one service for each team of {@link BenchCompany}. They differ widely in activity, and use eight models on three server processes.
+ * totals, with threads and runs. Its callers are the people and one service for each team of {@link
+ * BenchCompany}. They differ widely in activity, and use eight models on three server processes.
  */
 final class CallHistory {
   /** This key and this model were used only on the oldest days. */
@@ -63,7 +64,12 @@ final class CallHistory {
             n < %1$d / 10 and mod(n / 20, 4) = 0 as retired
           from generate_series(1, %1$d) n) drawn) calls
       """
-            .formatted(calls, RETIRED_KEY, RETIRED_MODEL, BenchCompany.TEAMS * BenchCompany.TEAM_SIZE, BenchCompany.TEAM_SIZE));
+            .formatted(
+                calls,
+                RETIRED_KEY,
+                RETIRED_MODEL,
+                BenchCompany.TEAMS * BenchCompany.TEAM_SIZE,
+                BenchCompany.TEAM_SIZE));
     database.execute(TOTALS);
     database.execute(THREADS);
     database.execute(RUNS);

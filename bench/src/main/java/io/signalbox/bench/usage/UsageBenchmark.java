@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** Measures how fast the call log and the usage report answer when the log has a million calls, for an administrator and for the developers and leads of 40 teams. */
+/**
+ * Measures how fast the call log and the usage report answer when the log has a million calls, for
+ * an administrator and for the developers and leads of 40 teams.
+ */
 public final class UsageBenchmark implements Benchmark {
   private static final int WARM_UP_REQUESTS = 5;
   private static final int REQUESTS = 40;
@@ -57,8 +60,18 @@ public final class UsageBenchmark implements Benchmark {
     return 0;
   }
 
-  private static void measure(BenchCompany company, String role, int person, String keys, BenchmarkResults results) throws IOException {
-    for (String path : List.of("/v1/model-calls", "/v1/threads", "/v1/usage?by=day,model", "/v1/usage?by=person", "/v1/budgets", keys, "/v1/runs")) {
+  private static void measure(
+      BenchCompany company, String role, int person, String keys, BenchmarkResults results)
+      throws IOException {
+    for (String path :
+        List.of(
+            "/v1/model-calls",
+            "/v1/threads",
+            "/v1/usage?by=day,model",
+            "/v1/usage?by=person",
+            "/v1/budgets",
+            keys,
+            "/v1/runs")) {
       ProgressLog.print(role + ": " + path);
       results.put("ms at p95, " + role + ": " + path, p95Millis(company.connectAs(person), path));
     }
@@ -70,8 +83,8 @@ public final class UsageBenchmark implements Benchmark {
         "/v1/model-calls",
         "/v1/model-calls?key=service:team-0",
         "/v1/model-calls?key=service:team-39",
-"/v1/model-calls?team=team-39",
-"/v1/threads?team=team-39",
+        "/v1/model-calls?team=team-39",
+        "/v1/threads?team=team-39",
         "/v1/model-calls?key=" + CallHistory.RETIRED_KEY,
         "/v1/model-calls?model=route/fast",
         "/v1/model-calls?model=" + CallHistory.RETIRED_MODEL,
@@ -81,7 +94,7 @@ public final class UsageBenchmark implements Benchmark {
         "/v1/usage?by=day,model",
         "/v1/usage?by=day,key",
         "/v1/usage?by=tag:team",
-"/v1/usage?by=month,team",
+        "/v1/usage?by=month,team",
         "/v1/usage?by=key,model,day",
         "/v1/usage?by=key,model,day&format=csv&limit=10000");
   }

@@ -44,7 +44,8 @@ public final class CallsCommand extends AdminCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     QueryString query =
-        filters.toQuery()
+        filters
+            .toQuery()
             .with("id", id.filter(it -> !it.equals("last")))
             .with("failed", Optional.of("true").filter(_ -> failed))
             .with("limit", id.isPresent() ? Optional.of("1") : limit)
@@ -64,7 +65,8 @@ public final class CallsCommand extends AdminCommand {
   }
 
   private void printList(JsonNode page) {
-    TextTable table = new TextTable("ID", "STARTED", "KEY", "MODEL", "STATUS", "TOKENS", "COST", "PROMPT");
+    TextTable table =
+        new TextTable("ID", "STARTED", "KEY", "MODEL", "STATUS", "TOKENS", "COST", "PROMPT");
     for (JsonNode call : page.path("items")) {
       table.row(
           call.path("id").asText(),
@@ -74,7 +76,8 @@ public final class CallsCommand extends AdminCommand {
           TranscriptFormatter.status(call),
           DisplayFormat.count(
               call.path("inputTokens").asLong() + call.path("outputTokens").asLong()),
-          TranscriptFormatter.cost(call), shorten(call.path("preview").asText()));
+          TranscriptFormatter.cost(call),
+          shorten(call.path("preview").asText()));
     }
     table.print(out);
     if (page.hasNonNull("nextCursor")) {

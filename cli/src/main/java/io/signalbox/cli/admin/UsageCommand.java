@@ -38,9 +38,7 @@ public final class UsageCommand extends AdminCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     List<String> groups = by.isEmpty() ? List.of("day", "key", "model") : by;
-    QueryString query =
-        filters.toQuery()
-            .with("by", Optional.of(String.join(",", groups)));
+    QueryString query = filters.toQuery().with("by", Optional.of(String.join(",", groups)));
     if (csv) {
       client
           .getText("/v1/usage" + query.with("format", Optional.of("csv")).text())

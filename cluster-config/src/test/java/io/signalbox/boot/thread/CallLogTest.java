@@ -1,8 +1,5 @@
 package io.signalbox.boot.thread;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.CALLER;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.request;
@@ -14,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.ThreadFixture.StoredCall;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -28,7 +26,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -150,7 +150,8 @@ class CallLogTest {
 
   private List<String> usage(CallLog.Visibility visibility, int lastDay, String... by) {
     UsageQuery query =
-        new UsageQuery(List.of(by), Map.of(), LocalDate.of(2026, 3, 1), LocalDate.of(2026, 3, lastDay));
+        new UsageQuery(
+            List.of(by), Map.of(), LocalDate.of(2026, 3, 1), LocalDate.of(2026, 3, lastDay));
     return readAll(1, page -> threads.log.usage(visibility, query, page)).stream()
         .map(it -> it.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
         .toList();
@@ -217,13 +218,9 @@ class CallLogTest {
     Map<String, String> values = new HashMap<>(Map.of("key", CALLER));
     model.ifPresent(it -> values.put("model", it));
     thread.ifPresent(it -> values.put("thread", it));
-    CallLog.CallFilter filter = new CallLog.CallFilter(values,
-            ANY,
-            status,
-            Optional.of(NOON),
-            Optional.empty(),
-            ANY,
-            false);
+    CallLog.CallFilter filter =
+        new CallLog.CallFilter(
+            values, ANY, status, Optional.of(NOON), Optional.empty(), ANY, false);
     return readAll(1, page -> threads.log.listCalls(visibility, filter, page)).stream()
         .map(it -> it.get("id").asText())
         .toList();
@@ -244,24 +241,23 @@ class CallLogTest {
                 Optional.of(first.reference().thread()),
                 Optional.empty()))
         .containsExactly(second.run().id());
-    assertThat(readAll(1, page -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), page)))
+    assertThat(
+            readAll(
+                1,
+                page ->
+                    threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), page)))
         .extracting(it -> it.path("name").asText() + it.get("calls"))
         .containsExactly("1", "work2");
     CallLog.PageRequest forged = new CallLog.PageRequest(1, Optional.of("x"));
-    assertThatThrownBy(() -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), forged))
+    assertThatThrownBy(
+            () -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), forged))
         .hasMessageContaining("cursor");
   }
 
   private List<String> callIds(Optional<String> id, boolean failedOnly) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
-Map.of(),
-            ANY,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            id,
-            failedOnly);
+            Map.of(), ANY, Optional.empty(), Optional.empty(), Optional.empty(), id, failedOnly);
     return readAll(1, page -> threads.log.listCalls(threads.all(), filter, page)).stream()
         .map(it -> it.get("id").asText())
         .toList();
@@ -279,7 +275,8 @@ Map.of(),
       assertThat(calls(other, ANY, Optional.of(id), Optional.empty())).isEmpty();
       assertThat(threads.log.seekThread(other, id, CALLER, new CallLog.ThreadStart.Offset(1)))
           .isEmpty();
-      assertThat(threads.log.listThreads(other, CallLog.CallFilter.of(Map.of()), page).items()).isEmpty();
+      assertThat(threads.log.listThreads(other, CallLog.CallFilter.of(Map.of()), page).items())
+          .isEmpty();
       assertThat(threads.log.readThread(other, id, CALLER, page)).isEmpty();
     }
     assertThat(

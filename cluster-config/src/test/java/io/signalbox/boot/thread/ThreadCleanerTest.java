@@ -1,12 +1,12 @@
 package io.signalbox.boot.thread;
 
-import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.ThreadFixture.StoredCall;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
@@ -212,12 +212,12 @@ class ThreadCleanerTest {
         Stream.of(kept, cleaned, late, queued).map(it -> "resp_" + it.run().id()).toList();
     assertThat(ids)
         .filteredOn(
-            id ->
-                threads.store.findByClientId(threads.tenant, ThreadFixture.OWNER, id).isPresent())
+            id -> threads.store.findByClientId(threads.tenant, ThreadFixture.OWNER, id).isPresent())
         .containsExactly(ids.getFirst());
     assertThat(threads.store.findUnknownClientIds(threads.tenant, ThreadFixture.OWNER, ids))
         .isEqualTo(ids.subList(1, 4));
-    assertThat(threads.store.findUnknownClientIds(threads.tenant, Owner.of("key:other"), ids)).isEqualTo(ids);
+    assertThat(threads.store.findUnknownClientIds(threads.tenant, Owner.of("key:other"), ids))
+        .isEqualTo(ids);
   }
 
   @Test

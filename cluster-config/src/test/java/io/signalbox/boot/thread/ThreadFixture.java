@@ -1,11 +1,11 @@
 package io.signalbox.boot.thread;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;

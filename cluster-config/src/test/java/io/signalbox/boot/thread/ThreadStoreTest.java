@@ -1,6 +1,5 @@
 package io.signalbox.boot.thread;
 
-import io.signalbox.protocol.access.Owner;
 import static io.signalbox.boot.thread.ThreadFixture.chat;
 import static io.signalbox.boot.thread.ThreadFixture.request;
 import static io.signalbox.boot.thread.ThreadFixture.text;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.ThreadFixture.StoredCall;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -120,7 +120,8 @@ class ThreadStoreTest {
     String thread = call.reference().thread();
     String clientId = "resp_" + attempt.id();
     ThreadStore node = threads.anotherNode();
-    ThreadStore.PastCall past = node.findByClientId(threads.tenant, ThreadFixture.OWNER, clientId).orElseThrow();
+    ThreadStore.PastCall past =
+        node.findByClientId(threads.tenant, ThreadFixture.OWNER, clientId).orElseThrow();
     assertThat(past.call()).isEqualTo(attempt);
     assertThat(past.request().map(ThreadFixture::text)).contains(text(chat("private")));
     assertThat(past.response().orElseThrow().path("text").asText()).isEqualTo("done");

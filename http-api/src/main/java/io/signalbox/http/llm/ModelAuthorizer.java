@@ -1,13 +1,10 @@
 package io.signalbox.http.llm;
 
-import io.signalbox.http.jobs.JobService;
-import io.signalbox.protocol.quota.ModelPayer;
-import io.signalbox.protocol.access.Membership;
-import java.util.List;
-import java.util.Optional;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ProviderToolFinder;
@@ -15,7 +12,10 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.quota.ModelPayer;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
+import java.util.Optional;
 
 /** Checks that a caller may use a model and the tools that its provider runs. Methods block. */
 record ModelAuthorizer(ModelDirectory directory) {
@@ -55,10 +55,16 @@ record ModelAuthorizer(ModelDirectory directory) {
   }
 
   /** Returns the caller's team that lists the model, if the team that would pay does not. */
-  Optional<String> findOtherPayer(ApiCall call, ModelCallRules rules, String model, String qualified) {
+  Optional<String> findOtherPayer(
+      ApiCall call, ModelCallRules rules, String model, String qualified) {
     return model.startsWith(AdmittedRequest.AGENT_PREFIX)
         ? Optional.empty()
-        : ModelPayer.findOtherTeam(rules.teams(), call.caller().owner(), call.caller().membership().teams(), model, List.of(qualified));
+        : ModelPayer.findOtherTeam(
+            rules.teams(),
+            call.caller().owner(),
+            call.caller().membership().teams(),
+            model,
+            List.of(qualified));
   }
 
   void authorizeProviderTools(ApiCall call, ClientRequest request) {

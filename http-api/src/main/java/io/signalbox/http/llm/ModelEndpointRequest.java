@@ -1,10 +1,10 @@
 package io.signalbox.http.llm;
 
-import io.signalbox.http.llm.error.ModelProblems;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Optional;
+import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import java.util.Optional;
 
 /** A parsed request to a model endpoint, and the form of response that it expects. */
 record ModelEndpointRequest(ClientRequest request, AdmittedRequest.Form form) {

@@ -93,8 +93,7 @@ public final class ModelEndpoints {
             path,
             call ->
                 streamLimiter.withStream(
-                    call.tenant(),
-                    () -> exchanges.serve(() -> admit(call, parser.apply(call)))))
+                    call.tenant(), () -> exchanges.serve(() -> admit(call, parser.apply(call)))))
         .requiresPermission("mcp:write");
   }
 
@@ -114,14 +113,16 @@ public final class ModelEndpoints {
     if (resolved != parsed.request()) {
       authorizer.authorizeProviderTools(call, resolved);
     }
-    return new ModelExchangeService.Admission(call, new AdmittedRequest(
-        resolved,
-        parsed.form(),
-        threadName(call),
-        ThreadHeaders.tags(call),
-        rules.keepsContent(parsed.request().model()),
-        Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
-            .filter(_ -> resolved != parsed.request())));
+    return new ModelExchangeService.Admission(
+        call,
+        new AdmittedRequest(
+            resolved,
+            parsed.form(),
+            threadName(call),
+            ThreadHeaders.tags(call),
+            rules.keepsContent(parsed.request().model()),
+            Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
+                .filter(_ -> resolved != parsed.request())));
   }
 
   /** A replay has a thread of its own, even if its agent names that of the real conversation. */

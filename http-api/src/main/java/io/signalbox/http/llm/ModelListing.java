@@ -46,8 +46,7 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
 
   private ApiResponse listForGemini(ApiCall call) {
     ObjectNode list = Json.object();
-    list.putArray("models")
-        .addAll(entries(call, names(call, ModelApi.GEMINI)));
+    list.putArray("models").addAll(entries(call, names(call, ModelApi.GEMINI)));
     return ApiResponse.ok(list);
   }
 
@@ -76,8 +75,13 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
     CatalogLister catalog = new CatalogLister(modules, call);
     ModelCallRules rules = authorizer.rules(call);
     boolean namesTeam = call.caller().membership().namedTeam().isPresent();
-    Predicate<String> isOfOtherTeam = it -> authorizer.findOtherPayer(call, rules, it, authorizer.qualify(call, rules, api, it)).isPresent();
-    Predicate<String> allowed = it -> authorizer.allows(call, rules, api, it) && !(namesTeam && isOfOtherTeam.test(it));
+    Predicate<String> isOfOtherTeam =
+        it ->
+            authorizer
+                .findOtherPayer(call, rules, it, authorizer.qualify(call, rules, api, it))
+                .isPresent();
+    Predicate<String> allowed =
+        it -> authorizer.allows(call, rules, api, it) && !(namesTeam && isOfOtherTeam.test(it));
     Stream<String> models =
         pricedModels(call)
             .sorted()
@@ -119,7 +123,10 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
     ObjectNode entry = isGemini ? geminiEntry(name) : entry(name);
     String qualified = authorizer.qualify(call, rules, api, name);
     List<String> targets =
-        rules.findRoute(qualified).stream().flatMap(it -> it.models().stream()).map(ModelRoute.Target::model).toList();
+        rules.findRoute(qualified).stream()
+            .flatMap(it -> it.models().stream())
+            .map(ModelRoute.Target::model)
+            .toList();
     if (!targets.isEmpty()) {
       entry.set("models", Json.tree(targets));
     }
@@ -133,8 +140,13 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
         .ifPresent(
             facts -> {
               entry.set("pricing", Json.tree(facts.pricing()));
-              facts.maxInputTokens().ifPresent(it -> entry.put(isGemini ? "inputTokenLimit" : "max_input_tokens", it));
-              facts.maxOutputTokens().ifPresent(it -> entry.put(isGemini ? "outputTokenLimit" : "max_tokens", it));
+              facts
+                  .maxInputTokens()
+                  .ifPresent(
+                      it -> entry.put(isGemini ? "inputTokenLimit" : "max_input_tokens", it));
+              facts
+                  .maxOutputTokens()
+                  .ifPresent(it -> entry.put(isGemini ? "outputTokenLimit" : "max_tokens", it));
             });
     return entry;
   }

@@ -1,6 +1,5 @@
 package io.signalbox.http.llm;
 
-import io.signalbox.protocol.quota.ModelCallRules;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -11,6 +10,7 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -44,7 +44,8 @@ public final class ModelRunAuthorizer {
    */
   public CompletionStage<Void> authorize(
       ApiCall call, String namespace, String workflow, List<JsonNode> inputs) {
-    boolean hasOnlyRoles = call.caller().rights().sets().size() == 1 && call.caller().membership().teams().size() < 2;
+    boolean hasOnlyRoles =
+        call.caller().rights().sets().size() == 1 && call.caller().membership().teams().size() < 2;
     if (hasOnlyRoles
         || !namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
         || !workflow.equals("ask-model")) {

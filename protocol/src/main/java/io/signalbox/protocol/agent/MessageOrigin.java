@@ -1,7 +1,7 @@
 package io.signalbox.protocol.agent;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.List;
@@ -24,7 +24,7 @@ public record MessageOrigin(
     Optional<String> root,
     Optional<SpanId> trace,
     Optional<ReplayMode.ModelTarget> replay,
- Optional<Owner> ownedBy) {
+    Optional<Owner> ownedBy) {
   /**
    * The namespace of the built-in workflows. They run the requests that arrive directly over HTTP,
    * such as model calls, tool calls and jobs.
@@ -37,7 +37,7 @@ public record MessageOrigin(
   @JsonCreator
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);
- ownedBy = ownedBy.filter(it -> !it.equals(Owner.of(startedBy)));
+    ownedBy = ownedBy.filter(it -> !it.equals(Owner.of(startedBy)));
   }
 
   /** Creates the origin of a message outside a replay. */

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.agent;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.run.Outcome;

@@ -37,5 +37,6 @@ public record ProviderDefinition(
       Optional<Double> cacheWrite,
       Optional<Double> cacheWrite1h,
       Optional<Double> reasoning,
-      Optional<Integer> maxOutputTokens, Optional<Integer> maxInputTokens) {}
+      Optional<Integer> maxOutputTokens,
+      Optional<Integer> maxInputTokens) {}
 }

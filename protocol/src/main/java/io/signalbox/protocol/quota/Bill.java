@@ -1,9 +1,9 @@
 package io.signalbox.protocol.quota;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.access.Owner;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,15 @@ public record Bill(
                 owned.stream().skip(1),
                 paths().filter(it -> !owner.principal().equals(it.get(Budget.KEY))))
             .toList();
-    return new Bill(tenant, key, owned.getFirst(), most, Optional.of(others).filter(it -> !it.isEmpty()), needed, unpricedModel, replay);
+    return new Bill(
+        tenant,
+        key,
+        owned.getFirst(),
+        most,
+        Optional.of(others).filter(it -> !it.isEmpty()),
+        needed,
+        unpricedModel,
+        replay);
   }
 
   private static Map<String, String> withOwner(Map<String, String> path, Owner owner) {

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.quota;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.TeamNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ public record Budget(
     Optional<CalendarPeriod> calendar,
     Optional<Warning> warn,
     Optional<Unpriced> unpriced,
- Optional<Map<String, Optional<Long>>> allowances) {
+    Optional<Map<String, Optional<Long>>> allowances) {
   public static final String EACH = "*";
 
   /** The value of {@link #KEY} that gives each person a budget, and does not match services. */
@@ -68,8 +68,35 @@ public record Budget(
   }
 
   /** Creates a budget without allowances. */
-  public Budget(String name, Map<String, String> scope, Optional<Long> calls, Optional<Long> tokens, Optional<Long> costMicros, Optional<Duration> time, Optional<Duration> period, Optional<Rate> rate, Optional<Integer> concurrency, OnLimit onLimit, Optional<CalendarPeriod> calendar, Optional<Warning> warn, Optional<Unpriced> unpriced) {
-    this(name, scope, calls, tokens, costMicros, time, period, rate, concurrency, onLimit, calendar, warn, unpriced, Optional.empty());
+  public Budget(
+      String name,
+      Map<String, String> scope,
+      Optional<Long> calls,
+      Optional<Long> tokens,
+      Optional<Long> costMicros,
+      Optional<Duration> time,
+      Optional<Duration> period,
+      Optional<Rate> rate,
+      Optional<Integer> concurrency,
+      OnLimit onLimit,
+      Optional<CalendarPeriod> calendar,
+      Optional<Warning> warn,
+      Optional<Unpriced> unpriced) {
+    this(
+        name,
+        scope,
+        calls,
+        tokens,
+        costMicros,
+        time,
+        period,
+        rate,
+        concurrency,
+        onLimit,
+        calendar,
+        warn,
+        unpriced,
+        Optional.empty());
   }
 
   /**
@@ -123,7 +150,9 @@ public record Budget(
         || (isEach(dimension) && value.startsWith(Owner.PERSON_PREFIX));
   }
 
-  /** Returns the dimensions whose values are counted separately, in the order of a counter's value. */
+  /**
+   * Returns the dimensions whose values are counted separately, in the order of a counter's value.
+   */
   public List<String> separateDimensions() {
     return DIMENSIONS.stream().filter(this::isEach).toList();
   }
@@ -147,7 +176,8 @@ public record Budget(
 
   /** Returns whether the budget has a limit on money and the call counts against it. */
   public boolean limitsCostOf(Bill bill) {
-    return bill.paths().anyMatch(it -> covers(it) && costMicrosFor(it.getOrDefault(KEY, "")).isPresent());
+    return bill.paths()
+        .anyMatch(it -> covers(it) && costMicrosFor(it.getOrDefault(KEY, "")).isPresent());
   }
 
   /** Returns whether calls of models without a price are refused. */

@@ -1,9 +1,9 @@
 package io.signalbox.protocol.quota;
 
-import java.util.HashSet;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,11 @@ public record BudgetViewer(Visibility visibility, Set<String> teams) {
     Optional<String> team = Budget.valueIn(path, Budget.TEAM);
     Optional<String> endUser = Optional.ofNullable(path.get(Budget.END_USER));
     // A counter that names no end user also limits the one for whom the request is made.
-    Owner owner = new Owner(key.orElse(""), team.or(() -> endUser.isPresent() ? Optional.empty() : ownTeam(key)), endUser.or(caller::endUser));
+    Owner owner =
+        new Owner(
+            key.orElse(""),
+            team.or(() -> endUser.isPresent() ? Optional.empty() : ownTeam(key)),
+            endUser.or(caller::endUser));
     if (visibility.seesSpendingOf(owner)) {
       return true;
     }
@@ -56,7 +60,9 @@ public record BudgetViewer(Visibility visibility, Set<String> teams) {
     }
     Set<String> others = new HashSet<>(path.keySet());
     others.removeAll(SHARED_DIMENSIONS);
-    if (!caller.isPerson() && team.isPresent() && caller.endUser().or(() -> endUser).equals(endUser)) {
+    if (!caller.isPerson()
+        && team.isPresent()
+        && caller.endUser().or(() -> endUser).equals(endUser)) {
       others.remove(Budget.END_USER);
     }
     return others.isEmpty();
@@ -74,7 +80,8 @@ public record BudgetViewer(Visibility visibility, Set<String> teams) {
     boolean leadsScope = visibility.led().contains(budget.scope().getOrDefault(Budget.TEAM, ""));
     return visibility.overseesAll() || !namesOwner || leadsScope
         ? Optional.empty()
-        : Optional.of(Stream.concat(Stream.of(visibility.caller().principal()), teams.stream()).toList());
+        : Optional.of(
+            Stream.concat(Stream.of(visibility.caller().principal()), teams.stream()).toList());
   }
 
   /** Returns the value of the counter that the caller's next call counts in, if it is known. */
@@ -84,7 +91,8 @@ public record BudgetViewer(Visibility visibility, Set<String> teams) {
     caller.team().ifPresent(it -> path.put(Budget.TEAM, it));
     caller.endUser().ifPresent(it -> path.put(Budget.END_USER, it));
     List<String> separate = budget.separateDimensions();
-    return separate.stream().allMatch(it -> path.containsKey(it) && budget.matches(it, path.get(it)))
+    return separate.stream()
+            .allMatch(it -> path.containsKey(it) && budget.matches(it, path.get(it)))
         ? Optional.of(String.join(",", separate.stream().map(path::get).toList()))
         : Optional.empty();
   }

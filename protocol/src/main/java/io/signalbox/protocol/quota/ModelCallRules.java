@@ -20,7 +20,8 @@ public record ModelCallRules(
     Map<String, ModelRoute> routes,
     boolean metadataOnly,
     Map<String, Guardrail> guardrails,
-    boolean hasLocalRules, Teams teams) {
+    boolean hasLocalRules,
+    Teams teams) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.quota;
 
-import java.util.Optional;
 import io.signalbox.protocol.llm.ModelApi;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -26,7 +26,8 @@ public final class ModelPayer {
                 .map(team -> new Permissions(List.of(team.grants())))
                 .filter(
                     rights ->
-                        meanings.stream().anyMatch(it -> ModelPermissions.allows(rights, model, it)))
+                        meanings.stream()
+                            .anyMatch(it -> ModelPermissions.allows(rights, model, it)))
                 .isPresent();
     return !owner.isPerson() || owner.team().filter(listsModel).isPresent()
         ? Optional.empty()

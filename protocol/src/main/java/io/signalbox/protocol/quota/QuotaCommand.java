@@ -1,10 +1,10 @@
 package io.signalbox.protocol.quota;
 
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Sent;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -58,7 +58,12 @@ public interface QuotaCommand extends Sent {
    * @param containing texts of which a counter's value must contain one
    * @param from the first value to show
    */
-  record Show(String budget, Optional<List<String>> containing, Optional<String> from, ActorRef<QuotaReply> replyTo) implements QuotaCommand {
+  record Show(
+      String budget,
+      Optional<List<String>> containing,
+      Optional<String> from,
+      ActorRef<QuotaReply> replyTo)
+      implements QuotaCommand {
     /** A reply has this many counters, and then the first of the next page. */
     public static final int MAX_GAUGES = 1000;
   }

@@ -29,7 +29,8 @@ public final class TeamBudgets {
     Map<String, String> whole = Map.of(Budget.TEAM, team.name());
     team.budget()
         .ifPresent(
-            it -> budgets.add(budget(name, whole, unit(it), micros(it, unit(it)), Optional.empty())));
+            it ->
+                budgets.add(budget(name, whole, unit(it), micros(it, unit(it)), Optional.empty())));
     Map<String, String> members = Map.of(Budget.TEAM, team.name(), Budget.KEY, Budget.EACH_PERSON);
     Stream.concat(team.memberBudget().stream(), team.allowances().values().stream())
         .map(TeamBudgets::unit)
@@ -62,7 +63,9 @@ public final class TeamBudgets {
   /** Returns the amount if it is for this period. An amount that cannot be read allows nothing. */
   private static Optional<Long> micros(String amount, String unit) {
     return Optional.of(
-            TeamBudget.parse(amount).map(it -> it.dollars().movePointRight(6).longValue()).orElse(0L))
+            TeamBudget.parse(amount)
+                .map(it -> it.dollars().movePointRight(6).longValue())
+                .orElse(0L))
         .filter(_ -> unit(amount).equals(unit));
   }
 

@@ -1,12 +1,10 @@
 package io.signalbox.protocol.thread;
 
-import java.util.stream.Stream;
-import java.util.Map;
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -14,8 +12,10 @@ import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads the call log, threads and usage totals. Results have the form that the REST API documents.
@@ -41,7 +41,9 @@ public interface CallLog {
    * @param owners decides whose calls the reader may see
    */
   record Visibility(
-      String tenant, Optional<Predicate<String>> namespaces, io.signalbox.protocol.access.Visibility owners) {
+      String tenant,
+      Optional<Predicate<String>> namespaces,
+      io.signalbox.protocol.access.Visibility owners) {
     /** Creates a view of all owners' calls. It is for the gateway's own work. */
     public Visibility(String tenant, Optional<Predicate<String>> namespaces) {
       this(tenant, namespaces, io.signalbox.protocol.access.Visibility.ALL);
@@ -83,14 +85,16 @@ public interface CallLog {
    * @param failedOnly whether to leave out the calls with the status 200
    */
   record CallFilter(
-Map<String, String> values,
+      Map<String, String> values,
       Optional<String> run,
       Optional<Integer> status,
       Optional<Instant> from,
       Optional<Instant> to,
       Optional<String> id,
       boolean failedOnly) {
-    /** The key of a value that selects threads by their name. It applies only to lists of threads. */
+    /**
+     * The key of a value that selects threads by their name. It applies only to lists of threads.
+     */
     public static final String THREAD_NAME = "name";
 
     public CallFilter {
@@ -99,7 +103,14 @@ Map<String, String> values,
 
     /** Creates a filter that has only values. */
     public static CallFilter of(Map<String, String> values) {
-      return new CallFilter(values, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+      return new CallFilter(
+          values,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          false);
     }
 
     /** Returns the value that calls must have in a dimension, if the filter sets one. */
@@ -109,8 +120,10 @@ Map<String, String> values,
 
     /** Returns whether the filter names a single caller, end user, thread, run or call. */
     public boolean selectsFew() {
-      return run.isPresent() || id.isPresent()
-          || Stream.of("key", "person", "endUser", "thread", THREAD_NAME).anyMatch(values::containsKey);
+      return run.isPresent()
+          || id.isPresent()
+          || Stream.of("key", "person", "endUser", "thread", THREAD_NAME)
+              .anyMatch(values::containsKey);
     }
   }
 
@@ -147,12 +160,11 @@ Map<String, String> values,
   Map<String, String> findPromptsOfThreads(String tenant, List<String> threads);
 
   /** Lists the threads that have a call which matches the filter, newest first. */
-  Page listThreads(
-      Visibility visibility, CallFilter filter, PageRequest page);
+  Page listThreads(Visibility visibility, CallFilter filter, PageRequest page);
 
   /**
-   * Reads a thread that the reader may read by its id or name. If several callers use the name, this selects the thread of
-   * the preferred caller, and is refused if that caller has none.
+   * Reads a thread that the reader may read by its id or name. If several callers use the name,
+   * this selects the thread of the preferred caller, and is refused if that caller has none.
    */
   Optional<Transcript> readThread(
       Visibility visibility, String idOrName, String preferredCaller, PageRequest page);

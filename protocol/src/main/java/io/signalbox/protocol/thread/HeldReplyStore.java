@@ -1,7 +1,7 @@
 package io.signalbox.protocol.thread;
 
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

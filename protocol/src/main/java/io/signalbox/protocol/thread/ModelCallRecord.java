@@ -1,7 +1,7 @@
 package io.signalbox.protocol.thread;
 
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import java.time.Duration;

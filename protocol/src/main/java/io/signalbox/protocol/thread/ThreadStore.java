@@ -1,8 +1,8 @@
 package io.signalbox.protocol.thread;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.List;
 import java.util.Optional;

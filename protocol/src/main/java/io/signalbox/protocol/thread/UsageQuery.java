@@ -1,9 +1,9 @@
 package io.signalbox.protocol.thread;
 
-import java.util.Map;
 import io.signalbox.protocol.RefusalException;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Selects and groups usage totals.
@@ -13,14 +13,27 @@ import java.util.List;
  * @param firstDay in UTC
  * @param lastDay in UTC, inclusive
  */
-public record UsageQuery(List<String> by, Map<String, String> values, LocalDate firstDay, LocalDate lastDay) {
+public record UsageQuery(
+    List<String> by, Map<String, String> values, LocalDate firstDay, LocalDate lastDay) {
   /** The properties of a call by which totals can be grouped, besides its tags. */
   public static final List<String> DIMENSIONS =
-      List.of("team", "key", "model", "day", "provider", "thread", "agent", "namespace", "month", "person", "endUser");
+      List.of(
+          "team",
+          "key",
+          "model",
+          "day",
+          "provider",
+          "thread",
+          "agent",
+          "namespace",
+          "month",
+          "person",
+          "endUser");
 
   /** The dimensions by which calls, threads and totals can be selected, besides tags. */
   public static final List<String> FILTERS =
-      List.of("team", "key", "person", "endUser", "model", "provider", "agent", "namespace", "thread");
+      List.of(
+          "team", "key", "person", "endUser", "model", "provider", "agent", "namespace", "thread");
 
   /** The prefix of a dimension that names one of the caller's tags. */
   public static final String TAG = "tag:";

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
@@ -18,6 +17,7 @@ import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReadResult;
@@ -269,7 +269,7 @@ final class TenantCatalogCache {
     TenantRoles roles = RoleHistoryReader.read(connection, tenant);
     DefinitionOwners owners = new OwnerTable(connection, tenant).read(tools, agents, roles.teams());
     AccessRules accessRules = new AccessRules(roles.with(owners), new PolicySet(policies), owners);
-roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
+    roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
     return new Snapshot(
         new TenantRules(
             version,

@@ -76,7 +76,8 @@ public record TenantRules(
     boolean hasLocalRules =
         accessRules.policies().rules(true).anyMatch(it -> !it.localTools().isEmpty())
             || taint.rules().stream().anyMatch(TaintRule::external);
-    return new ModelCallRules(limits, modelRoutes, metadataOnly, guardrails, hasLocalRules, accessRules.roles().teams());
+    return new ModelCallRules(
+        limits, modelRoutes, metadataOnly, guardrails, hasLocalRules, accessRules.roles().teams());
   }
 
   /** Creates rules without stored secrets and providers. */

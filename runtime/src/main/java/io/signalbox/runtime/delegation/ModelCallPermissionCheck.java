@@ -56,7 +56,8 @@ public final class ModelCallPermissionCheck {
     return routes.contains(model)
         ? List.of(ModelRoute.PREFIX + model)
         : ModelNames.candidates(
-            ModelCallReference.find(request).map(ModelCallReference::api).orElse(ModelApi.CHAT), model);
+            ModelCallReference.find(request).map(ModelCallReference::api).orElse(ModelApi.CHAT),
+            model);
   }
 
   /** A stored request has no such tools here, because its endpoint checked them. */

@@ -1,9 +1,9 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.quota.QuotaCommand;
-import java.util.Map;
 import io.signalbox.protocol.quota.QuotaReply.Gauge;
 import java.util.List;
+import java.util.Map;
 
 /** Reports the counters of one budget. */
 final class QuotaGauges {

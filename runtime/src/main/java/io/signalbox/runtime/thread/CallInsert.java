@@ -1,8 +1,8 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -121,7 +121,7 @@ final class CallInsert {
         call.id(),
         origin.tenant(),
         origin.run(),
-origin.owner().principal(),
+        origin.owner().principal(),
         origin.namespace(),
         origin.agent(),
         call.api().id(),
@@ -135,7 +135,9 @@ origin.owner().principal(),
             .map(ids -> ids.stream().map(id -> clientKey(origin.tenant(), origin.owner(), id)))
             .map(ColumnArrays::literal),
         response.map(ThreadStore.Response::isHeld).filter(it -> it),
-CallOwnerColumns.storedTeam(origin.owner()), origin.owner().endUser(), generation.filter(_ -> thread.isPresent()),
+        CallOwnerColumns.storedTeam(origin.owner()),
+        origin.owner().endUser(),
+        generation.filter(_ -> thread.isPresent()),
         body);
   }
 

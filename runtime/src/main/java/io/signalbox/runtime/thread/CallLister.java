@@ -90,15 +90,18 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
                     "(created_at, id) < (?, ?)",
                     it.at(),
                     ThreadDigests.parse(it.id()).orElseThrow(CallLogCursor::invalid)));
-    String sql = ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
+    String sql =
+        ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
     List<Map.Entry<ThreadRow, ObjectNode>> threads = new ArrayList<>();
     for (ThreadRow thread :
-        newest(where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor)) {
+        newest(
+            where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor)) {
       ObjectNode item = thread.describe(connection, owners);
       threads.add(
           Map.entry(thread, owners.listsContentOf(thread.owner()) ? item : item.without("name")));
     }
-    return CallLogCursor.page(threads, page.limit(), Map.Entry::getValue, it -> it.getKey().cursor());
+    return CallLogCursor.page(
+        threads, page.limit(), Map.Entry::getValue, it -> it.getKey().cursor());
   }
 
   private void addCallConditions(
@@ -123,7 +126,9 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     }
   }
 
-  /** Returns the rows of a page and one more. A filter for few rows has a better index of its own. */
+  /**
+   * Returns the rows of a page and one more. A filter for few rows has a better index of its own.
+   */
   private <T> List<T> newest(
       SqlConditions where,
       CallLog.CallFilter filter,

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -36,7 +36,7 @@ public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, 
             new ModelCallRecord.Origin(
                 scope.tenant(),
                 Optional.empty(),
-Owner.of(CALLER),
+                Owner.of(CALLER),
                 scope.namespace().orElse(MessageOrigin.SYSTEM_NAMESPACE),
                 Optional.empty(),
                 model,

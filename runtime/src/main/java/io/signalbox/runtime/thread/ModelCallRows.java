@@ -1,9 +1,9 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;

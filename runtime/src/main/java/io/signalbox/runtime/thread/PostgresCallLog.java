@@ -1,6 +1,5 @@
 package io.signalbox.runtime.thread;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
@@ -10,7 +9,6 @@ import io.signalbox.protocol.thread.UsageQuery;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +58,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     return read(
         connection -> {
           Optional<ThreadRow> thread =
-              ThreadRow.find(
-                  connection, visibility, idOrName, Optional.of(preferredCaller));
+              ThreadRow.find(connection, visibility, idOrName, Optional.of(preferredCaller));
           Optional<ThreadContentReader> content =
               thread.isEmpty()
                   ? Optional.empty()
@@ -71,7 +68,8 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
           }
           return Optional.of(
               new Transcript(
-                  thread.orElseThrow().owner(), thread.orElseThrow().describe(connection, visibility.owners()),
+                  thread.orElseThrow().owner(),
+                  thread.orElseThrow().describe(connection, visibility.owners()),
                   new TranscriptReader(
                           connection, content.get(), pricing.forTenant(visibility.tenant()))
                       .read(visibility.tenant(), thread.orElseThrow().id(), page)));

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -114,8 +114,7 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
       Call call, String responseId, boolean isExclusive, Owner owner, List<String> clientIds) {
     String tenant = call.run().tenant();
     String keys =
-        ColumnArrays.literal(
-            clientIds.stream().map(it -> CallInsert.clientKey(tenant, owner, it)));
+        ColumnArrays.literal(clientIds.stream().map(it -> CallInsert.clientKey(tenant, owner, it)));
     return database.callOrRefuse(
         connection -> {
           int marked =

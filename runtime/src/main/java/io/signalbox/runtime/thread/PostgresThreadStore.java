@@ -1,10 +1,10 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
@@ -225,8 +225,7 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   @Override
-  public Optional<ClientRequest> loadRequest(
-      String tenant, Owner owner, StoredRequest reference) {
+  public Optional<ClientRequest> loadRequest(String tenant, Owner owner, StoredRequest reference) {
     return database.callOrRefuse(connection -> loadRequest(connection, tenant, owner, reference));
   }
 
@@ -243,7 +242,8 @@ public final class PostgresThreadStore implements ThreadStore {
                 _ -> true,
                 thread.get(),
                 tenant,
-                ColumnArrays.storable(owner.principal()), owner.endUser().orElse(""))
+                ColumnArrays.storable(owner.principal()),
+                owner.endUser().orElse(""))
             .isEmpty()) {
       return Optional.empty();
     }

@@ -2,9 +2,9 @@ package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.protocol.journal.UnreadableRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -93,7 +93,8 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
   /** Coding agents put their own reminders before the user's words, so the last text is taken. */
   private static Optional<String> lastText(JsonNode message) {
     JsonNode content = message.has("parts") ? message.get("parts") : message.path("content");
-    return Stream.concat(Stream.of(message, content), content.valueStream().map(it -> it.path("text")))
+    return Stream.concat(
+            Stream.of(message, content), content.valueStream().map(it -> it.path("text")))
         .filter(it -> it.isTextual() && !it.textValue().isBlank())
         .map(JsonNode::textValue)
         .reduce((_, later) -> later);

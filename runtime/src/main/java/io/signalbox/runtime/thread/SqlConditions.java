@@ -1,8 +1,8 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -90,7 +90,8 @@ final class SqlConditions {
       throws SQLException {
     return Sql.query(
         connection,
-insertInto(sql), mapper,
+        insertInto(sql),
+        mapper,
         Stream.concat(Stream.of(leading), parameters.stream()).toArray());
   }
 }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -46,7 +46,12 @@ public record ThreadErasure(ContentKeyStore keys, Connection connection) {
   /** Finds a thread by its id, or by a name that only one caller uses. */
   public Optional<FoundThread> find(String tenant, String idOrName, int maxRuns)
       throws SQLException {
-    Optional<ThreadRow> thread = ThreadRow.find(connection, new CallLog.Visibility(tenant, Optional.empty()), idOrName, Optional.empty());
+    Optional<ThreadRow> thread =
+        ThreadRow.find(
+            connection,
+            new CallLog.Visibility(tenant, Optional.empty()),
+            idOrName,
+            Optional.empty());
     if (thread.isEmpty()) {
       return Optional.empty();
     }

@@ -20,7 +20,7 @@ record ThreadIdentity(
    * Identifies a thread by its name, or by its id if the client sends back one that it was given.
    */
   static ThreadIdentity named(String tenant, Owner owner, String name) {
- String caller = scopeOf(owner);
+    String caller = scopeOf(owner);
     Optional<UUID> given =
         ThreadDigests.parse(name).filter(it -> it.equals(scoped(tenant, caller, it)));
     return new ThreadIdentity(
@@ -42,7 +42,7 @@ record ThreadIdentity(
   }
 
   static ThreadIdentity unnamed(String tenant, Owner owner, SplitRequest request) {
- String caller = scopeOf(owner);
+    String caller = scopeOf(owner);
     MessageDigest hash = ThreadDigests.sha256();
     List.of("unnamed", tenant, caller).forEach(it -> ThreadDigests.add(hash, it));
     List<RequestBlock> messages = request.blocks(RequestPart.MESSAGES);

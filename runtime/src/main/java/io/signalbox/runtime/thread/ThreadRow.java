@@ -1,14 +1,13 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.runtime.storage.VisibilitySql;
-import java.util.stream.Stream;
-import io.signalbox.protocol.thread.CallLog;
-import io.signalbox.protocol.access.Visibility;
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** A row of {@code model_thread}, as readers see it. */
 record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt) {
-  static final String SELECT = "select id, name, caller, team, end_user, created_at from model_thread where %s";
+  static final String SELECT =
+      "select id, name, caller, team, end_user, created_at from model_thread where %s";
 
   static ThreadRow read(ResultSet row) throws SQLException {
     return new ThreadRow(
@@ -39,7 +40,10 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
    * owners use is refused, unless the preferred caller is one of them.
    */
   static Optional<ThreadRow> find(
-      Connection connection, CallLog.Visibility reader, String idOrName, Optional<String> preferredCaller)
+      Connection connection,
+      CallLog.Visibility reader,
+      String idOrName,
+      Optional<String> preferredCaller)
       throws SQLException {
     SqlConditions readable =
         new SqlConditions(reader.tenant()).and(CallOwnerColumns.SQL.readable(reader.owners()));
@@ -48,7 +52,9 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
     ThreadDigests.parse(idOrName).ifPresent(it -> searches.add(readable.copy().and("id = ?", it)));
     readable.and("name = ?", idOrName);
     preferredCaller.ifPresent(
-        it -> searches.add(readable.copy().and("caller = ? and coalesce(end_user, '') = ?", it, endUser)));
+        it ->
+            searches.add(
+                readable.copy().and("caller = ? and coalesce(end_user, '') = ?", it, endUser)));
     searches.add(readable);
     for (SqlConditions search : searches) {
       List<ThreadRow> found = search.query(connection, SELECT + " limit 2", ThreadRow::read);
@@ -70,7 +76,7 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
     ObjectNode json = Json.object().put("id", ThreadDigests.format(id));
     name.ifPresent(it -> json.put("name", it));
     ModelCallRows.putOwner(json, owner);
- json.put("createdAt", createdAt.toString());
+    json.put("createdAt", createdAt.toString());
     VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
     return Sql.query(
             connection,
@@ -78,7 +84,8 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
             select max(started_at) as last_call_at, count(*), sum(input_tokens), sum(cached_tokens),
               sum(output_tokens), coalesce(sum(cost_micros), 0)
             from model_call where thread = ? and %s
-            """.formatted(listed.sql()),
+            """
+                .formatted(listed.sql()),
             row -> {
               Sql.optionalInstant(row, "last_call_at")
                   .ifPresent(it -> json.put("lastCallAt", it.toString()));
@@ -88,7 +95,7 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
                   .put("outputTokens", row.getLong(5))
                   .put("costMicros", row.getBigDecimal(6).toBigInteger());
             },
-Stream.concat(Stream.of(id), listed.parameters().stream()).toArray())
+            Stream.concat(Stream.of(id), listed.parameters().stream()).toArray())
         .getFirst();
   }
 }

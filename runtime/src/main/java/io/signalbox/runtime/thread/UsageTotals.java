@@ -2,7 +2,6 @@ package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.UsageQuery;
@@ -81,8 +80,7 @@ final class UsageTotals {
 
   /** Returns the statement that keeps the totals by thread of calls that leave the log. */
   static String addToThreads(String calls) {
-    return addTo(
-        "model_thread_usage", calls, "thread", "thread", ", thread", "", "sum(%2$s)");
+    return addTo("model_thread_usage", calls, "thread", "thread", ", thread", "", "sum(%2$s)");
   }
 
   /** Returns the statement that subtracts the calls of a named query in a shard of the totals. */
@@ -114,12 +112,12 @@ final class UsageTotals {
             GROUP,
             eachTotal("%1$s"),
             DAY,
- "cast(row(%s) as text) || %s".formatted(FIRST_GROUP + moreGroup, OWNER_KEY),
+            "cast(row(%s) as text) || %s".formatted(FIRST_GROUP + moreGroup, OWNER_KEY),
             value,
             GROUP,
             eachTotal(sum),
             calls,
- GROUP + moreGroup,
+            GROUP + moreGroup,
             moreKey,
             eachTotal("%1$s = u.%1$s + excluded.%1$s"));
   }
@@ -157,7 +155,9 @@ final class UsageTotals {
             + (positions.isEmpty() ? "" : " group by " + positions + " order by " + positions)
             + " limit %d offset %d".formatted(page.limit() + 1, offset);
     List<ObjectNode> rows =
-        dimensions.filter(SqlConditions.visibleTo(connection, visibility), query.values()).and(CallOwnerColumns.SQL.spending(visibility.owners()))
+        dimensions
+            .filter(SqlConditions.visibleTo(connection, visibility), query.values())
+            .and(CallOwnerColumns.SQL.spending(visibility.owners()))
             .and("day between ? and ?", query.firstDay(), query.lastDay())
             .query(connection, sql, row -> toItem(query, row), parameters.toArray());
     return new CallLog.Page(

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.definition.CallKind;
@@ -149,7 +149,11 @@ final class LostModelCallProjection {
   private static Optional<Start> start(RunEventBatch batch) {
     return Stream.concat(
             events(batch.facts(), RunEvent.RunForked.class)
-                .map(it -> new Start(it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by())), it.workflow().namespace())),
+                .map(
+                    it ->
+                        new Start(
+                            it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by())),
+                            it.workflow().namespace())),
             events(batch.facts(), RunEvent.RunStarted.class)
                 .map(it -> new Start(it.owner(), it.workflow().namespace())))
         .findFirst();

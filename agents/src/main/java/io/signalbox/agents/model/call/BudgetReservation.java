@@ -160,7 +160,8 @@ record BudgetReservation(
                     .maxCostMicros(model, inputTokens, most.outputTokens()),
                 modelAccounts.reservedMillis()))
         .withReplay(origin.replay().isPresent())
-        .withAncestors(origin.namespaces(), origin.root()).paidBy(origin.owner());
+        .withAncestors(origin.namespaces(), origin.root())
+        .paidBy(origin.owner());
   }
 
   private long unseenInputTokens() {

@@ -1,12 +1,12 @@
 package io.signalbox.agents.model.call;
 
-import io.signalbox.protocol.quota.ModelFacts;
-import java.util.Optional;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.quota.ModelFacts;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 

@@ -150,7 +150,10 @@ public record ModelAccounting(
         message
             .origin()
             .map(
-                it -> bill(tenant, key, message, request).withAncestors(it.namespaces(), it.root()).paidBy(it.owner()))
+                it ->
+                    bill(tenant, key, message, request)
+                        .withAncestors(it.namespaces(), it.root())
+                        .paidBy(it.owner()))
             .orElseGet(() -> bill(tenant, key, message, request));
     if (!tenantLimits.hasBudgetFor(bill)) {
       return model.get();

@@ -128,7 +128,8 @@ final class ModelCallAttempts {
     // A replay must show what the model says now, and real calls must not get a replay's replies.
     return context.countsTokens() || context.origin().replay().isPresent()
         ? route(routing)
-        : cache.getOrCall(routing, context.origin().owner(), context.request(), () -> route(routing));
+        : cache.getOrCall(
+            routing, context.origin().owner(), context.request(), () -> route(routing));
   }
 
   private ModelCallResult route(ModelFallbackRouter.RoutingRequest routing) {

@@ -1,12 +1,12 @@
 package io.signalbox.agents.model.call;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -57,7 +57,8 @@ final class ModelResponseCache {
     Key key =
         new Key(
             routing.tenant(),
-            owner, routing.caller(),
+            owner,
+            routing.caller(),
             route,
             request.api(),
             request.headers(),

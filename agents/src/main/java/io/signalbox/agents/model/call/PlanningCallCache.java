@@ -1,12 +1,12 @@
 package io.signalbox.agents.model.call;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;

@@ -19,7 +19,11 @@ import java.util.stream.Stream;
  * @param maxOutputTokens the length of the longest response that the model can produce
  * @param maxInputTokens the length of the longest prompt, which lists of models show
  */
-public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> maxOutputTokens, Optional<Integer> maxInputTokens) {
+public record ModelPrice(
+    TokenRates rates,
+    List<Tier> tiers,
+    Optional<Integer> maxOutputTokens,
+    Optional<Integer> maxInputTokens) {
   /** The rates for all tokens of a call that has more than {@code above} input tokens. */
   public record Tier(long above, TokenRates rates) {}
 
@@ -59,8 +63,8 @@ public record ModelPrice(TokenRates rates, List<Tier> tiers, Optional<Integer> m
           price.hasPath("tiers")
               ? price.getConfigList("tiers").stream().map(ModelPrice::readTier).toList()
               : List.of(),
-Optional.of("max-output-tokens").filter(price::hasPath).map(price::getInt),
-Optional.of("max-input-tokens").filter(price::hasPath).map(price::getInt));
+          Optional.of("max-output-tokens").filter(price::hasPath).map(price::getInt),
+          Optional.of("max-input-tokens").filter(price::hasPath).map(price::getInt));
     } catch (ConfigException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "prices.\"" + model + "\" is not a valid price. " + e.getMessage(), e);

@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
-import io.signalbox.protocol.quota.ModelFacts;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.ModelFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +74,8 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel, Map<String, Strin
         .map(
             it ->
                 new ModelFacts(
-                    new ModelFacts.Rates(it.input(), it.output(), it.cachedInput(), it.cacheWrite()),
+                    new ModelFacts.Rates(
+                        it.input(), it.output(), it.cachedInput(), it.cacheWrite()),
                     candidates(model).flatMap(price -> price.maxInputTokens().stream()).findFirst(),
                     maxOutputTokens(model)));
   }

@@ -83,6 +83,7 @@ public final class StoredProviderPrices implements TenantPrices {
             price.output(),
             price.reasoning().orElse(price.output())),
         List.of(),
-        price.maxOutputTokens(), price.maxInputTokens());
+        price.maxOutputTokens(),
+        price.maxInputTokens());
   }
 }

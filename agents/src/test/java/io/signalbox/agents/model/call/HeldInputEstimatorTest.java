@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.call;
 
-import io.signalbox.protocol.access.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;

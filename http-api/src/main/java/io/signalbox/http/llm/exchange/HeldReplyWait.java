@@ -153,7 +153,8 @@ final class HeldReplyWait {
       Blocking.pause(HEAD_START);
     }
     requireClient.run();
-    boolean isFirst = store.handOut(held, responseId, isExclusive, call.caller().owner(), clientIds);
+    boolean isFirst =
+        store.handOut(held, responseId, isExclusive, call.caller().owner(), clientIds);
     if (hasBegun()) {
       refreshTenants();
     }

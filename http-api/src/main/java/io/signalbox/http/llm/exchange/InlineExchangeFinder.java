@@ -66,7 +66,8 @@ public record InlineExchangeFinder(ModuleClients modules) {
     RunId run = number == 0 ? new RunId(call.tenant(), parts.group(2)) : JobService.runId(call);
     try {
       JsonNode input = loadInput(run, number);
-      if (!input.path("owner").asText().equals(AgentExchanges.ownerOf(call)) || !input.has("instructed")) {
+      if (!input.path("owner").asText().equals(AgentExchanges.ownerOf(call))
+          || !input.has("instructed")) {
         return Optional.empty();
       }
       RunReply.IsCall state =

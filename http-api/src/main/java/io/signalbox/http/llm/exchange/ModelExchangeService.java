@@ -74,7 +74,7 @@ public record ModelExchangeService(
         () -> {
           try {
             Admission admitted = admission.get();
- exchange(admitted.call(), admitted.request(), response);
+            exchange(admitted.call(), admitted.request(), response);
           } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
           }
@@ -192,7 +192,7 @@ public record ModelExchangeService(
             : threads.store(
                 new ThreadStore.Submission(
                     target.run(),
-call.caller().owner(),
+                    call.caller().owner(),
                     admitted.threadName(),
                     admitted.request(),
                     admitted.keepContent()));

@@ -72,7 +72,8 @@ public final class ModelRequestHold {
     return request.api() != ModelApi.RESPONSES
         ? List.of()
         : ResponsesHistory.referencedIds(request.body()).stream()
-            .flatMap(id -> threads.findByClientId(call.tenant(), call.caller().owner(), id).stream())
+            .flatMap(
+                id -> threads.findByClientId(call.tenant(), call.caller().owner(), id).stream())
             .flatMap(it -> it.response().stream())
             .flatMap(it -> it.path("output").valueStream())
             .toList();

@@ -57,7 +57,9 @@ record KindAdapters(List<KindAdapter> all) {
                     PROTECTED, "A value cannot be read, so a file only names its source."),
                 List.of()))
         : new NamedKindAdapter(
-            description, it -> kind.toSpec(it.remove(RESPONSE_FIELDS)), KindAdapters::derivedOrigin);
+            description,
+            it -> kind.toSpec(it.remove(RESPONSE_FIELDS)),
+            KindAdapters::derivedOrigin);
   }
 
   private static int rank(KindAdapter adapter) {

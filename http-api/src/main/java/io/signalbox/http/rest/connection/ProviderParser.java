@@ -157,11 +157,15 @@ final class ProviderParser {
         rate(price, "cacheWrite"),
         rate(price, "cacheWrite1h"),
         rate(price, "reasoning"),
-tokenLimit(price, "maxOutputTokens"), tokenLimit(price, "maxInputTokens"));
+        tokenLimit(price, "maxOutputTokens"),
+        tokenLimit(price, "maxInputTokens"));
   }
 
   private static Optional<Integer> tokenLimit(JsonFieldReader price, String name) {
-    return price.any(name).filter(it -> !it.isNull()).map(_ -> price.integer(name, 1, 1, Integer.MAX_VALUE));
+    return price
+        .any(name)
+        .filter(it -> !it.isNull())
+        .map(_ -> price.integer(name, 1, 1, Integer.MAX_VALUE));
   }
 
   private static double requiredRate(JsonFieldReader price, String name) {

@@ -85,10 +85,10 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
 
   @Override
   public ObjectNode toJson(CatalogResource it) {
- return storedToJson(it);
- }
+    return storedToJson(it);
+  }
 
- static ObjectNode storedToJson(CatalogResource it) {
+  static ObjectNode storedToJson(CatalogResource it) {
     return BudgetJson.toJson(toBudget(it))
         .put("version", it.version())
         .put("digest", it.digest())

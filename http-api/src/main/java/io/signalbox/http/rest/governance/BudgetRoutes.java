@@ -6,13 +6,13 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
-import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Owner;
@@ -62,10 +62,14 @@ public record BudgetRoutes(
       return listAll(call, rules);
     }
     List<Budget> budgets =
-        byName(rules, nameInCursor(call)).filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it))).toList();
+        byName(rules, nameInCursor(call))
+            .filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)))
+            .toList();
     List<Budget> page = budgets.stream().limit(QueryParameters.limit(call)).toList();
     List<CompletionStage<ObjectNode>> items =
-        page.stream().map(it -> withUsage(call.tenant(), toJson(it, viewers), it, viewers, Optional.empty())).toList();
+        page.stream()
+            .map(it -> withUsage(call.tenant(), toJson(it, viewers), it, viewers, Optional.empty()))
+            .toList();
     return QueryParameters.pageResponse(
         items.stream().map(Blocking::await).toList(), nextCursor(budgets, page));
   }
@@ -74,15 +78,27 @@ public record BudgetRoutes(
   private ApiResponse listAll(ApiCall call, ModelCallRules rules) {
     boolean isPastStored = QueryParameters.cursor(call).orElse("").startsWith(AFTER_NAME);
     CatalogReply.Page stored =
-        isPastStored ? new CatalogReply.Page(List.of(), Optional.empty()) : Blocking.await(resources().findPage(call));
+        isPastStored
+            ? new CatalogReply.Page(List.of(), Optional.empty())
+            : Blocking.await(resources().findPage(call));
     List<Budget> ofTeams =
         stored.nextCursor().isPresent()
             ? List.of()
-            : byName(rules, isPastStored ? nameInCursor(call) : "").filter(TeamBudgets::isOfTeam).toList();
-    List<Budget> page = ofTeams.stream().limit(Math.max(0, QueryParameters.limit(call) - stored.items().size())).toList();
+            : byName(rules, isPastStored ? nameInCursor(call) : "")
+                .filter(TeamBudgets::isOfTeam)
+                .toList();
+    List<Budget> page =
+        ofTeams.stream()
+            .limit(Math.max(0, QueryParameters.limit(call) - stored.items().size()))
+            .toList();
     ApiResponse.JsonResponse response =
-        ListResponses.resources(call, stored.items(), BudgetKind::storedToJson, stored.nextCursor().or(() -> nextCursor(ofTeams, page)));
-    page.forEach(it -> ((ArrayNode) response.body().orElseThrow().path("items")).add(toJson(it, List.of())));
+        ListResponses.resources(
+            call,
+            stored.items(),
+            BudgetKind::storedToJson,
+            stored.nextCursor().or(() -> nextCursor(ofTeams, page)));
+    page.forEach(
+        it -> ((ArrayNode) response.body().orElseThrow().path("items")).add(toJson(it, List.of())));
     return response;
   }
 
@@ -115,14 +131,26 @@ public record BudgetRoutes(
     Optional<Budget> cached = byName(rules, "").filter(it -> it.name().equals(name)).findFirst();
     Optional<String> from = QueryParameters.cursor(call);
     if (viewers.isEmpty() && cached.filter(TeamBudgets::isOfTeam).isEmpty()) {
-      CatalogResource stored = Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
-      return ApiResponse.ok(Blocking.await(withUsage(call.tenant(), BudgetKind.storedToJson(stored), BudgetKind.toBudget(stored), viewers, from)));
+      CatalogResource stored =
+          Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
+      return ApiResponse.ok(
+          Blocking.await(
+              withUsage(
+                  call.tenant(),
+                  BudgetKind.storedToJson(stored),
+                  BudgetKind.toBudget(stored),
+                  viewers,
+                  from)));
     }
     Budget budget =
         cached
             .filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)))
-            .orElseThrow(() -> ProblemException.notFound("There is no budget with this name.").withCode(ErrorCode.forMissing("budget")));
-    return ApiResponse.ok(Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers, from)));
+            .orElseThrow(
+                () ->
+                    ProblemException.notFound("There is no budget with this name.")
+                        .withCode(ErrorCode.forMissing("budget")));
+    return ApiResponse.ok(
+        Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers, from)));
   }
 
   /**
@@ -135,11 +163,13 @@ public record BudgetRoutes(
     if (!call.visibility().overseesAll() || call.visibility().caller().endUser().isPresent()) {
       viewers.add(new BudgetViewer(call.visibility(), membership.teams()));
     }
-    if (QueryParameters.choice(call, "mine", List.of("true", "false")).equals(Optional.of("true"))) {
+    if (QueryParameters.choice(call, "mine", List.of("true", "false"))
+        .equals(Optional.of("true"))) {
       viewers.add(viewerOf(call.caller().owner(), membership.teams(), Set.of()));
     }
     Optional<String> team = call.query("team");
-    team.ifPresent(it -> viewers.add(viewerOf(new Owner("", team, Optional.empty()), Set.of(it), Set.of(it))));
+    team.ifPresent(
+        it -> viewers.add(viewerOf(new Owner("", team, Optional.empty()), Set.of(it), Set.of(it))));
     call.query("person")
         .map(Owner::person)
         .ifPresent(
@@ -157,20 +187,36 @@ public record BudgetRoutes(
 
   private static ObjectNode toJson(Budget budget, List<BudgetViewer> viewers) {
     ObjectNode json = BudgetJson.toJson(budget);
-    budget.allowances().ifPresent(all -> {
-      ObjectNode shown = json.putObject("allowances");
-      all.keySet().stream().sorted()
-          .filter(person -> viewers.stream().allMatch(it -> it.sees(budget, person)))
-          .forEach(person -> shown.put(person, budget.costMicrosFor(person).map(BudgetJson::dollars).orElse(null)));
-    });
+    budget
+        .allowances()
+        .ifPresent(
+            all -> {
+              ObjectNode shown = json.putObject("allowances");
+              all.keySet().stream()
+                  .sorted()
+                  .filter(person -> viewers.stream().allMatch(it -> it.sees(budget, person)))
+                  .forEach(
+                      person ->
+                          shown.put(
+                              person,
+                              budget.costMicrosFor(person).map(BudgetJson::dollars).orElse(null)));
+            });
     return TeamBudgets.isOfTeam(budget) ? json.put("source", "team") : json;
   }
 
   private CompletionStage<ObjectNode> withUsage(
-      String tenant, ObjectNode json, Budget budget, List<BudgetViewer> viewers, Optional<String> from) {
-    Optional<List<String>> hints = viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
+      String tenant,
+      ObjectNode json,
+      Budget budget,
+      List<BudgetViewer> viewers,
+      Optional<String> from) {
+    Optional<List<String>> hints =
+        viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
     return quotas
-        .ask(tenant, QuotaReply.Gauges.class, replyTo -> new QuotaCommand.Show(budget.name(), hints, from, replyTo))
+        .ask(
+            tenant,
+            QuotaReply.Gauges.class,
+            replyTo -> new QuotaCommand.Show(budget.name(), hints, from, replyTo))
         .thenApply(
             all -> {
               List<QuotaReply.Gauge> gauges = new ArrayList<>(all.gauges());
@@ -180,10 +226,18 @@ public record BudgetRoutes(
                   json.put("nextCursor", next);
                 }
               } else if (from.isEmpty() && !viewers.isEmpty()) {
-                viewers.getLast().ownCounter(budget).ifPresent(it -> addIfUnused(gauges, budget, it));
+                viewers
+                    .getLast()
+                    .ownCounter(budget)
+                    .ifPresent(it -> addIfUnused(gauges, budget, it));
               }
-              gauges.removeIf(gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
-              return BudgetJson.withUsage(json, budget, new QuotaReply.Gauges(gauges, all.unpricedModels().filter(_ -> viewers.isEmpty())));
+              gauges.removeIf(
+                  gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
+              return BudgetJson.withUsage(
+                  json,
+                  budget,
+                  new QuotaReply.Gauges(
+                      gauges, all.unpricedModels().filter(_ -> viewers.isEmpty())));
             });
   }
 

@@ -139,7 +139,9 @@ public final class SummaryRoutes {
           quotas.ask(
               tenant,
               QuotaReply.Gauges.class,
-              replyTo -> new QuotaCommand.Show(budget.name(), Optional.empty(), Optional.empty(), replyTo));
+              replyTo ->
+                  new QuotaCommand.Show(
+                      budget.name(), Optional.empty(), Optional.empty(), replyTo));
       all =
           all.thenCombine(
               gauges,

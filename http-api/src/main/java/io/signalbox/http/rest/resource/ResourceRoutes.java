@@ -60,7 +60,7 @@ public final class ResourceRoutes<T> {
       case ADMIN_ONLY -> reads.map(HttpEndpoint::admin);
       case ADMIN_WRITES -> reads;
       case OWN_READ_ROUTES -> Stream.empty();
-case ADMIN_OR_OWN -> reads.map(HttpEndpoint::adminOrOwn);
+      case ADMIN_OR_OWN -> reads.map(HttpEndpoint::adminOrOwn);
     };
   }
 

@@ -1,10 +1,10 @@
 package io.signalbox.http.rest.support;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ExactDecimalNodes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.Budget.Rate;
 import io.signalbox.protocol.quota.OnLimit;
@@ -66,7 +66,9 @@ public final class BudgetJson {
           "limits",
           "must set calls, tokens, money or time, unless the budget has rate or concurrency");
     }
-    if ((scope.containsValue(Budget.EACH) || scope.containsValue(Budget.EACH_PERSON)) && period.neverResets() && hasLimits) {
+    if ((scope.containsValue(Budget.EACH) || scope.containsValue(Budget.EACH_PERSON))
+        && period.neverResets()
+        && hasLimits) {
       fields.addError("period", "is required if each value of the scope has its own budget");
     }
     scopes.findErrors(scope).forEach(it -> fields.addError("scope", it));
@@ -108,7 +110,9 @@ public final class BudgetJson {
       scope.putAll(fields.textMap("scope"));
     }
     // A person is a key, and can be named in either way.
-    if (scope.containsKey(PERSON) && !scope.containsKey(Budget.KEY) && !scope.get(PERSON).isBlank()) {
+    if (scope.containsKey(PERSON)
+        && !scope.containsKey(Budget.KEY)
+        && !scope.get(PERSON).isBlank()) {
       scope.put(Budget.KEY, Owner.person(scope.remove(PERSON)));
     }
     scope.forEach(
@@ -235,7 +239,8 @@ public final class BudgetJson {
       Optional<Long> money = definition.costMicrosFor(gauge.value());
       ObjectNode limits = item.putObject("limits").setAll(limitsToJson(definition));
       money.ifPresentOrElse(it -> limits.put("money", dollars(it)), () -> limits.remove("money"));
-      item.set("remaining", remainingToJson(definition, money, gauge.used().plus(gauge.reserved())));
+      item.set(
+          "remaining", remainingToJson(definition, money, gauge.used().plus(gauge.reserved())));
     }
     gauges
         .unpricedModels()
@@ -244,12 +249,16 @@ public final class BudgetJson {
     return budget;
   }
 
-  private static ObjectNode remainingToJson(Budget budget, Optional<Long> money, QuotaAmounts spent) {
+  private static ObjectNode remainingToJson(
+      Budget budget, Optional<Long> money, QuotaAmounts spent) {
     ObjectNode left = Json.object();
     budget.calls().ifPresent(it -> left.put("calls", Math.max(0, it - spent.calls())));
     budget.tokens().ifPresent(it -> left.put("tokens", Math.max(0, it - spent.tokens())));
     money.ifPresent(it -> left.put("money", dollars(Math.max(0, it - spent.costMicros()))));
-    budget.time().map(it -> Duration.ofMillis(Math.max(0, it.toMillis() - spent.millis()))).ifPresent(it -> left.put("time", it.toString()));
+    budget
+        .time()
+        .map(it -> Duration.ofMillis(Math.max(0, it.toMillis() - spent.millis())))
+        .ifPresent(it -> left.put("time", it.toString()));
     return left;
   }
 

@@ -38,8 +38,11 @@ public record BudgetScopeValidator(Set<String> providers) {
     if (scope.containsKey(Budget.TOOL) && scope.containsKey(Budget.MODEL)) {
       errors.add("never matches, because no call has both a tool and a model: use two budgets");
     }
-    if (scope.containsKey(Budget.END_USER) && !scope.containsKey(Budget.TEAM) && !scope.containsKey(Budget.KEY)) {
-      errors.add("needs a team or a key besides endUser, because the names of end users belong to a team");
+    if (scope.containsKey(Budget.END_USER)
+        && !scope.containsKey(Budget.TEAM)
+        && !scope.containsKey(Budget.KEY)) {
+      errors.add(
+          "needs a team or a key besides endUser, because the names of end users belong to a team");
     }
     return errors;
   }
@@ -50,7 +53,8 @@ public record BudgetScopeValidator(Set<String> providers) {
       return Optional.empty();
     }
     if (value.contains(Budget.EACH)) {
-      return Optional.of("patterns are not supported, so write a whole name or * alone, or key:user:* for each person");
+      return Optional.of(
+          "patterns are not supported, so write a whole name or * alone, or key:user:* for each person");
     }
     if (!value.equals(value.strip())) {
       return Optional.of("remove the spaces around the name");

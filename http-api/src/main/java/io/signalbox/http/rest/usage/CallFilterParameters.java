@@ -45,10 +45,13 @@ record CallFilterParameters(ApiCall call) {
         from(),
         to(),
         call.query("id"),
-        QueryParameters.choice(call, "failed", List.of("true", "false")).equals(Optional.of("true")));
+        QueryParameters.choice(call, "failed", List.of("true", "false"))
+            .equals(Optional.of("true")));
   }
 
-  /** Returns the values by dimension. The route has the given parameters besides the common ones. */
+  /**
+   * Returns the values by dimension. The route has the given parameters besides the common ones.
+   */
   Map<String, String> values(String... others) {
     List<String> dimensions = new ArrayList<>(UsageQuery.FILTERS);
     call.request().getUri().query().toMap().keySet().stream()

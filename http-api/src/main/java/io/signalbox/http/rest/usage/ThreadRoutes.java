@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.usage;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -10,9 +9,9 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadActivity;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The routes for the call log and for threads. They show only the caller's namespaces, and the
@@ -21,10 +20,11 @@ import java.util.Optional;
 public record ThreadRoutes(CallLog log, ThreadActivity activity) {
   public List<HttpEndpoint> endpoints() {
     return Stream.of(
-        HttpEndpoint.get("/v1/model-calls", HttpEndpoint.blocking(this::listCalls)),
-        HttpEndpoint.get("/v1/threads", HttpEndpoint.blocking(this::listThreads)),
-        HttpEndpoint.get("/v1/threads/{id}", HttpEndpoint.blocking(this::transcript)))
-        .map(HttpEndpoint::ownWithoutPermission).toList();
+            HttpEndpoint.get("/v1/model-calls", HttpEndpoint.blocking(this::listCalls)),
+            HttpEndpoint.get("/v1/threads", HttpEndpoint.blocking(this::listThreads)),
+            HttpEndpoint.get("/v1/threads/{id}", HttpEndpoint.blocking(this::transcript)))
+        .map(HttpEndpoint::ownWithoutPermission)
+        .toList();
   }
 
   static CallLog.Visibility visibility(ApiCall call) {

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.usage;
 
-import java.util.Map;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -8,14 +7,12 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.UsageQuery;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -28,7 +25,8 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
   private static final int DEFAULT_DAYS = 30;
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(HttpEndpoint.get("/v1/usage", HttpEndpoint.blocking(this::usage)).ownWithoutPermission());
+    return List.of(
+        HttpEndpoint.get("/v1/usage", HttpEndpoint.blocking(this::usage)).ownWithoutPermission());
   }
 
   private ApiResponse usage(ApiCall call) {
@@ -41,7 +39,8 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
             Stream.of(call.query("by").orElse("key,model,day").split(",", -1))
                 .map(String::strip)
                 .toList(),
-            values, filters.from().map(UsageRoutes::day).orElse(lastDay.minusDays(DEFAULT_DAYS - 1)),
+            values,
+            filters.from().map(UsageRoutes::day).orElse(lastDay.minusDays(DEFAULT_DAYS - 1)),
             lastDay);
     boolean csv =
         QueryParameters.choice(call, "format", List.of("json", "csv"))

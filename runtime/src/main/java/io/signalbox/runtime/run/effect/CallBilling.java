@@ -46,7 +46,8 @@ final class CallBilling {
             .withReplay(state.replay().isPresent())
             .withAncestors(
                 FreezeRules.namespaces(state.startInfo()),
-                state.startInfo().parent().flatMap(it -> it.root())).paidBy(state.startInfo().owner());
+                state.startInfo().parent().flatMap(it -> it.root()))
+            .paidBy(state.startInfo().owner());
     return Optional.of(bill).filter(rules.limits()::hasBudgetFor);
   }
 

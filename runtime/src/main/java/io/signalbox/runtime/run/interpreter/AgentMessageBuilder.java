@@ -83,7 +83,8 @@ public final class AgentMessageBuilder {
                                 startInfo.startedBy(),
                                 startInfo.parent().flatMap(it -> it.root()),
                                 Optional.of(startInfo.span(run, call.key())),
-                                startInfo.replay().map(ReplayMode::modelTarget), Optional.of(startInfo.owner()))),
+                                startInfo.replay().map(ReplayMode::modelTarget),
+                                Optional.of(startInfo.owner()))),
                         Optional.of(messageContext(run, state, execution, agent, call))
                             .filter(it -> !it.equals(MessageContext.NONE)))));
   }

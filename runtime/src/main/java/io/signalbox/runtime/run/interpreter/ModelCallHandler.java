@@ -1,17 +1,15 @@
 package io.signalbox.runtime.run.interpreter;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.signalbox.protocol.quota.ModelPayer;
-import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Teams;
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.quota.ModelPayer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
@@ -25,8 +23,10 @@ import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Starts the model calls that a workflow or a job makes directly. A call that was in flight during
@@ -95,7 +95,8 @@ public final class ModelCallHandler {
                 startInfo.startedBy(),
                 startInfo.parent().flatMap(ParentRun::root),
                 Optional.empty(),
-                startInfo.replay().map(ReplayMode::modelTarget), Optional.of(payer(call, startInfo, rules)))));
+                startInfo.replay().map(ReplayMode::modelTarget),
+                Optional.of(payer(call, startInfo, rules)))));
   }
 
   /** A run can call the models of all of a person's teams, and each team pays for its own. */
@@ -107,7 +108,11 @@ public final class ModelCallHandler {
       return owner;
     }
     Set<String> memberOf = new HashSet<>(teams.of(owner.principal(), Set.of()));
-    startInfo.caller().filter(it -> it.id().equals(owner.principal())).flatMap(Caller::roles).orElse(Set.of())
+    startInfo
+        .caller()
+        .filter(it -> it.id().equals(owner.principal()))
+        .flatMap(Caller::roles)
+        .orElse(Set.of())
         .forEach(role -> teams.findByRole(role).ifPresent(it -> memberOf.add(it.name())));
     List<String> meanings =
         ModelCallPermissionCheck.meanings(
