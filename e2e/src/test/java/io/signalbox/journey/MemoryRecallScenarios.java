@@ -131,6 +131,7 @@ record MemoryRecallScenarios(Client client, StubOpenAiModel model) {
     JsonNode denied = crews().say("usher", "denied", QUESTION).expect(200).json();
     client.send("DELETE", "/v1/policies/no-search", "").expect(204);
     assertThat(model.lastPrompt()).doesNotContain("FACT-3").contains("refused or has failed");
+    assertThat(denied.at("/reply/recallError/detail").asText()).contains("never");
     assertThat(crews().refusals(denied.path("run").asText()))
         .singleElement()
         .asString()

@@ -92,6 +92,9 @@ final class ValueHolderSearch {
     } else if (!isComplete) {
       addGaps(kinds, SearchGap.Reason.UNFINISHED);
     }
+    if (!stores.keys().isEnabled()) {
+      addGaps(List.of("session"), SearchGap.Reason.NOT_SUPPORTED);
+    }
     addGaps(List.of("knowledge", "event"), SearchGap.Reason.NOT_SUPPORTED);
     return new IncidentSearch.Holders(
         threads,

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -36,6 +37,7 @@ import java.util.function.Function;
  */
 final class RunForkHandler {
   private final DecisionContext context;
+  private boolean hasOtherData;
 
   RunForkHandler(DecisionContext context) {
     this.context = context;
@@ -47,6 +49,7 @@ final class RunForkHandler {
       return Decision.refused(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
+    hasOtherData = input.command().input().isPresent() || input.command().context().isPresent();
     boolean restarts = input.command().input().isPresent() && isAtFirstTask();
     Optional<Refusal> refusal = RunInputValidator.checkFork(context, input, restarts);
     if (refusal.isPresent()) {
@@ -243,13 +246,15 @@ final class RunForkHandler {
   /** Requests the approval again, because earlier votes were for the source run. */
   private void requestApprovalAgain(TaskExecution execution, ApprovalView approval) {
     Duration elapsed = Duration.between(approval.requestedAt(), context.now);
+    JsonNode with =
+        approval.tool().isPresent() || !hasOtherData ? Json.object() : evaluateArguments(execution);
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
             execution.task(),
             ownKey(execution),
-            approval.title(),
-            approval.details(),
+            with.path("title").asText(approval.title()),
+            with.has("details") ? with.get("details") : approval.details(),
             approval.tool(),
             approval.arguments(),
             approval.argumentsHash(),
@@ -268,6 +273,23 @@ final class RunForkHandler {
                 .toList(),
             List.of(),
             approval.terms()));
+  }
+
+  /** Returns the arguments of an approval task, so that the approver sees the fork's own data. */
+  private JsonNode evaluateArguments(TaskExecution execution) {
+    try {
+      return context.step(execution.task()).task() instanceof WorkflowTask.Call call
+              && call.kind() == CallKind.APPROVAL
+          ? Expressions.evaluateTemplate(
+              call.with(),
+              execution.input(),
+              ExpressionVariables.of(context.run, context.definition, context.state(), execution))
+          : Json.object();
+    } catch (ExpressionException e) {
+      return Json.object()
+          .put("title", "The request cannot be shown for the data of this fork: " + e.getMessage())
+          .set("details", Json.object());
+    }
   }
 
   private String ownKey(TaskExecution execution) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ForkRun;
@@ -12,7 +15,6 @@ import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Applies the checks of a start to the data with which a run continues after a fork, a retry or a
@@ -50,8 +52,11 @@ public final class RunInputValidator {
     return checkInput(context.definition, command.input().orElse(state.startInfo().input()))
         .or(
             () ->
-                ApprovalHistory.findApprovalTask(context.definition)
-                    .or(fork::approvedTask)
+                fork.approvedTask()
+                    .or(
+                        () ->
+                            ApprovalHistory.findApprovalTask(context.definition)
+                                .filter(_ -> !mayChangeWorkflow(context, command)))
                     .filter(_ -> mixesInputs || otherContext.isPresent())
                     .map(RunInputValidator::otherDataRefusal))
         .or(() -> otherContext.flatMap(it -> checkContext(context, fork, it)));
@@ -59,7 +64,33 @@ public final class RunInputValidator {
 
   /**
    * Earlier tasks decided whether to ask and what to show, so even a later approval is affected.
+   * Only somebody who could also remove the approval may replace their data.
    */
+  private static boolean mayChangeWorkflow(DecisionContext context, ForkRun command) {
+    TenantRoles roles = context.rules.accessRules().roles();
+    Owner author = context.definition.owner();
+    boolean isOfAuthors =
+        command
+            .caller()
+            .map(Caller::owner)
+            .filter(
+                it ->
+                    author.team().isPresent()
+                        ? author.team().equals(it.team())
+                        : author.principal().equals(it.principal()))
+            .isPresent();
+    return command
+        .caller()
+        .flatMap(it -> it.rights(roles))
+        .filter(it -> it.allowsIn(context.definition.ref().namespace(), "workflow:write"))
+        .filter(
+            it ->
+                isOfAuthors
+                    || !roles.teams().separated()
+                    || it.allowsInAllNamespaces("admin:role:write"))
+        .isPresent();
+  }
+
   private static Refusal otherDataRefusal(String task) {
     return new Refusal.Conflict(
             ("The approval of task %s covers only the data with which the run reached it. Fork at"
@@ -72,28 +103,20 @@ public final class RunInputValidator {
   private static Optional<Refusal> checkContext(
       DecisionContext context, RunInput.Forked fork, JsonNode replacement) {
     WorkflowDefinition definition = context.definition;
-    Stream<String> needed =
-        definition.secrets().isEmpty()
-            ? Stream.empty()
-            : Stream.concat(
-                Stream.of("workflow:write"),
-                SecretBindings.permittedStored(definition, context.rules).stream()
-                    .map(StoredSecret::permission));
+    if (!definition.secrets().isEmpty() && !mayChangeWorkflow(context, fork.command())) {
+      return Optional.of(contextRefusal("workflow:write"));
+    }
     Optional<Permissions> rights =
         fork.command().caller().flatMap(it -> it.rights(context.rules.accessRules().roles()));
-    return needed
+    return SecretBindings.permittedStored(definition, context.rules).stream()
+        .map(StoredSecret::permission)
         .filter(
             permission ->
                 rights
                     .filter(it -> it.allowsIn(definition.ref().namespace(), permission))
                     .isEmpty())
         .findFirst()
-        .<Refusal>map(
-            it ->
-                new Refusal.NotAllowed(
-                    "The workflow sends secrets, so replacing its context needs the permission %s. Fork without a context."
-                        .formatted(it),
-                    "permission:" + it))
+        .map(RunInputValidator::contextRefusal)
         .or(
             () ->
                 fork.exportingTask()
@@ -105,5 +128,12 @@ public final class RunInputValidator {
 
   private static Refusal invalid(String pointer, String reason) {
     return new Refusal.Invalid(reason, List.of(new ValidationError(pointer, reason)));
+  }
+
+  private static Refusal contextRefusal(String permission) {
+    return new Refusal.NotAllowed(
+        "The workflow sends secrets, so replacing its context needs the permission %s for it. Fork without a context."
+            .formatted(permission),
+        "permission:" + permission);
   }
 }
