@@ -116,11 +116,12 @@ export class Job {
  * The job ends when `work` returns. If `work` throws or leaves a call pending, the job stays open
  * until it has received no requests for `idle` seconds.
  * `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
+ * `onBehalfOf` names the end user whose sessions, memory and budget the job uses.
  * Under `signalbox replay` and `signalbox eval`, this joins their replay job instead, whatever the name is.
  */
-export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, task }: { client?: Client; idle?: number; task?: string } = {}): Promise<T> {
+export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, ...body }: { client?: Client; idle?: number; task?: string; onBehalfOf?: string } = {}): Promise<T> {
   const path = { job: name }
-  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body: task === undefined ? {} : { task } })).id)
+  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body })).id)
   const result = await work(opened)
   const run = data(await client.api.GET('/jobs/{job}', { params: { path } }))
   if (opened.interrupted.size === 0 && run.status === 'waiting' && run.waitingFor.length === 0) data(await client.api.DELETE('/jobs/{job}', { params: { path } }))

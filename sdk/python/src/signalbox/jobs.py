@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from .client import Client
-from .models import HistoryEvent
+from .models import HistoryEvent, JobOpening
 from .wire import SignalboxError, active_replay, segment
 
 
@@ -64,8 +64,13 @@ def _read_result(result: dict[str, Any], approval: str | None = None) -> Result:
 class Job:
     """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
-    def __init__(self, client: Client, name: str, idle: int | None = None, task: str | None = None) -> None:
-        opened = client.open_job(name, None if task is None else {"task": task}, idle=None if idle is None else str(idle))
+    def __init__(self, client: Client, name: str, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None) -> None:
+        opening: JobOpening = {}
+        if task is not None:
+            opening["task"] = task
+        if on_behalf_of is not None:
+            opening["onBehalfOf"] = on_behalf_of
+        opened = client.open_job(name, opening or None, idle=None if idle is None else str(idle))
         self._attach(client, name, opened["id"])
 
     def _attach(self, client: Client, name: str, run: str) -> None:
@@ -127,19 +132,20 @@ class Job:
 
 
 @contextmanager
-def job(name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None) -> Iterator[Job]:
+def job(name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None) -> Iterator[Job]:
     """Opens or resumes a job. Raises SignalboxError (409) if the job has already ended.
 
     The job ends when the block exits. If the block raises or leaves a call pending, the job stays open
     until it has received no requests for `idle` seconds.
 
     `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
+    `on_behalf_of` names the end user whose sessions, memory and budget the job uses.
 
     Under `signalbox replay`, `signalbox eval` and the pytest fixture, this joins their replay job instead, whatever the name is.
     """
     own = client or Client()
     try:
-        opened = Job(own, name, idle, task)
+        opened = Job(own, name, idle, task, on_behalf_of)
         yield opened
         run = own.get_job(name)
         if not opened.interrupted and run["status"] == "waiting" and not run["waitingFor"]:

@@ -140,6 +140,7 @@ final class ReadinessMonitor implements AutoCloseable {
             ViewQuery.Reply.Events _,
             ViewQuery.Reply.Schedules _,
             ViewQuery.Reply.Namespaces _,
+            ViewQuery.Reply.Owners _,
             ViewQuery.Reply.Sessions _,
             ViewQuery.Reply.Searches _,
             ViewQuery.Reply.Summary _,

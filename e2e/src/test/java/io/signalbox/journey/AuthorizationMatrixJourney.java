@@ -202,6 +202,12 @@ class AuthorizationMatrixJourney {
       soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
       return;
     }
+    if (route.toString().matches("GET /v1/(runs|agents/\\{name}/sessions)(/[^/]+)?")) {
+      soft.assertThat(reply.status())
+          .as("only its own: %s", route)
+          .isEqualTo(route.pattern().endsWith("}") ? 404 : 200);
+      return;
+    }
     if (EVERYBODYS.contains(route.toString())) {
       soft.assertThat(reply.status()).as("without any right: %s", route).isEqualTo(200);
       return;

@@ -21,6 +21,7 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.scim.ScimRoutes;
 import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.protocol.audit.AuditTrail;
@@ -44,7 +45,13 @@ final class ApiEndpoints {
     ModuleClients modules = dependencies.moduleClients(system, settings);
     LongLivedConnectionLimiter streamLimiter =
         new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
-    RunStarter starter = new RunStarter(modules, clock, streamLimiter, dependencies.models());
+    RunStarter starter =
+        new RunStarter(
+            modules,
+            clock,
+            streamLimiter,
+            dependencies.models(),
+            new SessionLocator(dependencies.sharedServices().journals()));
     ApprovalDecisionService decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     McpEndpoints mcp =
         new McpEndpoints(

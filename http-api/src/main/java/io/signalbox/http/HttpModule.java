@@ -236,7 +236,7 @@ public final class HttpModule {
         new HomeClusterProxy(
             system, settings.homeClusters(), settings.maxRequestDuration().plusSeconds(10)),
         new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),
-        new NamespaceScopeGuard(modules.runs()),
+        new NamespaceScopeGuard(modules),
         modules,
         new HttpAuditor(AuditTrail.of(system), InstantSource.system()),
         AdmissionController.start(system, settings.admission(), dependencies.journalLatency()));

@@ -13,6 +13,7 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.OwnedNames;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class IdempotencyFilter {
             + call.request().getUri().rawQueryString().map(q -> "?" + q).orElse("");
     String hash = HexDigests.sha256("POST", target, HexDigests.sha256(call.body().toArrayUnsafe()));
     String sharedSeed = HexDigests.sha256(key.get(), hash);
-    String caller = call.caller().id();
+    String caller = OwnedNames.key(call.caller().owner());
     return ask(replyTo ->
             new AccessCommand.ClaimIdempotencyKey(
                 call.tenant(),

@@ -248,7 +248,7 @@ final class RequestPipeline {
             call -> {
               reservation.shrinkTo(call.body().size());
               reservation.addTree(call.body());
-              return scopeGuard.check(call).thenApply(_ -> call);
+              return scopeGuard.check(call);
             })
         .thenCompose(
             call ->

@@ -1710,7 +1710,7 @@ paths:
         "200": {description: The current version already has this definition., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions:
-    parameters: [{$ref: "#/components/parameters/Name"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: listSessions
       summary: List the sessions of an agent
@@ -1720,10 +1720,10 @@ paths:
       responses:
         "200":
           description: A page of sessions.
-          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, replay: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, owner: {$ref: "#/components/schemas/ContentOwner"}, replay: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: getSession
       summary: Get a session
@@ -1735,11 +1735,10 @@ paths:
     delete:
       operationId: deleteSession
       summary: Delete a session
-      description: Deletes the history of an idle session. A later message starts a new session with the same name.
+      description: Deletes the history of an idle session. A caller needs no permission for the sessions of its end users. A later message starts a new session with the same name.
       tags: [agents]
       parameters:
         - {name: reason, in: query, description: The reason that the audit log records., schema: {type: string}}
-        - {name: owner, in: query, description: Selects the private session of this principal., schema: {type: string}}
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/agents/{name}/sessions/{session}/messages:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -1756,7 +1755,7 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}}
+              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, onBehalfOf: {$ref: "#/components/schemas/EndUser"}, attachments: {$ref: "#/components/schemas/Attachments"}}
       responses:
         "200":
           description: The agent's reply.
@@ -1775,7 +1774,7 @@ paths:
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/events:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: followSession
       summary: Follow the events of a session
@@ -1786,7 +1785,7 @@ paths:
         "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/export:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: exportSession
       summary: Export a session
@@ -1797,7 +1796,7 @@ paths:
         "200": {description: A page of session events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/fork:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     post:
       operationId: forkSession
       summary: Fork a session
@@ -1811,7 +1810,7 @@ paths:
         "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/rewind:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     post:
       operationId: rewindSession
       summary: Rewind a session
@@ -1823,7 +1822,7 @@ paths:
         "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/mailbox:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: getMailbox
       summary: Get the mailbox of a session
@@ -2468,12 +2467,12 @@ paths:
       summary: List memory scopes
       description: Lists the scopes that the caller may read.
       tags: [memory]
-      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: A page of scopes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}:
-    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}]
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}, {$ref: "#/components/parameters/OnBehalfOf"}]
     get:
       operationId: searchMemory
       summary: Search memories
@@ -2502,7 +2501,7 @@ paths:
         "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}/{id}:
-    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}]
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}, {$ref: "#/components/parameters/OnBehalfOf"}]
     delete:
       operationId: forget
       summary: Delete a memory
@@ -3508,6 +3507,7 @@ paths:
       summary: Get a job
       description: Returns the run that records the job.
       tags: [jobs]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}]
       responses:
         "200": {description: The run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -3536,6 +3536,7 @@ paths:
       summary: Get the recording of a job
       description: Returns the job's model and tool calls in the portable form that a replay needs.
       tags: [jobs]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}]
       responses:
         "200": {description: The recording., content: {application/json: {schema: {$ref: "#/components/schemas/Recording"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -3546,6 +3547,7 @@ paths:
       summary: Compare a replay job with its recording
       description: Compares the calls so far. The job need not have ended.
       tags: [jobs]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}]
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -3659,6 +3661,8 @@ components:
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
+    NamedOwner: {name: owner, in: query, description: "Selects the session or job of this principal instead of the caller's.", schema: {type: string}}
+    OnBehalfOf: {name: onBehalfOf, in: query, description: Selects the sessions or memories of this end user., schema: {$ref: "#/components/schemas/EndUser"}}
     RunId: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     TrialNumber: {name: trial, in: path, required: true, schema: {type: integer, minimum: 1}}
   requestBodies:
@@ -4478,6 +4482,14 @@ components:
       type: object
       required: [items]
       properties: {items: {type: array, items: {$ref: "#/components/schemas/WorkflowVersion"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    EndUser: {type: string, minLength: 1, maxLength: 128, description: "The name of somebody for whom the caller acts. It separates sessions, memory and spending, and grants nothing."}
+    ContentOwner:
+      type: object
+      required: [principal]
+      properties:
+        principal: {type: string}
+        team: {type: string, description: The team that pays.}
+        endUser: {$ref: "#/components/schemas/EndUser"}
     StartRun:
       type: object
       additionalProperties: false
@@ -4492,6 +4504,7 @@ components:
             name: {type: string}
             version: {type: string, description: The default is the latest version.}
         input: {description: Any JSON value. The default is an empty object.}
+        onBehalfOf: {$ref: "#/components/schemas/EndUser"}
         id: {$ref: "#/components/schemas/Name"}
         labels: {type: object, maxProperties: 64, additionalProperties: {type: string, maxLength: 256}}
     RunStatus: {enum: [pending, running, waiting, suspended, cancelled, faulted, completed]}
@@ -4526,6 +4539,7 @@ components:
       type: object
       required: [id, workflow, digest, status, input, labels, startedAt, waitingFor, currentTasks, usage]
       properties:
+        owner: {$ref: "#/components/schemas/ContentOwner"}
         replay:
           type: object
           description: Confirms that the run is a replay. Only the routes of a job and `POST /v1/runs/{id}/replay` return it.
@@ -4597,6 +4611,7 @@ components:
       type: object
       required: [id, workflow, status, labels, startedAt, waitingFor]
       properties:
+        owner: {$ref: "#/components/schemas/ContentOwner"}
         id: {type: string}
         workflow: {$ref: "#/components/schemas/WorkflowRef"}
         status: {$ref: "#/components/schemas/RunStatus"}
@@ -5014,6 +5029,7 @@ components:
     JobOpening:
       type: object
       properties:
+        onBehalfOf: {$ref: "#/components/schemas/EndUser"}
         task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
         replay:
           description: The work to replay. A string is the name of a job.
@@ -5650,6 +5666,7 @@ components:
       type: object
       required: [agent, session, why, since]
       properties:
+        owner: {$ref: "#/components/schemas/ContentOwner"}
         agent: {type: string}
         session: {type: string}
         why: {enum: [paused, undelivered]}

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -264,7 +265,8 @@ final class Fakes {
                                     Optional.empty(),
                                     List.of(),
                                     Optional.empty(),
-                                    Optional.empty())),
+                                    Optional.empty(),
+                                    Owner.ADMINISTRATORS)),
                             Optional.of("c2")));
             case ViewQuery.ListApprovals it ->
                 it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty()));
@@ -296,7 +298,9 @@ final class Fakes {
                                     Optional.empty())),
                             it.cursor()));
             case ViewQuery.FindNamespaces it ->
-                it.replyTo().tell(new ViewQuery.Reply.Namespaces(Map.of()));
+                it.replyTo().tell(new ViewQuery.Reply.Namespaces(Map.of(), Map.of()));
+            case ViewQuery.FindBlobOwners it ->
+                it.replyTo().tell(new ViewQuery.Reply.Owners(List.of()));
             case ViewQuery.History it -> it.replyTo().tell(history(world, it));
             case ViewQuery.Diagnose it ->
                 it.replyTo()

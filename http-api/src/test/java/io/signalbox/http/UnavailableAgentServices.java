@@ -66,6 +66,9 @@ public final class UnavailableAgentServices {
               if (type == PersonDirectory.class && method.getName().equals("find")) {
                 return Optional.empty();
               }
+              if (type == SessionJournalReader.class && method.getName().equals("findOwner")) {
+                return Optional.empty();
+              }
               if (method.getReturnType() == HeldReplyStore.class) {
                 return away(HeldReplyStore.class);
               }

@@ -2,6 +2,7 @@ package io.signalbox.protocol;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.access.OwnedNames;
 
 /**
  * Identifies a conversation with an agent. The text form and entity id is {@code
@@ -18,14 +19,9 @@ public record SessionId(String tenant, String agent, String session) {
     return new SessionId(parts[0], parts[1], parts[2]);
   }
 
-  /** Returns the name of a conversation that is private to one person. */
-  public static String privateName(String name, String principal) {
-    return name + "~" + principal;
-  }
-
-  /** Returns whether the session is private, in which case workflows cannot send messages to it. */
+  /** Returns whether the session's name includes its owner, who alone can send messages to it. */
   public boolean isPrivate() {
-    return session.contains("~");
+    return OwnedNames.findKey(session).isPresent();
   }
 
   @JsonValue

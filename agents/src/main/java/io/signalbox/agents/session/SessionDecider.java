@@ -53,12 +53,18 @@ record SessionDecider(int maxQueue) {
               SessionStepPlanner.failed("runtime", 409, foreign.get())
                   .withCode(ErrorCode.CONFLICT)));
     }
-    if (!state.isOpenTo(message.origin())) {
+    boolean isForeign =
+        message.origin().filter(it -> state.isForeignTo(message.run(), it)).isPresent();
+    if (isForeign || !state.isOpenTo(message.origin())) {
       String reason =
           "Session %s belongs to %s; use a session with another name."
               .formatted(
                   state.id().session(),
-                  state.home().map(it -> "the namespace " + it.getFirst()).orElse("another owner"));
+                  state
+                      .home()
+                      .filter(_ -> !isForeign)
+                      .map(it -> "the namespace " + it.getFirst())
+                      .orElse("another owner"));
       Outcome forbidden =
           new Outcome.Failed("authorization", 403, reason, Optional.empty())
               .withCode(ErrorCode.NOT_ALLOWED);

@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -242,7 +243,9 @@ final class SessionInputHandler {
         it.message().brief().flatMap(MessageContext::seed).orElseThrow();
     SessionEvent[] events =
         SessionCheckpoint.toEvents(
-            it.checkpoint().orElseGet(Json::object), from, "run:" + it.message().run().id());
+            it.checkpoint().orElseGet(Json::object),
+            from,
+            SessionOwners.RUN_PREFIX + it.message().run().id());
     return writer
         .decisionEffect(
             state,

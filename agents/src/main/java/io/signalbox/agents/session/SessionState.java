@@ -2,9 +2,12 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
  * @param earlier the compacted history; absent until the session has processed a message or
  *     continues from another session
  * @param paused whether the session starts no further messages
+ * @param owner absent before the first message, and after a snapshot of an earlier version
  */
 record SessionState(
     SessionId id,
@@ -41,7 +45,8 @@ record SessionState(
     boolean erased,
     Optional<List<String>> home,
     Optional<CompactedHistory> earlier,
-    boolean paused) {
+    boolean paused,
+    Optional<Owner> owner) {
   static final int MAX_ANSWERED = 256;
 
   SessionState {
@@ -81,7 +86,8 @@ record SessionState(
         false,
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   Optional<AgentExchange> active() {
@@ -135,12 +141,13 @@ record SessionState(
         state.erased,
         state.home,
         state.earlier,
-        state.paused);
+        state.paused,
+        state.owner);
   }
 
   /** Applies one event. An event about a message that is not open changes nothing. */
   SessionState after(SessionEvent event, Instant at) {
-    return SessionEventApplier.apply(this, event, at);
+    return SessionEventApplier.apply(withOwnerOf(event), event, at);
   }
 
   /** Returns the state without the exchange, and with its answer. */
@@ -156,7 +163,8 @@ record SessionState(
         erased,
         home,
         Optional.of(history().withNextTurn()),
-        paused);
+        paused,
+        owner);
   }
 
   SessionState withCheckpoint(SessionCheckpoint checkpoint) {
@@ -171,7 +179,8 @@ record SessionState(
         erased,
         home.or(checkpoint::home),
         Optional.of(checkpoint.earlier()),
-        paused);
+        paused,
+        owner);
   }
 
   SessionState asErased() {
@@ -186,12 +195,24 @@ record SessionState(
         true,
         home,
         Optional.empty(),
-        false);
+        false,
+        owner);
   }
 
   SessionState withPaused(boolean isPaused) {
     return new SessionState(
-        id, digest, open, answered, memory, transcript, usage, erased, home, earlier, isPaused);
+        id,
+        digest,
+        open,
+        answered,
+        memory,
+        transcript,
+        usage,
+        erased,
+        home,
+        earlier,
+        isPaused,
+        owner);
   }
 
   SessionState withHistory(SessionHistory history) {
@@ -206,7 +227,8 @@ record SessionState(
         erased,
         home,
         Optional.of(history.earlier()),
-        paused);
+        paused,
+        owner);
   }
 
   SessionState withExchange(String key, UnaryOperator<AgentExchange> change) {
@@ -227,20 +249,62 @@ record SessionState(
         erased,
         home,
         earlier,
-        paused);
+        paused,
+        owner);
   }
 
   SessionState withTranscript(List<SessionView.Entry> updated) {
     return new SessionState(
-        id, digest, open, answered, memory, updated, usage, erased, home, earlier, paused);
+        id, digest, open, answered, memory, updated, usage, erased, home, earlier, paused, owner);
   }
 
   /** Returns whether a run of this origin may read the session. */
   boolean isOpenTo(Optional<MessageOrigin> origin) {
     Optional<List<String>> callerNamespaces = namespaces(origin);
     return callerNamespaces.isEmpty()
-        || (!id.isPrivate()
-            && (home.isEmpty() || !Collections.disjoint(home.get(), callerNamespaces.get())));
+        || home.isEmpty()
+        || !Collections.disjoint(home.get(), callerNamespaces.get());
+  }
+
+  /**
+   * Returns whether the message must be kept from another owner's history. Only a workflow shares a
+   * session, by a name without an owner, which it cannot use while teams are separated.
+   */
+  boolean isForeignTo(RunId run, MessageOrigin origin) {
+    Optional<String> key = OwnedNames.findKey(id.session());
+    if (key.isPresent()) {
+      return !key.get().equals(OwnedNames.key(origin.owner()));
+    }
+    boolean isNamedAfterRun = SessionOwners.isNamedAfter(run, id.session());
+    return owner
+        .map(
+            it ->
+                (isNamedAfterRun || SessionOwners.isDirect(origin.namespaces()))
+                    && !OwnedNames.isSame(it, origin.owner()))
+        .orElseGet(
+            () ->
+                isNamedAfterRun
+                    && !answered.isEmpty()
+                    && answered.stream().noneMatch(it -> it.run().equals(run)));
+  }
+
+  /** Returns the state with the owner that its first message or its fork gives it. */
+  SessionState withOwnerOf(SessionEvent event) {
+    return owner.isPresent() || !open.isEmpty() || !answered.isEmpty()
+        ? this
+        : new SessionState(
+            id,
+            digest,
+            open,
+            answered,
+            memory,
+            transcript,
+            usage,
+            erased,
+            home,
+            earlier,
+            paused,
+            SessionOwners.of(id, event));
   }
 
   SessionState withOwnerNamespaces(Optional<MessageOrigin> origin) {
@@ -255,7 +319,8 @@ record SessionState(
         erased,
         home.or(() -> namespaces(origin)),
         earlier,
-        paused);
+        paused,
+        owner);
   }
 
   /** Returns empty for direct HTTP callers, whose access was already checked by the HTTP API. */
@@ -277,7 +342,8 @@ record SessionState(
         erased,
         home,
         earlier,
-        paused);
+        paused,
+        owner);
   }
 
   static <T> List<T> appendBounded(List<T> list, T item, int maxSize) {

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageContext.MessageRef;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -45,7 +47,12 @@ class RemoteReplyFinderTest {
     }
 
     @Override
-    public List<HaltedSession> findHalted(String tenant) {
+    public Optional<Owner> findOwner(SessionId session) {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<HaltedSession> findHalted(String tenant, Visibility visibility) {
       return List.of();
     }
   }

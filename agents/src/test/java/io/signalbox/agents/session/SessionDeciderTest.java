@@ -10,6 +10,7 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -88,11 +89,28 @@ class SessionDeciderTest {
   }
 
   @Test
-  void noWorkflowHearsWhatOnePersonSaid() {
-    var theirs = new SessionId("acme", "helper", SessionId.privateName("notes", "user:carol"));
-    SessionState state = SessionState.empty(theirs);
-    assertThat(state.isOpenTo(converse("k1", "support").origin())).isFalse();
-    assertThat(state.isOpenTo(converse("k1", MessageOrigin.SYSTEM_NAMESPACE).origin())).isTrue();
+  void aPrivateSessionTakesOnlyItsOwnersMessages() {
+    var state = SessionState.empty(new SessionId("acme", "helper", "notes~user:carol"));
+    RunId run = new RunId("acme", "r");
+    for (String namespace : List.of("support", MessageOrigin.SYSTEM_NAMESPACE)) {
+      assertThat(state.isForeignTo(run, origin(namespace, "user:dave"))).isTrue();
+      assertThat(state.isForeignTo(run, origin(namespace, "user:carol"))).isFalse();
+    }
+  }
+
+  @Test
+  void onlyAWorkflowContinuesTheSessionThatAnotherOwnerBegan() {
+    SessionState state = play.converse(converse("k1", "support")).state();
+    RunId run = new RunId("acme", "r");
+    MessageOrigin workflow = origin("support", "user:dave");
+    assertThat(state.isForeignTo(run, origin(MessageOrigin.SYSTEM_NAMESPACE, "user:dave")))
+        .isTrue();
+    assertThat(state.isForeignTo(run, workflow)).isFalse();
+    assertThat(state.isForeignTo(new RunId("acme", state.id().session()), workflow)).isTrue();
+  }
+
+  private static MessageOrigin origin(String namespace, String principal) {
+    return new MessageOrigin(List.of(namespace), principal, Optional.empty(), Optional.empty());
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery;
@@ -98,6 +99,7 @@ class ManyRunsTest {
                 to ->
                     new ListRuns(
                         "t",
+                        Visibility.ALL,
                         given(it.status()),
                         Optional.empty(),
                         given(it.workflow()),

@@ -11,6 +11,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -196,7 +197,9 @@ class UserOverviewTest {
         (Reply.Diagnosed)
             views
                 .orElseThrow()
-                .ask(to -> new ViewQuery.Diagnose(new RunId("t", "broken"), NOW, to));
+                .ask(
+                    to ->
+                        new ViewQuery.Diagnose(new RunId("t", "broken"), Visibility.ALL, NOW, to));
     assertThat(found.diagnosis().state()).isEqualTo(RunDiagnosis.State.FAILED);
     assertThat(found.diagnosis().differs())
         .contains(
@@ -223,7 +226,11 @@ class UserOverviewTest {
   }
 
   private static Reply.Changed changes(ViewsHarness all, Optional<String> after) {
-    return (Reply.Changed) all.ask(to -> new ViewQuery.ListChanges("t", after, to));
+    return (Reply.Changed)
+        all.ask(
+            to ->
+                new ViewQuery.ListChanges(
+                    new Principal("t", "user:reader", Set.of(), false), after, to));
   }
 
   @Test

@@ -8,6 +8,8 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
@@ -150,6 +153,7 @@ class ViewActorTest {
       String from) {
     return new ViewQuery.ListRuns(
         all.tenant(),
+        Visibility.ALL,
         set(status),
         Optional.empty(),
         set(workflow),
@@ -195,7 +199,11 @@ class ViewActorTest {
             .ask(
                 to ->
                     new ViewQuery.ListApprovals(
-                        "t", Optional.of("open"), 50, Optional.empty(), to));
+                        new Principal("t", "user:reader", Set.of(), false),
+                        Optional.of("open"),
+                        50,
+                        Optional.empty(),
+                        to));
     List<ApprovalView> items = ((Reply.Approvals) reply).items();
     assertThat(items).hasSize(1);
     assertThat(items.getFirst().run()).isEqualTo("r01");

@@ -2,6 +2,7 @@ package io.signalbox.boot.views;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -112,6 +113,7 @@ final class ViewsHarness implements AutoCloseable {
   static ListRuns all(String tenant, int limit, Optional<String> cursor, ActorRef<Reply> replyTo) {
     return new ListRuns(
         tenant,
+        Visibility.ALL,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

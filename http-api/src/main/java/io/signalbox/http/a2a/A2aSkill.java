@@ -7,7 +7,6 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
@@ -160,12 +159,7 @@ record A2aSkill(CatalogResource resource) {
       // A context is private to its caller, even if another caller uses the same context ID.
       input
           .put("agent", resource.name())
-          .put(
-              "session",
-              NamespaceScopeGuard.sessionName(
-                  call,
-                  resource.name(),
-                  "a2a-" + RunIds.derive(call.caller().id() + "|" + context)));
+          .put("session", "a2a-" + RunIds.derive(call.caller().id() + "|" + context));
       return new RunStarter.StartRequest(
           MessageOrigin.SYSTEM_NAMESPACE,
           "ask-agent",

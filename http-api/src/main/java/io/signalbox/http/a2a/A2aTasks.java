@@ -7,6 +7,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
@@ -54,6 +55,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
     try {
       return Optional.of(get(ResourceNames.validOrNotFound("task", id.asText())))
           .filter(it -> call.caller().id().equals(it.labels().get(OWNER)))
+          .filter(it -> RunAccessGuard.isOfEndUser(call, it))
           .orElseThrow(() -> missing);
     } catch (ProblemException e) {
       throw e.status() == 404 ? missing : e;
@@ -304,6 +306,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
                       replyTo ->
                           new ViewQuery.ListRuns(
                               call.tenant(),
+                              call.visibility(),
                               Optional.empty(),
                               Optional.empty(),
                               Optional.empty(),

@@ -53,7 +53,7 @@ public record JobRoutes(
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.put(JobService.PATH, json(this::open)).requiresPermission("mcp:write"),
-        HttpEndpoint.get(JobService.PATH, json(call -> describe(call, jobs.requireOwned(call))))
+        HttpEndpoint.get(JobService.PATH, json(call -> describe(call, read(call))))
             .requiresPermission("mcp:read"),
         HttpEndpoint.delete(JobService.PATH, HttpEndpoint.blocking(jobs::end))
             .requiresPermission("mcp:write"),
@@ -63,7 +63,7 @@ public record JobRoutes(
             .requiresPermission("mcp:read"),
         HttpEndpoint.get(
                 JobService.PATH + "/comparison",
-                json(call -> compare(call, JobService.runId(call))))
+                json(call -> compare(call, recordings().findJob(call, call.path(JobRequest.JOB)))))
             .requiresPermission("mcp:read"),
         HttpEndpoint.post("/v1/runs/{id}/replay", HttpEndpoint.blocking(this::replayRun))
             .requiresPermission("run:start"),
@@ -84,6 +84,13 @@ public record JobRoutes(
 
   private JsonNode describe(ApiCall call, RunView job) {
     return jobs.replays().describe(call.tenant(), job);
+  }
+
+  /** Returns the caller's job, or that of the principal in the query parameter {@code owner}. */
+  private RunView read(ApiCall call) {
+    return call.query("owner").isEmpty()
+        ? jobs.requireOwned(call)
+        : recordings().requireReadable(call, recordings().findJob(call, call.path(JobRequest.JOB)));
   }
 
   private JsonNode compare(ApiCall call, RunId run) {
@@ -121,7 +128,7 @@ public record JobRoutes(
     List<ReplayMode.History> histories = jobs.services().recordings().findHistories(source);
     List<ReplayMode.History> copied =
         histories.stream()
-            .filter(it -> RecordingLoader.mayRead(call, it.session()))
+            .filter(it -> recordings().mayRead(call, it.session()))
             .limit(MAX_HISTORIES)
             .toList();
     JsonNode view =
@@ -133,8 +140,9 @@ public record JobRoutes(
   }
 
   /** A request that was meant as a replay in any way is refused before a real job can start. */
-  private JsonNode open(ApiCall call) {
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+  private JsonNode open(ApiCall request) {
+    JsonFieldReader fields = JsonFieldReader.of(request.jsonOrEmpty());
+    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     if (JobService.parameter(call, "replay").isPresent()) {
       fields.addError("replay", "must be in the body, not in the query or a header");
     }

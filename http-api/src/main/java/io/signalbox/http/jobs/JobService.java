@@ -6,8 +6,8 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -54,18 +54,12 @@ public record JobService(
   /** On a busy node, a job may need a second event batch before it accepts requests. */
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
 
-  public static final int MAX_NAME_LENGTH = 200;
+  public static final int MAX_NAME_LENGTH = JobIds.MAX_NAME_LENGTH;
 
   /** A proxy keeps its connection when the agent restarts, so that connection proves nothing. */
   private static final Pattern PROXY_HEADER =
       Pattern.compile(
           "forwarded|via|x-forwarded-.*|x-real-ip|x-envoy-.*|l5d-.*|signalbox-passed-on");
-
-  /**
-   * Names that appear unchanged in the run ID. They are short and cannot be confused with the IDs
-   * of a job's child runs.
-   */
-  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
   public ReplayService replays() {
     return new ReplayService(this);
@@ -78,17 +72,7 @@ public record JobService(
 
   /** Returns the run ID of the job named in the path. */
   public static RunId runId(ApiCall call) {
-    return runId(call.tenant(), call.path(JobRequest.JOB));
-  }
-
-  /** Returns the run ID of the job with this name. */
-  public static RunId runId(String tenant, String name) {
-    if (name.length() > MAX_NAME_LENGTH) {
-      throw ProblemException.invalid(
-          "A job name may have at most " + MAX_NAME_LENGTH + " characters.");
-    }
-    return new RunId(
-        tenant, PLAIN_NAME.matcher(name).matches() ? name + ".job" : RunIds.derive(name) + "_job");
+    return JobIds.of(call, call.path(JobRequest.JOB));
   }
 
   /** Returns whether the job named in the path is or was a replay. */
@@ -120,6 +104,7 @@ public record JobService(
    * that opens a replay as it would a real job gets the replay, with the recorded task.
    */
   RunView open(ApiCall call, Optional<String> task) {
+    Blocking.await(JobIds.requireSameEndUser(modules.runs(), call, runId(call)));
     RunView job = openOrCreate(call, task);
     if (task.isPresent()
         && !job.labels().containsKey(ReplayMode.LABEL)
@@ -175,7 +160,7 @@ public record JobService(
         Optional.empty(),
         input,
         Map.of(JobRequest.JOB, name),
-        Optional.of(runId(call.tenant(), name).id()),
+        Optional.of(JobIds.of(call, name).id()),
         false);
   }
 

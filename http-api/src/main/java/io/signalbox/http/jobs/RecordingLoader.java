@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.RunAccessGuard;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -35,9 +38,17 @@ import java.util.TreeMap;
 public record RecordingLoader(ModuleClients modules, SharedAgentServices services) {
   private static final int MAX_UNUSED_TOOLS = 200;
 
+  /**
+   * Returns the run of the caller's job, or of the principal in the query parameter {@code owner}.
+   */
+  RunId findJob(ApiCall call, String name) {
+    return Blocking.await(
+        JobIds.find(modules.runs(), call, name, call.query("owner").orElse(call.caller().id())));
+  }
+
   public Recording ofJob(ApiCall call, String name) {
     try {
-      return ofRun(call, JobService.runId(call.tenant(), name).id());
+      return ofRun(call, findJob(call, name).id());
     } catch (ProblemException problem) {
       if (problem.status() != 404) {
         throw problem;
@@ -60,7 +71,9 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
   /** A recording holds the content of all of its runs, and each may be in another namespace. */
   void requireSourcesReadable(ApiCall call, Recording recording) {
     Permissions rights = call.caller().rights();
-    if (rights.allowsInAllNamespaces("run:read") && rights.allowsInAllNamespaces("thread:read")) {
+    if (call.visibility().ignoresOwners()
+        && rights.allowsInAllNamespaces("run:read")
+        && rights.allowsInAllNamespaces("thread:read")) {
       return;
     }
     for (String id : recording.source().runs()) {
@@ -75,24 +88,32 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
   }
 
   /** Returns whether the caller could read this session through the agent's own routes. */
-  static boolean mayRead(ApiCall call, SessionId session) {
-    String ownSuffix = NamespaceScopeGuard.sessionName(call, session.agent(), "");
+  boolean mayRead(ApiCall call, SessionId session) {
     return call.caller().rights().allowsInAnyNamespace("agent:read")
-        && (ownSuffix.isEmpty() ? !session.isPrivate() : session.session().endsWith(ownSuffix));
+        && sessions().mayRead(call, session);
+  }
+
+  private SessionLocator sessions() {
+    return new SessionLocator(services.journals());
   }
 
   /** Returns the run if the caller may read all of its content. */
   RunView requireReadable(ApiCall call, RunId run) {
     RunView view = Blocking.await(modules.runs().get(run));
-    if (JobService.isOwnedBy(view, call)) {
+    if (JobService.isOwnedBy(view, call) && RunAccessGuard.isOfEndUser(call, view)) {
       return view;
     }
     Permissions rights = call.caller().rights();
     String namespace = view.workflow().namespace();
     if (!rights.allowsIn(namespace, "run:read")) {
-      throw ProblemException.notFound("There is no run " + run.id() + ".")
-          .withCode(ErrorCode.RUN_NOT_FOUND);
+      throw RunAccessGuard.missing(run.id());
     }
+    call.require(
+        view.ownerOrAdministrators(),
+        AccessLevel.READ,
+        "run",
+        run.id(),
+        () -> RunAccessGuard.missing(run.id()));
     if (!rights.allowsIn(namespace, "thread:read")) {
       throw ProblemException.notPermitted("thread:read");
     }
@@ -124,9 +145,7 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
     SessionRecording recorded =
         services
             .recordings()
-            .readSession(
-                new SessionId(
-                    call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session)));
+            .readSession(sessions().require(call, agent, session, AccessLevel.READ));
     Recording recording = recorded.recording();
     recording.source().runs().forEach(it -> requireReadable(call, new RunId(call.tenant(), it)));
     return recorded.with(withListedTools(call, recording));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.ErrorCode;
@@ -60,7 +61,7 @@ public record ReplayService(JobService jobs) {
 
   /** Opens a replay job. Opening the same replay again returns the same job until it has ended. */
   public RunView openJob(ApiCall call, String name, Recording recording, ReplayOptions options) {
-    RunId run = JobService.runId(call.tenant(), name);
+    RunId run = JobIds.of(call, name);
     RunView job =
         startRun(
             call,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -62,7 +63,13 @@ record JobToolResolver(McpCatalog catalog, JobService jobs) {
               && request.name().equals("call-tool");
       return new Target(
           name,
-          isDirect ? Optional.empty() : Optional.of(request.toChildWorkflowJson()),
+          isDirect
+              ? Optional.empty()
+              : Optional.of(
+                  Blocking.await(
+                          new SessionLocator(jobs.services().journals())
+                              .withOwnSession(call, request))
+                      .toChildWorkflowJson()),
           McpTasks.isRaw(request.labels()));
     } catch (McpRequestException unknown) {
       // A replay journals even a call of an unknown tool, so that its comparison shows the attempt.

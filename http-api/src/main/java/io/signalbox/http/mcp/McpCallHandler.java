@@ -7,7 +7,6 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
@@ -453,9 +452,7 @@ final class McpCallHandler {
     if (name.startsWith(McpCatalog.AGENT_PREFIX)) {
       String agent = name.substring(McpCatalog.AGENT_PREFIX.length());
       ObjectNode input = McpAgentArguments.message(arguments).put("agent", agent);
-      input.put(
-          "session",
-          NamespaceScopeGuard.sessionName(call, agent, arguments.path("session").asText(run)));
+      input.put("session", arguments.path("session").asText(run));
       input.set("data", Json.object());
       return CompletableFuture.completedStage(
           new RunPlan(builtin("ask-agent", run, input, labels), McpResults::structured));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -91,7 +92,8 @@ final class McpTasks {
                     ProblemException.hasStatus(404, failure) ? taskNotFound(id) : failure))
         .thenApply(
             run -> {
-              if (!call.caller().id().equals(run.labels().get(OWNER))) {
+              if (!call.caller().id().equals(run.labels().get(OWNER))
+                  || !RunAccessGuard.isOfEndUser(call, run)) {
                 throw taskNotFound(id);
               }
               return run;
@@ -124,6 +126,7 @@ final class McpTasks {
             replyTo ->
                 new ViewQuery.ListRuns(
                     call.tenant(),
+                    call.visibility(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

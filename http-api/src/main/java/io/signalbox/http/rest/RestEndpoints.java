@@ -70,6 +70,7 @@ import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -189,7 +190,7 @@ public record RestEndpoints(
             new DiagnosisRoutes(modules, clock).endpoints(),
             new ChangeRoutes(system, modules, streamLimiter, timeouts.heartbeat()).endpoints(),
             new RunHistoryRoutes(modules, stream, streamLimiter).endpoints(),
-            new BlobRoutes(blobs).endpoints(),
+            new BlobRoutes(modules, blobs).endpoints(),
             new RunControlRoutes(modules, audit).endpoints(),
             new RunMigrationRoutes(modules, modelRuns, clock).endpoints(),
             new EventRoutes(modules, clock).endpoints(),
@@ -206,7 +207,9 @@ public record RestEndpoints(
                     toolSources.missingCredentials(),
                     resourceKinds.secretUse())
                 .endpoints(),
-            new AgentRoutes(modules, sessions, taskRunner).endpoints(),
+            new AgentRoutes(
+                    modules, sessions, new SessionLocator(sharedServices.journals()), taskRunner)
+                .endpoints(),
             new AgentSessionRoutes(
                     modules,
                     new NamedResourceHandler(modules, "agent"),
@@ -219,7 +222,8 @@ public record RestEndpoints(
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
             new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower)
                 .endpoints(),
-            new MemoryRoutes(sharedServices.memories(), clock).endpoints(),
+            new MemoryRoutes(modules, sharedServices.memories(), sharedServices.journals(), clock)
+                .endpoints(),
             new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules))
                 .endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
@@ -237,7 +241,8 @@ public record RestEndpoints(
                     new ValueEraser(audit, sharedServices.incidents(), sharedServices.memories()),
                     clock)
                 .endpoints(),
-            new JournalDeletionRoutes(modules, audit).endpoints(),
+            new JournalDeletionRoutes(modules, new SessionLocator(sharedServices.journals()), audit)
+                .endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
         .toList();

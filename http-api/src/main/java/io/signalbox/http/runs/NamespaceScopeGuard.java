@@ -7,8 +7,8 @@ import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.Optional;
 import java.util.Set;
@@ -74,20 +74,46 @@ public final class NamespaceScopeGuard {
           "GET /v1/grants/{name}",
           "GET /v1/blobs/{digest}");
 
-  private final RunEntityClient runs;
+  /** The collections that operators use and that have no owners. */
+  private static final Set<String> OPERATOR_COLLECTIONS =
+      Set.of("dead-letters", "affected-runs", "grants");
 
-  public NamespaceScopeGuard(RunEntityClient runs) {
-    this.runs = runs;
+  private final ModuleClients modules;
+
+  public NamespaceScopeGuard(ModuleClients modules) {
+    this.modules = modules;
   }
 
   /**
-   * Completes if the resource named in the path is in one of the caller's namespaces, and otherwise
-   * fails with 404.
+   * Returns the request if the caller may reach the resource named in its path, and otherwise fails
+   * with 404. The returned request names the run of a job.
    */
-  public CompletionStage<Void> check(ApiCall call) {
-    if (call.principal().isEmpty()
-        || call.endpoint().access() == Access.EVERYBODY
-        || call.isLimitedToOwn()) {
+  public CompletionStage<ApiCall> check(ApiCall call) {
+    if (call.principal().isEmpty()) {
+      return completedStage(call);
+    }
+    String pattern = call.endpoint().pattern();
+    if (pattern.startsWith("/v1/runs/{id}")) {
+      return new RunAccessGuard(modules).check(call);
+    }
+    if (call.endpoint().isOfTheApi()
+        && OPERATOR_COLLECTIONS.contains(call.endpoint().segments().get(1))
+        && !call.visibility().overseesAll()) {
+      throw ProblemException.notOwner(
+          "While teams are separated, only administrators and auditors may use "
+              + pattern
+              + ". Ask an administrator.");
+    }
+    return checkNamespace(call)
+        .thenCompose(
+            _ ->
+                call.path().containsKey(JobRequest.JOB)
+                    ? JobIds.resolve(modules.runs(), call)
+                    : completedStage(call));
+  }
+
+  private CompletionStage<Void> checkNamespace(ApiCall call) {
+    if (call.endpoint().access() == Access.EVERYBODY || call.isLimitedToOwn()) {
       return completedStage(null);
     }
     Permissions rights = call.caller().rights();
@@ -96,9 +122,7 @@ public final class NamespaceScopeGuard {
       return completedStage(null);
     }
     String pattern = call.endpoint().pattern();
-    if (pattern.startsWith("/v1/runs/{id}")) {
-      return checkRun(call, rights, permission, call.path("id"));
-    }
+
     if (pattern.startsWith("/v1/approvals/{id}")) {
       Matcher id = APPROVAL_ID.matcher(call.path("id"));
       return id.matches() ? checkRun(call, rights, permission, id.group(1)) : completedStage(null);
@@ -127,12 +151,13 @@ public final class NamespaceScopeGuard {
 
   private CompletionStage<Void> checkRun(
       ApiCall call, Permissions rights, String permission, String id) {
-    return runs.get(new RunId(call.tenant(), id))
+    return modules
+        .runs()
+        .get(new RunId(call.tenant(), id))
         .thenAccept(
             run -> {
               if (!rights.allowsIn(run.workflow().namespace(), permission)) {
-                throw ProblemException.notFound("There is no run " + id + ".")
-                    .withCode(ErrorCode.RUN_NOT_FOUND);
+                throw RunAccessGuard.missing(id);
               }
             });
   }
@@ -147,20 +172,6 @@ public final class NamespaceScopeGuard {
   public static boolean canSee(ApiCall call, String namespace) {
     return call.isLimitedToOwn()
         || call.caller().rights().allowsIn(namespace, call.endpoint().permission(call.path()));
-  }
-
-  /**
-   * Returns the name of the session that the caller addresses. A caller with namespace-scoped
-   * rights to an agent gets private sessions, because shared ones could reveal data from other
-   * namespaces.
-   */
-  public static String sessionName(ApiCall call, String agent, String name) {
-    Permissions rights = call.caller().rights();
-    String messagePermission = "agent:" + agent + ":message";
-    boolean usesSharedSessions =
-        rights.allowsInAllNamespaces(
-            rights.allowsInAnyNamespace(messagePermission) ? messagePermission : "agent:read");
-    return usesSharedSessions ? name : SessionId.privateName(name, call.caller().id());
   }
 
   /** Fails with 404 if the caller may not start workflows in this namespace. */

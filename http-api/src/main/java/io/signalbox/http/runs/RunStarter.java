@@ -41,13 +41,16 @@ public final class RunStarter {
   private final ModuleClients modules;
   private final InstantSource clock;
   private final ModelDirectory models;
+  private final SessionLocator sessions;
   private final LongLivedConnectionLimiter streamLimiter;
 
   public RunStarter(
       ModuleClients modules,
       InstantSource clock,
       LongLivedConnectionLimiter streamLimiter,
-      ModelDirectory models) {
+      ModelDirectory models,
+      SessionLocator sessions) {
+    this.sessions = sessions;
     this.models = models;
     this.modules = modules;
     this.clock = clock;
@@ -143,7 +146,26 @@ public final class RunStarter {
   public CompletionStage<RunView> startAs(
       ApiCall call, RunId run, StartRequest startRequest, Optional<Duration> maxWait) {
     return findWorkflow(call, startRequest)
-        .thenCompose(found -> startRun(call, run, startRequest, found, maxWait));
+        .thenCompose(
+            found ->
+                sessions
+                    .withOwnSession(call, startRequest)
+                    .thenCompose(request -> startRun(call, run, request, found, maxWait)))
+        .thenApply(view -> requireOwn(call, view));
+  }
+
+  /** A repeated start returns the existing run, which must not be another owner's. */
+  private static RunView requireOwn(ApiCall call, RunView run) {
+    if (!call.visibility().ignoresOwners()
+        && run.owner()
+            .filter(
+                it ->
+                    !it.principal().equals(call.caller().id())
+                        || !RunAccessGuard.isOfEndUser(call, run))
+            .isPresent()) {
+      throw ProblemException.conflict("The ID " + run.id() + " is in use. Choose another one.");
+    }
+    return run;
   }
 
   /** Fails if the caller has chosen an ID that only an evaluation may use. */

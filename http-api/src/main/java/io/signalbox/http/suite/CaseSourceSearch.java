@@ -3,7 +3,9 @@ package io.signalbox.http.suite;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.quota.EvaluationRuns;
@@ -102,7 +104,7 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
   private boolean isReplay(ApiCall call, String thread) {
     return EvaluationRuns.isReserved(thread)
         || (thread.length() <= JobService.MAX_NAME_LENGTH
-            && replays.exists(JobService.runId(call.tenant(), thread)));
+            && replays.exists(JobIds.of(call, thread)));
   }
 
   private List<SuiteCase.Source> findSessions(ApiCall call, String agent, int limit) {
@@ -113,9 +115,18 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
                     ViewQuery.Reply.Sessions.class,
                     to ->
                         new ViewQuery.ListSessions(
-                            call.tenant(), agent, "", false, limit, Optional.empty(), to)))
+                            call.tenant(),
+                            SessionLocator.visibility(call),
+                            agent,
+                            Optional.of(call.caller().owner())
+                                .filter(_ -> !call.visibility().ignoresOwners()),
+                            false,
+                            limit,
+                            Optional.empty(),
+                            to)))
         .items()
         .stream()
+        .filter(it -> it.owner().endUser().equals(call.caller().owner().endUser()))
         .map(it -> new SuiteCase.Source(SuiteCase.Source.SESSION, agent + "/" + it.session()))
         .toList();
   }
@@ -136,6 +147,7 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
                       to ->
                           new ViewQuery.ListRuns(
                               call.tenant(),
+                              call.visibility(),
                               query.get("status"),
                               Optional.of(
                                   query.get("crew").isPresent()

@@ -99,6 +99,13 @@ public record Visibility(Owner caller, Set<String> teams, Set<String> led, Reach
     return reach != Reach.TEAMS;
   }
 
+  /**
+   * Returns whether owners make no difference to the caller, so that none needs to be looked up.
+   */
+  public boolean ignoresOwners() {
+    return reach == Reach.UNSEPARATED && caller.endUser().isEmpty();
+  }
+
   /** Returns whether reading this owner's content is audited and shown to the owner. */
   public boolean auditsReadingOf(Owner owner) {
     return reach != Reach.UNSEPARATED

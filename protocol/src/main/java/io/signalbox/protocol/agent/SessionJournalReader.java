@@ -2,8 +2,11 @@ package io.signalbox.protocol.agent;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads session journals. Every method blocks and may throw {@link RefusalException}. */
 public interface SessionJournalReader {
@@ -16,9 +19,12 @@ public interface SessionJournalReader {
   /** Returns the events of one message. */
   List<SessionEvent> eventsOf(MessageContext.MessageRef message);
 
-  /** Returns the oldest 500 sessions that are paused or hold an undelivered message. */
-  List<HaltedSession> findHalted(String tenant);
+  /** Returns the owner of a session that has a history. */
+  Optional<Owner> findOwner(SessionId session);
+
+  /** Returns the oldest 500 visible sessions that are paused or hold an undelivered message. */
+  List<HaltedSession> findHalted(String tenant, Visibility visibility);
 
   /** A session that needs an operator. {@code why} is {@code paused} or {@code undelivered}. */
-  record HaltedSession(String agent, String session, String why, Instant since) {}
+  record HaltedSession(String agent, String session, String why, Instant since, Owner owner) {}
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.encryption.ErasableContent;
@@ -118,6 +119,12 @@ public record ApprovalView(
   /** Returns the delegations made so far. */
   public List<Delegation> delegated() {
     return delegations.orElse(List.of());
+  }
+
+  /** Returns whether the principal is one of the approvers or their delegates. */
+  public boolean asks(Principal principal) {
+    return approvers.stream().anyMatch(principal::matches)
+        || delegated().stream().anyMatch(it -> it.to().equals(principal.id()));
   }
 
   /** Returns the number of approvals for the current arguments. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Owner;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,8 @@ public record RunView(
     Usage usage,
     Optional<ParentRun> parent,
     Optional<ForkedFrom> forkedFrom,
-    Optional<Compensation> compensation) {
+    Optional<Compensation> compensation,
+    Optional<Owner> owner) {
   @JsonCreator
   public RunView {
     labels = Map.copyOf(labels);
@@ -65,6 +67,7 @@ public record RunView(
         usage,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -86,7 +89,13 @@ public record RunView(
         usage,
         parent,
         forkedFrom,
-        compensation);
+        compensation,
+        owner);
+  }
+
+  /** Returns the owner. A node of an earlier version reports none, which must not grant access. */
+  public Owner ownerOrAdministrators() {
+    return owner.orElse(Owner.ADMINISTRATORS);
   }
 
   /** The source run of a fork, and the last history number that both share. */

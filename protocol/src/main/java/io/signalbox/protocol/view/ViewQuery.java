@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
 import java.time.Instant;
@@ -25,6 +27,7 @@ public sealed interface ViewQuery {
    */
   record ListRuns(
       String tenant,
+      Visibility visibility,
       Optional<String> status,
       Optional<String> namespace,
       Optional<String> workflow,
@@ -40,9 +43,11 @@ public sealed interface ViewQuery {
       ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
-  /** Lists approvals, newest first. */
+  /**
+   * Lists the approvals of the runs that a principal may read and those that ask it, newest first.
+   */
   record ListApprovals(
-      String tenant,
+      Principal by,
       Optional<String> status,
       int limit,
       Optional<String> cursor,
@@ -67,13 +72,14 @@ public sealed interface ViewQuery {
   record History(RunId run, long after, int limit, ActorRef<Reply> replyTo) implements ViewQuery {}
 
   /** Diagnoses the run's current state. The reply is {@link Reply.Diagnosed}. */
-  record Diagnose(RunId run, Instant now, ActorRef<Reply> replyTo) implements ViewQuery {}
+  record Diagnose(RunId run, Visibility visibility, Instant now, ActorRef<Reply> replyTo)
+      implements ViewQuery {}
 
   /**
    * Lists the changes since a position in the change stream, or only returns the current position.
    * The reply is {@link Reply.Changed}.
    */
-  record ListChanges(String tenant, Optional<String> after, ActorRef<Reply> replyTo)
+  record ListChanges(Principal by, Optional<String> after, ActorRef<Reply> replyTo)
       implements ViewQuery {}
 
   /** Gets the run's spans as one tree. */
@@ -95,12 +101,13 @@ public sealed interface ViewQuery {
   /**
    * Lists an agent's sessions, most recently active first.
    *
-   * @param ending the suffix of a principal's private session names; empty for shared sessions
+   * @param owner the one owner whose sessions are listed, if the request names one
    */
   record ListSessions(
       String tenant,
+      Visibility visibility,
       String agent,
-      String ending,
+      Optional<Owner> owner,
       boolean withReplays,
       int limit,
       Optional<String> cursor,
@@ -116,7 +123,11 @@ public sealed interface ViewQuery {
   /** Deletes a saved search if it exists. The reply is {@link Reply.Searches}. */
   record DeleteSearch(Principal by, String id, ActorRef<Reply> replyTo) implements ViewQuery {}
 
-  /** Finds the namespace and workflow of each run. Unknown runs are omitted. */
+  /** Finds the owners of the runs and sessions that hold a large value. */
+  record FindBlobOwners(String tenant, String digest, ActorRef<Reply> replyTo)
+      implements ViewQuery {}
+
+  /** Finds the workflow and the owner of each run. Unknown runs are omitted. */
   record FindNamespaces(String tenant, List<String> runs, ActorRef<Reply> replyTo)
       implements ViewQuery {
     public FindNamespaces {
@@ -231,10 +242,19 @@ public sealed interface ViewQuery {
       }
     }
 
-    /** Maps run ids to their workflows. */
-    record Namespaces(Map<String, WorkflowRef> workflows) implements Reply {
+    /** Maps run ids to their workflows and owners. */
+    record Namespaces(Map<String, WorkflowRef> workflows, Map<String, Owner> owners)
+        implements Reply {
       public Namespaces {
         workflows = Map.copyOf(workflows);
+        owners = Map.copyOf(owners);
+      }
+    }
+
+    /** The owners of the runs and sessions that hold a large value. */
+    record Owners(List<Owner> items) implements Reply {
+      public Owners {
+        items = List.copyOf(items);
       }
     }
 
@@ -285,7 +305,7 @@ public sealed interface ViewQuery {
   record ModelSpent(String model, Usage usage) {}
 
   /** A session and the time of its last activity. */
-  record SessionRow(String session, Instant lastAt, Optional<String> replay) {}
+  record SessionRow(String session, Instant lastAt, Optional<String> replay, Owner owner) {}
 
   /** A saved search for runs. The {@code query} holds the parameters of the run list. */
   record Search(String id, String title, Map<String, String> query) {
@@ -311,7 +331,8 @@ public sealed interface ViewQuery {
       Optional<Instant> endedAt,
       List<String> waitingFor,
       Optional<String> startedBy,
-      Optional<Long> costMicros) {
+      Optional<Long> costMicros,
+      Owner owner) {
     public RunRow {
       labels = Map.copyOf(labels);
       waitingFor = List.copyOf(waitingFor);

@@ -166,4 +166,9 @@ public record TenantRules(
         .filter(it -> GlobPattern.matches(entry, it) && agents.containsKey(it))
         .filter(it -> reach().ofAgent(agent, entry, new ResourceId(ResourceId.AGENT, it)));
   }
+
+  /** Returns whether owners limit what people see and which sessions and memories a run uses. */
+  public boolean separatesTeams() {
+    return accessRules().roles().teams().separated();
+  }
 }

@@ -1,14 +1,18 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.ViewQuery.GetApproval;
 import io.signalbox.protocol.view.ViewQuery.ListApprovals;
 import io.signalbox.protocol.view.ViewQuery.Reply;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads pages of the list of approvals. */
 final class ApprovalQueries {
@@ -19,7 +23,8 @@ final class ApprovalQueries {
   private ApprovalQueries() {}
 
   static Reply page(Connection connection, ListApprovals query) throws SQLException {
-    PageQuery page = new PageQuery("approval_view", "requested_at", query.tenant());
+    PageQuery page = new PageQuery("approval_view", "requested_at", query.by().tenant());
+    page.where(visibleTo(query.by(), "approval_view"));
     query.status().ifPresent(status -> page.where("status = ?", validateStatus(status)));
     return page.read(
         connection,
@@ -28,6 +33,24 @@ final class ApprovalQueries {
         query.cursor(),
         row -> ViewRows.fromJson(row.getString("body"), VIEW),
         Reply.Approvals::new);
+  }
+
+  /** Selects the approvals that ask the principal, and those of the runs that it may read. */
+  static VisibilitySql.Condition visibleTo(Principal by, String table) {
+    Visibility visibility = Visibility.of(by);
+    VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
+    return visibility.ignoresOwners()
+        ? readable
+        : new VisibilitySql.Condition(
+            "(%1$s.asked && cast(? as text[]) or exists (select from run_view o where o.tenant = %1$s.tenant and o.id = %1$s.run and %2$s))"
+                .formatted(table, readable.sql()),
+            List.of(OwnerColumns.parameters(readable, (Object) namesOf(by))));
+  }
+
+  /** Returns the entries by which an approval can name the principal. */
+  static String[] namesOf(Principal by) {
+    return Stream.concat(Stream.of(by.id()), by.roles().stream().map(role -> "role:" + role))
+        .toArray(String[]::new);
   }
 
   static Reply get(Connection connection, GetApproval query) throws SQLException {

@@ -1,9 +1,12 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.view.ViewQuery.Change;
 import io.signalbox.protocol.view.ViewQuery.ListChanges;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,11 +40,12 @@ final class ChangeFeed {
       """;
   private static final String RUNS =
       "select 'run', id, status, namespace from run_view"
-          + " where tenant = ? and id = any (?) and not hidden";
+          + " where tenant = ? and id = any (?) and not hidden and %s";
   private static final String APPROVALS =
       "select 'approval', a.id, a.status, r.namespace from approval_view a"
           + " join run_view r on r.tenant = a.tenant and r.id = a.run"
-          + " where a.tenant = ? and a.run = any (?) order by a.requested_at desc limit 500";
+          + " where a.tenant = ? and a.run = any (?) and %s order by a.requested_at desc limit 500";
+
   private static final String BUSY =
       "select distinct split_part(entity_id, '|', 2) from wake"
           + " where kind = 'session' and split_part(entity_id, '|', 1) = ?"
@@ -63,11 +67,13 @@ final class ChangeFeed {
             connection, AHEAD, _ -> true, position.group(1), Long.parseLong(position.group(2)))
         .isEmpty()) {
       // A failover has lost this position, so every change up to it would be skipped.
-      return since(connection, new ListChanges(query.tenant(), Optional.empty(), query.replyTo()));
+      return since(connection, new ListChanges(query.by(), Optional.empty(), query.replyTo()));
     }
+    String tenant = query.by().tenant();
+    Visibility visibility = Visibility.of(query.by());
     String[] last = {query.after().get()};
     Set<String> runs = new LinkedHashSet<>();
-    Set<String> agents = new LinkedHashSet<>();
+    List<SessionId> sessions = new ArrayList<>();
     ViewRows.forEach(
         connection,
         SINCE,
@@ -79,26 +85,28 @@ final class ChangeFeed {
         row -> {
           last[0] = row.getString(1);
           String[] id = row.getString(2).split("\\|", 4);
-          if (id.length > 2 && id[1].equals(query.tenant())) {
+          if (id.length > 2 && id[1].equals(tenant)) {
             switch (id[0]) {
               case "run" -> runs.add(id[2]);
-              case "session" -> agents.add(id[2]);
+              case "session" -> sessions.add(new SessionId(tenant, id[2], id[3]));
               default -> {} // Other entities are internal to the gateway.
             }
           }
         });
     List<Change> changes = new ArrayList<>();
     if (!runs.isEmpty()) {
-      changes.addAll(read(connection, RUNS, query.tenant(), runs));
-      changes.addAll(read(connection, APPROVALS, query.tenant(), runs));
+      changes.addAll(read(connection, RUNS, tenant, runs, OwnerColumns.SQL.listed(visibility)));
+      changes.addAll(
+          read(connection, APPROVALS, tenant, runs, ApprovalQueries.visibleTo(query.by(), "a")));
     }
+    List<String> agents = findAgents(connection, tenant, sessions, visibility);
     if (!agents.isEmpty()) {
       List<String> busy =
           ViewRows.query(
               connection,
               BUSY,
               statement -> {
-                statement.setString(1, query.tenant());
+                statement.setString(1, tenant);
                 statement.setArray(2, connection.createArrayOf("text", agents.toArray()));
               },
               row -> row.getString(1));
@@ -110,15 +118,39 @@ final class ChangeFeed {
     return new Reply.Changed(changes, last[0]);
   }
 
+  /** Returns the agents of those sessions that the caller sees. */
+  private static List<String> findAgents(
+      Connection connection, String tenant, List<SessionId> sessions, Visibility visibility)
+      throws SQLException {
+    if (sessions.isEmpty() || visibility.ignoresOwners()) {
+      return sessions.stream().map(SessionId::agent).distinct().toList();
+    }
+    VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
+    return Sql.query(
+        connection,
+        "select distinct agent from session_view join unnest(cast(? as text[]), cast(? as text[])) changed (agent, id) using (agent, id) where tenant = ? and "
+            + listed.sql(),
+        row -> row.getString("agent"),
+        OwnerColumns.parameters(
+            listed,
+            Sql.textArray(connection, sessions, SessionId::agent),
+            Sql.textArray(connection, sessions, SessionId::session),
+            tenant));
+  }
+
   private static List<Change> read(
-      Connection connection, String sql, String tenant, Set<String> runs) throws SQLException {
+      Connection connection,
+      String sql,
+      String tenant,
+      Set<String> runs,
+      VisibilitySql.Condition visible)
+      throws SQLException {
     return ViewRows.query(
         connection,
-        sql,
-        statement -> {
-          statement.setString(1, tenant);
-          statement.setArray(2, connection.createArrayOf("text", runs.toArray()));
-        },
+        sql.formatted(visible.sql()),
+        statement ->
+            Sql.bind(
+                statement, OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new))),
         row ->
             new Change(
                 row.getString(1),

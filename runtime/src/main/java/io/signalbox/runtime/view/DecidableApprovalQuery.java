@@ -14,7 +14,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Lists the open approvals that a principal can decide at a given time, earliest expiry first. */
 final class DecidableApprovalQuery {
@@ -71,9 +70,7 @@ final class DecidableApprovalQuery {
   private static List<Candidate> readAfter(
       Connection connection, ListDecidable query, PageCursor cursor) throws SQLException {
     Principal by = query.by();
-    Object[] names =
-        Stream.concat(Stream.of(by.id()), by.roles().stream().map(role -> "role:" + role))
-            .toArray();
+    String[] names = ApprovalQueries.namesOf(by);
     return ViewRows.query(
         connection,
         SQL,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.AffectedRun;
@@ -19,6 +20,8 @@ import io.signalbox.runtime.diagnosis.RunDiagnoser;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -47,13 +50,6 @@ final class DiagnosisQuery {
   private static final TypeReference<JsonNode> TREE = new TypeReference<>() {};
   private static final String DEFINITION =
       "select body from resource where tenant = ? and kind = 'workflow' and digest = ? limit 1";
-  private static final String LAST_SUCCESSFUL =
-      """
-      select g.id from run_view r
-      join run_view g on g.tenant = r.tenant and g.namespace = r.namespace
-        and g.workflow = r.workflow and g.status = 'completed' and g.started_at < r.started_at
-      where r.tenant = ? and r.id = ? order by g.started_at desc limit 1
-      """;
 
   /** Finds the policies and agents that changed between the two runs. */
   private static final String CHANGED =
@@ -118,11 +114,11 @@ final class DiagnosisQuery {
         RunDiagnoser.diagnose(
             history,
             definition(run, start.digest()),
-            RunFailureProjection.findSimilar(connection, run),
+            RunFailureProjection.findSimilar(connection, run, query.visibility()),
             query.now());
     if (found.state() == State.FAILED || found.state() == State.STUCK) {
       String task = found.causes().getFirst().task();
-      List<RunEventBatch> successful = lastSuccessfulRun(run, task);
+      List<RunEventBatch> successful = lastSuccessfulRun(run, task, query.visibility());
       if (!successful.isEmpty()) {
         found =
             found
@@ -138,8 +134,23 @@ final class DiagnosisQuery {
    * Returns the key batches of the workflow's last successful run before this one. The list is
    * empty if there is none.
    */
-  private List<RunEventBatch> lastSuccessfulRun(RunId run, String task) throws SQLException {
-    List<String> ids = queryStrings(LAST_SUCCESSFUL, run.tenant(), run.id());
+  private List<RunEventBatch> lastSuccessfulRun(RunId run, String task, Visibility visibility)
+      throws SQLException {
+    VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
+    List<String> ids =
+        Sql.query(
+            connection,
+            """
+      select g.id from run_view r
+      join run_view g on g.tenant = r.tenant and g.namespace = r.namespace
+        and g.workflow = r.workflow and g.status = 'completed' and g.started_at < r.started_at
+      where r.tenant = ? and r.id = ?
+        and exists (select from run_view s where s.tenant = g.tenant and s.id = g.id and %s)
+      order by g.started_at desc limit 1
+      """
+                .formatted(searchable.sql()),
+            row -> row.getString("id"),
+            OwnerColumns.parameters(searchable, run.tenant(), run.id()));
     return ids.isEmpty()
         ? List.of()
         : new RunHistoryQuery(connection, keys, new RunId(run.tenant(), ids.getFirst()))

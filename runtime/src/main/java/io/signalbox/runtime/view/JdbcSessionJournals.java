@@ -2,19 +2,29 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.agent.SessionOwners;
+import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the rows of sessions directly from the journal. */
 public record JdbcSessionJournals(Database database, ContentKeyStore keys)
@@ -30,15 +40,7 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
         connection -> {
           DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
           // Callers count rows, so each deleted row is returned as an empty batch.
-          long deleted =
-              Sql.query(
-                      connection,
-                      "select turns from tombstone where persistence_id = ?",
-                      row -> row.getLong(1),
-                      id)
-                  .stream()
-                  .findFirst()
-                  .orElse(0L);
+          long deleted = countDeleted(connection, id);
           List<SessionEventBatch> batches =
               new ArrayList<>(Collections.nCopies((int) Math.max(0, deleted - rows), DELETED_ROW));
           for (byte[] row :
@@ -67,19 +69,67 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
   }
 
   @Override
-  public List<HaltedSession> findHalted(String tenant) {
+  public Optional<Owner> findOwner(SessionId session) {
+    return database.callOrRefuse(connection -> findOwner(connection, session));
+  }
+
+  /** The first row nearly always names the owner. It is read without its encrypted content. */
+  static Optional<Owner> findOwner(Connection connection, SessionId session) throws SQLException {
+    String id = "session|" + session.text();
+    long next = countDeleted(connection, id) + 1;
+    for (int size = 1; ; size = PAGE_SIZE) {
+      List<byte[]> rows = EntityJournalReader.readFrom(connection, id, next, size);
+      for (byte[] row : rows) {
+        Optional<Owner> owner =
+            UnreadableRows.read(
+                    "event_journal",
+                    id,
+                    () ->
+                        JournalRow.read(row, SessionEventBatch.class).batch().facts().stream()
+                            .flatMap(it -> SessionOwners.of(session, it).stream())
+                            .findFirst())
+                .orElse(Optional.of(Owner.ADMINISTRATORS));
+        if (owner.isPresent()) {
+          return owner;
+        }
+      }
+      if (rows.isEmpty()) {
+        return Optional.empty();
+      }
+      next += rows.size();
+    }
+  }
+
+  private static long countDeleted(Connection connection, String id) throws SQLException {
+    return Sql.query(
+            connection,
+            "select turns from tombstone where persistence_id = ?",
+            row -> row.getLong("turns"),
+            id)
+        .stream()
+        .findFirst()
+        .orElse(0L);
+  }
+
+  @Override
+  public List<HaltedSession> findHalted(String tenant, Visibility visibility) {
+    VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
     return database.callOrRefuse(
         connection ->
             Sql.query(
                 connection,
-                "select agent, id, why, since from halted_session where tenant = ? order by since"
-                    + " limit 500",
+                """
+                select agent, id, why, since, %s from halted_session left join session_view using (tenant, agent, id)
+                where tenant = ? and %s order by since limit 500
+                """
+                    .formatted(OwnerColumns.NAMES, listed.sql()),
                 row ->
                     new HaltedSession(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getString(3),
-                        ViewRows.instant(row, "since")),
-                tenant));
+                        row.getString("agent"),
+                        OwnedNames.plain(row.getString("id")),
+                        row.getString("why"),
+                        ViewRows.instant(row, "since"),
+                        OwnerColumns.read(row)),
+                OwnerColumns.parameters(listed, tenant)));
   }
 }

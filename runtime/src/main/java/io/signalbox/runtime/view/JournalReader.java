@@ -34,6 +34,10 @@ public final class JournalReader {
 
   private record FaultRecorded() implements Command {}
 
+  private record FillOwners() implements Command {}
+
+  private record OwnersFilled(boolean more, Optional<Throwable> failure) implements Command {}
+
   /** Looks for a repaired run among the skipped ones that follow this persistence id. */
   private record ReplaySkipped(String after) implements Command {}
 
@@ -98,6 +102,7 @@ public final class JournalReader {
   private Behavior<Command> start() {
     poll(Optional.empty());
     scheduleReplay(Optional.empty());
+    context.getSelf().tell(new FillOwners());
     return Behaviors.receive(Command.class).onAnyMessage(this::onCommand).build();
   }
 
@@ -118,6 +123,21 @@ public final class JournalReader {
       }
       case Failed failed -> onFailed(failed.why());
       case FaultRecorded _ -> {}
+      case FillOwners _ ->
+          context.pipeToSelf(
+              database.call(OwnerBackfill::fillNext),
+              (more, failure) ->
+                  new OwnersFilled(failure == null && more, Optional.ofNullable(failure)));
+      case OwnersFilled it -> {
+        it.failure()
+            .ifPresent(
+                error ->
+                    context
+                        .getLog()
+                        .warn("Could not assign owners, retrying: {}", cause(error).toString()));
+        timers.startSingleTimer(
+            new FillOwners(), it.more() ? settings.pollInterval() : settings.maxBackoff());
+      }
       case ReplaySkipped it ->
           context.pipeToSelf(
               database.call(connection -> replayer.replayNext(connection, it.after())),

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -30,6 +31,10 @@ final class PageQuery {
   void where(String condition, Object... parameters) {
     conditions.add(condition);
     values.addAll(List.of(parameters));
+  }
+
+  void where(VisibilitySql.Condition condition) {
+    where(condition.sql(), condition.parameters().toArray());
   }
 
   /** Builds the reply from the readable rows, the next cursor and the ids of the other rows. */

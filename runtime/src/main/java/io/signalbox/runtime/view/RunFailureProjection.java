@@ -1,11 +1,14 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.RunDiagnosis.Alike;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -16,15 +19,6 @@ import java.util.Map;
 final class RunFailureProjection {
   private static final int MAX_COUNTED = 1000;
   private static final int MAX_LISTED = 5;
-  private static final String SIMILAR =
-      """
-      select o.run from run_failure f
-      join run_view v on v.tenant = f.tenant and v.id = f.run
-      join run_failure o on o.tenant = f.tenant and o.failure = f.failure and o.run <> f.run
-      join run_view w on w.tenant = o.tenant and w.id = o.run and w.namespace = v.namespace
-        and w.workflow = v.workflow and w.status = 'faulted'
-      where f.tenant = ? and f.run = ? order by w.started_at desc limit ?
-      """;
 
   private final Map<RunId, String> found = new HashMap<>();
 
@@ -59,16 +53,25 @@ final class RunFailureProjection {
   }
 
   /** Finds other runs of the same workflow that faulted in the same way and are still faulted. */
-  static Alike findSimilar(Connection connection, RunId run) throws SQLException {
+  static Alike findSimilar(Connection connection, RunId run, Visibility visibility)
+      throws SQLException {
+    VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> others =
         ViewRows.query(
             connection,
-            SIMILAR,
-            statement -> {
-              statement.setString(1, run.tenant());
-              statement.setString(2, run.id());
-              statement.setInt(3, MAX_COUNTED);
-            },
+            """
+      select o.run from run_failure f
+      join run_view v on v.tenant = f.tenant and v.id = f.run
+      join run_failure o on o.tenant = f.tenant and o.failure = f.failure and o.run <> f.run
+      join run_view w on w.tenant = o.tenant and w.id = o.run and w.namespace = v.namespace
+        and w.workflow = v.workflow and w.status = 'faulted'
+      where f.tenant = ? and f.run = ?
+        and exists (select from run_view s where s.tenant = w.tenant and s.id = w.id and %s)
+      order by w.started_at desc limit %d
+      """
+                .formatted(searchable.sql(), MAX_COUNTED),
+            statement ->
+                Sql.bind(statement, OwnerColumns.parameters(searchable, run.tenant(), run.id())),
             row -> row.getString(1));
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));
   }

@@ -2,11 +2,14 @@ package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.RunRow;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -29,7 +32,7 @@ final class RunListQuery {
    */
   private static final String COLUMNS =
       """
-      namespace, workflow, version, status, labels, ended_at, waiting_for,
+      namespace, workflow, version, status, labels, ended_at, waiting_for, owner, owner_team, end_user,
       (select actor from audit_entry e
         where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
           and e.seq_nr = 1 and e.action = 'run.start' limit 1) as started_by,
@@ -40,6 +43,9 @@ final class RunListQuery {
   /** Only an evaluation may start a run with such an ID. */
   private static final String TRIAL_ID = "^eval-[0-9a-f]{24}-(b[0-9]{1,15}-)?t[0-9]";
 
+  /** All other labels are content, which a filter must not reveal. */
+  private static final String PARENT_LABEL = "parent=";
+
   private static final int RUN_NUMBER_LENGTH = 8;
   private static final Pattern RESPONSE_ID = Pattern.compile("(?:chatcmpl-|msg_|resp_)(.+)");
 
@@ -47,6 +53,11 @@ final class RunListQuery {
 
   static Reply page(Connection connection, ListRuns query) throws SQLException {
     PageQuery page = new PageQuery("run_view", "started_at", query.tenant());
+    page.where(OwnerColumns.SQL.listed(query.visibility()));
+    VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(query.visibility());
+    if (query.label().filter(it -> !it.startsWith(PARENT_LABEL)).isPresent()) {
+      page.where(searchable);
+    }
     query.status().ifPresent(status -> page.where("status = ?", validateStatus(status)));
     query.namespace().ifPresent(namespace -> page.where("namespace = ?", namespace));
     query.workflow().ifPresent(workflow -> page.where("workflow = ?", workflow));
@@ -58,7 +69,13 @@ final class RunListQuery {
     if (!calls.isEmpty()) {
       page.where("id = ?", calls.getFirst());
     } else {
-      text.ifPresent(it -> page.where("search like ?", likePattern(it)));
+      text.ifPresent(
+          it ->
+              page.where(
+                  "search like ? and (lower(id || ' ' || namespace || '/' || workflow) like ? or "
+                      + searchable.sql()
+                      + ")",
+                  OwnerColumns.parameters(searchable, likePattern(it), likePattern(it))));
     }
     query.from().ifPresent(from -> page.where("started_at >= ?", from));
     query.to().ifPresent(to -> page.where("started_at < ?", to));
@@ -81,7 +98,12 @@ final class RunListQuery {
               () -> page.where("not hidden"));
     }
     return page.read(
-        connection, COLUMNS, query.limit(), query.cursor(), RunListQuery::readRow, Reply.Runs::new);
+        connection,
+        COLUMNS,
+        query.limit(),
+        query.cursor(),
+        row -> readRow(row, query.visibility()),
+        Reply.Runs::new);
   }
 
   /** Finds the run of a model call by its id in the call log or in the client's response. */
@@ -109,19 +131,23 @@ final class RunListQuery {
     return "%" + text.replaceAll("([\\\\%_])", "\\\\$1") + "%";
   }
 
-  private static RunRow readRow(ResultSet row) throws SQLException {
+  private static RunRow readRow(ResultSet row, Visibility visibility) throws SQLException {
+    Owner owner = OwnerColumns.read(row);
     return new RunRow(
         row.getString("id"),
         row.getString("namespace"),
         row.getString("workflow"),
         row.getString("version"),
         row.getString("status"),
-        ViewRows.fromJson(row.getString("labels"), LABELS),
+        visibility.listsContentOf(owner)
+            ? ViewRows.fromJson(row.getString("labels"), LABELS)
+            : Map.of(),
         ViewRows.instant(row, "started_at"),
         ViewRows.optionalInstant(row, "ended_at"),
         ViewRows.fromJson(row.getString("waiting_for"), TEXTS),
         Optional.ofNullable(row.getString("started_by")),
-        Optional.ofNullable(row.getObject("cost_micros", Long.class)));
+        Optional.ofNullable(row.getObject("cost_micros", Long.class)),
+        owner);
   }
 
   private static String validateStatus(String text) {

@@ -51,7 +51,8 @@ public record RunProjection(
             before.startedAt(),
             ended ? before.endedAt().or(() -> Optional.of(batch.at())) : Optional.empty(),
             before.hidden(),
-            tasks.open());
+            tasks.open(),
+            before.owner());
     return new RunProjection(run, Optional.of(updated), updatedApprovals);
   }
 
@@ -66,7 +67,8 @@ public record RunProjection(
           batch.at(),
           Optional.empty(),
           start.hidden(),
-          Map.of());
+          Map.of(),
+          Optional.of(start.owner()));
     }
     throw new ViewConsistencyException(
         "the first event batch of run " + run + " does not begin with its start");

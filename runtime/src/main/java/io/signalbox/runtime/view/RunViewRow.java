@@ -3,6 +3,8 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import java.time.Instant;
@@ -15,6 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * A row in the list of runs, with the state that is needed to update it from further event batches.
+ *
+ * @param owner present if these batches have set it; otherwise the stored owner remains
  */
 public record RunViewRow(
     RunId run,
@@ -25,7 +29,8 @@ public record RunViewRow(
     Instant startedAt,
     Optional<Instant> endedAt,
     boolean hidden,
-    Map<Long, Open> open) {
+    Map<Long, Open> open,
+    Optional<Owner> owner) {
   public RunViewRow {
     labels = Map.copyOf(labels);
     open = Map.copyOf(open);
@@ -60,14 +65,24 @@ public record RunViewRow(
       return copyWith(workflow, digest, Map.of());
     }
     return event instanceof RunEvent.RunForked it
-        ? copyWith(it.workflow(), it.digest(), labels)
+        ? new RunViewRow(
+            run,
+            it.workflow(),
+            it.digest(),
+            status,
+            labels,
+            startedAt,
+            endedAt,
+            hidden,
+            open,
+            Optional.of(it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by()))))
         : this;
   }
 
   private RunViewRow copyWith(
       WorkflowRef ref, String otherDigest, Map<String, String> labelValues) {
     return new RunViewRow(
-        run, ref, otherDigest, status, labelValues, startedAt, endedAt, hidden, open);
+        run, ref, otherDigest, status, labelValues, startedAt, endedAt, hidden, open, owner);
   }
 
   /** Returns the run's waits as kind and task pointer, in the order in which they began. */

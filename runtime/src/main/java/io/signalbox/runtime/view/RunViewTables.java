@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
@@ -76,8 +77,8 @@ final class RunViewTables {
                 ViewRows.instant(row, "started_at"),
                 ViewRows.optionalInstant(row, "ended_at"),
                 row.getBoolean(11),
-                readOr(
-                    row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(12), OPEN)))));
+                readOr(row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(12), OPEN))),
+                Optional.empty()));
   }
 
   /** An unreadable column is replaced, because its run's later rows must still be applied. */
@@ -123,7 +124,7 @@ final class RunViewTables {
   record PreparedRows(BulkRows runRows, BulkRows loadApprovals) {}
 
   static PreparedRows prepare(Collection<RunProjection> runs) {
-    BulkRows runRows = new BulkRows(14);
+    BulkRows runRows = new BulkRows(17);
     BulkRows approvals = new BulkRows(8);
     for (RunProjection run : runs) {
       run.row().ifPresent(runRow -> add(runRows, runRow));
@@ -138,15 +139,19 @@ final class RunViewTables {
             connection,
             """
             insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
-              started_at, ended_at, waiting_for, hidden, search, open)
+              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user)
             select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
               cast(started_at as timestamptz), cast(ended_at as timestamptz),
-              cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb)
+              cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb),
+              owner, owner_team, end_user
             from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
-              started_at, ended_at, waiting_for, hidden, search, open)
+              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user)
             on conflict (tenant, id) do update set status = excluded.status,
               version = excluded.version, digest = excluded.digest, labels = excluded.labels,
-              search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open
+              search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open,
+              owner = coalesce(excluded.owner, run_view.owner),
+              owner_team = case when excluded.owner is null then run_view.owner_team else excluded.owner_team end,
+              end_user = case when excluded.owner is null then run_view.end_user else excluded.end_user end
             """);
     rows.loadApprovals()
         .execute(
@@ -176,7 +181,10 @@ final class RunViewTables {
         toJsonb(runRow.waitingFor()),
         Boolean.toString(runRow.hidden()),
         runRow.searchText(),
-        toJsonb(runRow.open()));
+        toJsonb(runRow.open()),
+        runRow.owner().map(Owner::principal).orElse(null),
+        runRow.owner().flatMap(Owner::team).orElse(null),
+        runRow.owner().flatMap(Owner::endUser).orElse(null));
   }
 
   private static void add(BulkRows approvals, String tenant, ApprovalView view) {

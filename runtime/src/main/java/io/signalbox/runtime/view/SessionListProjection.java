@@ -1,9 +1,12 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -21,8 +24,14 @@ final class SessionListProjection {
   /** The replay that sent a session's newest message, or the empty string for a real message. */
   private final Map<SessionId, String> replays = new HashMap<>();
 
+  private final Map<SessionId, Owner> owners = new HashMap<>();
+
   void add(SessionId session, SessionEventBatch batch) {
     for (SessionEvent event : batch.facts()) {
+      if (event instanceof SessionEvent.SessionErased) {
+        owners.remove(session);
+      }
+      SessionOwners.of(session, event).ifPresent(it -> owners.putIfAbsent(session, it));
       if (event instanceof SessionEvent.MessageReceived it) {
         replays.put(
             session,
@@ -36,7 +45,7 @@ final class SessionListProjection {
   }
 
   void store(Connection connection) throws SQLException {
-    BulkRows active = new BulkRows(5);
+    BulkRows active = new BulkRows(8);
     BulkRows halted = new BulkRows(5);
     BulkRows erased = new BulkRows(3);
     latestBatches.forEach(
@@ -50,16 +59,29 @@ final class SessionListProjection {
           if (batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance)) {
             erased.add(it.tenant(), it.agent(), it.session());
           } else {
+            Optional<Owner> owner = Optional.ofNullable(owners.get(it));
             active.add(
-                it.tenant(), it.agent(), it.session(), batch.at().toString(), replays.get(it));
+                it.tenant(),
+                it.agent(),
+                it.session(),
+                batch.at().toString(),
+                replays.get(it),
+                owner.map(Owner::principal).orElse(null),
+                owner.flatMap(Owner::team).orElse(null),
+                owner.flatMap(Owner::endUser).orElse(null));
           }
         });
+    // A stored owner remains, but its next message supplies the team that a fork does not record.
     active.execute(
         connection,
         """
-        insert into session_view (tenant, agent, id, last_at, replay)
-        select tenant, agent, id, cast(at as timestamptz), replay from %s as row (tenant, agent, id, at, replay)
-        on conflict (tenant, agent, id) do update set last_at = excluded.last_at, replay = coalesce(excluded.replay, session_view.replay)
+        insert into session_view as s (tenant, agent, id, last_at, replay, owner, owner_team, end_user)
+        select tenant, agent, id, cast(at as timestamptz), replay, owner, team, end_user
+        from %s as row (tenant, agent, id, at, replay, owner, team, end_user)
+        on conflict (tenant, agent, id) do update set last_at = excluded.last_at, replay = coalesce(excluded.replay, s.replay),
+          owner = case when s.owner = 'administrators' and excluded.owner is not null then null else s.owner end,
+          owner_team = case when s.owner = excluded.owner then excluded.owner_team else s.owner_team end,
+          end_user = case when s.owner = excluded.owner then excluded.end_user else s.end_user end
         """);
     halted.execute(
         connection,
@@ -76,20 +98,29 @@ final class SessionListProjection {
   static Reply page(Connection connection, ViewQuery.ListSessions query) throws SQLException {
     PageQuery page = new PageQuery("session_view", "last_at", query.tenant());
     page.where("agent = ?", query.agent());
-    page.where("coalesce(substring(id from '~.*$'), '') = ?", query.ending());
+    Visibility visibility = query.visibility();
+    page.where(OwnerColumns.SQL.listed(visibility));
+    if (query.owner().isPresent()) {
+      page.where(OwnerColumns.SQL.principal() + " = ?", query.owner().get().principal());
+      query.owner().get().endUser().ifPresent(it -> page.where("end_user = ?", it));
+    } else if (visibility.ignoresOwners()) {
+      // These are the sessions that the caller reaches by their names alone, and its end users'.
+      page.where("(strpos(id, '~') = 0 or owner = ?)", visibility.caller().principal());
+    }
     if (!query.withReplays()) {
       page.where("coalesce(replay, '') = ''");
     }
     return page.read(
         connection,
-        "split_part(id, '~', 1) as name, nullif(replay, '') as replay",
+        "split_part(id, '~', 1) as name, nullif(replay, '') as replay, " + OwnerColumns.NAMES,
         query.limit(),
         query.cursor(),
         row ->
             new ViewQuery.SessionRow(
                 row.getString("name"),
                 ViewRows.instant(row, "last_at"),
-                Optional.ofNullable(row.getString("replay"))),
+                Optional.ofNullable(row.getString("replay")),
+                OwnerColumns.read(row)),
         (items, next, _) -> new Reply.Sessions(items, next));
   }
 }

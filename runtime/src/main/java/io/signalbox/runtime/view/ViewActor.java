@@ -67,7 +67,8 @@ public final class ViewActor {
       case ViewQuery.ListRuns it ->
           enqueue(it.tenant(), it.replyTo(), connection -> RunListQuery.page(connection, it));
       case ViewQuery.ListApprovals it ->
-          enqueue(it.tenant(), it.replyTo(), connection -> ApprovalQueries.page(connection, it));
+          enqueue(
+              it.by().tenant(), it.replyTo(), connection -> ApprovalQueries.page(connection, it));
       case ViewQuery.GetApproval it ->
           enqueue(it.tenant(), it.replyTo(), connection -> ApprovalQueries.get(connection, it));
       case ViewQuery.ListDecidable it ->
@@ -99,6 +100,9 @@ public final class ViewActor {
               connection -> new SavedSearchTable(connection, it.by()).delete(it.id()));
       case ViewQuery.FindNamespaces it ->
           enqueue(it.tenant(), it.replyTo(), connection -> RunNamespaceQuery.of(connection, it));
+      case ViewQuery.FindBlobOwners it ->
+          enqueue(
+              it.tenant(), it.replyTo(), connection -> RunNamespaceQuery.ofBlob(connection, it));
       case ViewQuery.History it ->
           enqueue(it.run().tenant(), it.replyTo(), connection -> history(connection, it));
       case ViewQuery.Diagnose it ->
@@ -111,7 +115,7 @@ public final class ViewActor {
                       .diagnose(it)
                       .orElseGet(() -> runNotFound(it.run())));
       case ViewQuery.ListChanges it ->
-          enqueue(it.tenant(), it.replyTo(), connection -> ChangeFeed.since(connection, it));
+          enqueue(it.by().tenant(), it.replyTo(), connection -> ChangeFeed.since(connection, it));
       case ViewQuery.Trace it ->
           enqueue(it.run().tenant(), it.replyTo(), connection -> trace(connection, it.run()));
       case ViewQuery.ListAffectedRuns it ->

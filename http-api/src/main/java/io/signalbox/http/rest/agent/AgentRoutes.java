@@ -11,17 +11,18 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.NamespaceScopeGuard;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentCapabilities.Window;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -49,9 +50,14 @@ public final class AgentRoutes {
   private final NamedResourceHandler agents;
   private final AgentSessionClient sessions;
   private final SingleTaskRunner taskRunner;
+  private final SessionLocator locator;
 
   public AgentRoutes(
-      ModuleClients modules, AgentSessionClient sessions, SingleTaskRunner taskRunner) {
+      ModuleClients modules,
+      AgentSessionClient sessions,
+      SessionLocator locator,
+      SingleTaskRunner taskRunner) {
+    this.locator = locator;
     this.modules = modules;
     this.agents = new NamedResourceHandler(modules, "agent");
     this.sessions = sessions;
@@ -65,8 +71,11 @@ public final class AgentRoutes {
             HttpEndpoint.get("/v1/agents/{name}", agents::get),
             HttpEndpoint.put("/v1/agents/{name}", this::put),
             HttpEndpoint.delete("/v1/agents/{name}", agents::delete),
-            HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions),
-            HttpEndpoint.get("/v1/agents/{name}/sessions/{session}", this::getSession),
+            HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions)
+                .ownWithoutPermission(),
+            HttpEndpoint.get(
+                    "/v1/agents/{name}/sessions/{session}", HttpEndpoint.blocking(this::getSession))
+                .ownWithoutPermission(),
             HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
                 .requiresPermission("agent:{name}:message"));
     return Stream.concat(own, new AgentVersionRoutes(modules, this::put).endpoints().stream())
@@ -241,7 +250,7 @@ public final class AgentRoutes {
 
   private CompletionStage<ApiResponse> listSessions(ApiCall call) {
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
-    String sessionSuffix = NamespaceScopeGuard.sessionName(call, agent, "");
+    Optional<Owner> owner = SessionLocator.findNamedOwner(call);
     boolean withReplays =
         QueryParameters.choice(call, "replays", List.of("true", "false"))
             .equals(Optional.of("true"));
@@ -253,8 +262,9 @@ public final class AgentRoutes {
             replyTo ->
                 new ViewQuery.ListSessions(
                     call.tenant(),
+                    SessionLocator.visibility(call),
                     agent,
-                    sessionSuffix,
+                    owner,
                     withReplays,
                     limit,
                     QueryParameters.cursor(call),
@@ -262,31 +272,24 @@ public final class AgentRoutes {
         .thenApply(ApiResponse::ok);
   }
 
-  private CompletionStage<ApiResponse> getSession(ApiCall call) {
+  private ApiResponse getSession(ApiCall call) {
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
     String session = ResourceNames.validOrNotFound("session", call.path("session"));
-    return sessions
-        .get(
-            new SessionId(
-                call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session)))
-        .thenApply(
-            view -> {
-              if (view.transcript().isEmpty() && view.status().equals("idle")) {
-                throw ProblemException.notFound("This session has no messages.")
-                    .withCode(ErrorCode.SESSION_NOT_FOUND);
-              }
-              return view;
-            })
-        .thenCompose(
-            view ->
-                Blocking.<ApiResponse>runOnVirtualThread(
-                    () -> ApiResponse.ok(HeldReplyFilter.of(modules, call.tenant()).apply(view))));
+    SessionView view =
+        Blocking.await(sessions.get(locator.require(call, agent, session, AccessLevel.READ)));
+    if (view.transcript().isEmpty() && view.status().equals("idle")) {
+      throw SessionLocator.missing();
+    }
+    ObjectNode json =
+        (ObjectNode) Json.tree(HeldReplyFilter.of(modules, call.tenant()).apply(view));
+    return ApiResponse.ok(json.put("session", session));
   }
 
-  private CompletionStage<ApiResponse> sendMessage(ApiCall call) {
+  private CompletionStage<ApiResponse> sendMessage(ApiCall request) {
+    JsonFieldReader fields = JsonFieldReader.of(request.json());
+    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
     String session = ResourceNames.requireValid("session", call.path("session"));
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
     Optional<JsonNode> data = fields.any("data");
     Optional<JsonNode> attachments = fields.any(Attachment.FIELD);
     attachments
@@ -299,7 +302,7 @@ public final class AgentRoutes {
             : fields.text("content").orElse("");
     fields.validate();
     ObjectNode input = Json.object().put("agent", agent).put("message", content);
-    input.put("session", NamespaceScopeGuard.sessionName(call, agent, session));
+    input.put("session", session);
     input.set("data", data.orElseGet(Json::object));
     attachments.ifPresent(it -> input.set(Attachment.FIELD, it));
     return agents

@@ -12,10 +12,10 @@ import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.http.runs.NamespaceScopeGuard;
-import io.signalbox.protocol.ErrorCode;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -30,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -57,17 +58,18 @@ public record AgentSessionRoutes(
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.get(
-            SESSION_PATH + "/events",
-            call ->
-                requireAgent(call)
-                    .thenCompose(id -> follower.respond(call, cursor -> pollEvents(id, cursor)))),
+        HttpEndpoint.get(SESSION_PATH + "/events", this::follow).ownWithoutPermission(),
         HttpEndpoint.get(SESSION_PATH + "/export", HttpEndpoint.blocking(this::export)),
-        HttpEndpoint.post(SESSION_PATH + "/fork", call -> forkOrRewind(call, true))
+        HttpEndpoint.post(
+                SESSION_PATH + "/fork", HttpEndpoint.blocking(call -> forkOrRewind(call, true)))
             .requiresPermission(MESSAGE_PERMISSION),
-        HttpEndpoint.post(SESSION_PATH + "/rewind", call -> forkOrRewind(call, false))
+        HttpEndpoint.post(
+                SESSION_PATH + "/rewind", HttpEndpoint.blocking(call -> forkOrRewind(call, false)))
             .requiresPermission(MESSAGE_PERMISSION),
-        HttpEndpoint.get(SESSION_PATH + "/mailbox", call -> mailbox(sessionId(call))),
+        HttpEndpoint.get(
+            SESSION_PATH + "/mailbox",
+            HttpEndpoint.blocking(
+                call -> Blocking.await(mailbox(sessionId(call, AccessLevel.READ))))),
         HttpEndpoint.post(SESSION_PATH + "/mailbox", this::steer)
             .requiresPermission("agent:{name}:steer")
             .admin()
@@ -77,31 +79,58 @@ public record AgentSessionRoutes(
                 HttpEndpoint.blocking(
                     call ->
                         QueryParameters.pageResponse(
-                            journals.findHalted(call.tenant()).stream()
-                                .filter(it -> !it.session().contains("~"))
+                            journals.findHalted(call.tenant(), call.visibility()).stream()
                                 .map(Json::tree)
                                 .toList(),
                             Optional.empty())))
             .requiresPermission("agent:read"));
   }
 
-  private static SessionId sessionId(ApiCall call) {
-    return sessionId(call, ResourceNames.validOrNotFound("session", call.path("session")));
-  }
-
-  private static SessionId sessionId(ApiCall call, String session) {
-    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
-    return new SessionId(
-        call.tenant(), agent, NamespaceScopeGuard.sessionName(call, agent, session));
+  private SessionId sessionId(ApiCall call, AccessLevel needed) {
+    return new SessionLocator(journals)
+        .require(
+            call,
+            ResourceNames.validOrNotFound("agent", call.path("name")),
+            ResourceNames.validOrNotFound("session", call.path("session")),
+            needed);
   }
 
   /**
    * Requires only the agent to exist, because a session can be followed and paused before its first
    * message.
    */
-  private CompletionStage<SessionId> requireAgent(ApiCall call) {
-    SessionId id = sessionId(call);
-    return agents.find(call, id.agent()).thenApply(_ -> id);
+  private CompletionStage<SessionId> requireAgent(ApiCall call, AccessLevel needed) {
+    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    if (call.isLimitedToOwn()
+        && !call.caller().rights().allowsInAnyNamespace("agent:" + agent + ":message")) {
+      throw ProblemException.notPermitted("agent:read");
+    }
+    return agents
+        .find(call, agent)
+        .thenCompose(_ -> Blocking.runOnVirtualThread(() -> sessionId(call, needed)));
+  }
+
+  /**
+   * Another caller can take the name of an empty session, so it is looked up until it has an owner.
+   */
+  private CompletionStage<ApiResponse> follow(ApiCall call) {
+    AtomicReference<Optional<SessionId>> begun = new AtomicReference<>(Optional.empty());
+    return requireAgent(call, AccessLevel.READ)
+        .thenCompose(
+            _ ->
+                follower.respond(
+                    call,
+                    cursor -> {
+                      if (begun.get().isEmpty()) {
+                        SessionId id = sessionId(call, AccessLevel.READ);
+                        begun.set(
+                            journals.findOwner(id).map(_ -> sessionId(call, AccessLevel.READ)));
+                      }
+                      return begun
+                          .get()
+                          .map(id -> pollEvents(id, cursor))
+                          .orElseGet(() -> new AgentSessionEventCursor(cursor).result());
+                    }));
   }
 
   private FeedFollower.PollResult pollEvents(SessionId id, String cursor) {
@@ -123,10 +152,9 @@ public record AgentSessionRoutes(
 
   private ApiResponse export(ApiCall call) {
     long after = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
-    List<SessionEventBatch> turns = read(sessionId(call), after);
+    List<SessionEventBatch> turns = read(sessionId(call, AccessLevel.READ), after);
     if (turns.isEmpty() && after == 0) {
-      throw ProblemException.notFound("This session has no messages.")
-          .withCode(ErrorCode.SESSION_NOT_FOUND);
+      throw SessionLocator.missing();
     }
     return QueryParameters.pageResponse(
         turns.stream()
@@ -147,19 +175,27 @@ public record AgentSessionRoutes(
     return it.remove(List.of("guards", "origin"));
   }
 
-  private CompletionStage<ApiResponse> forkOrRewind(ApiCall call, boolean fork) {
+  private ApiResponse forkOrRewind(ApiCall call, boolean fork) {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String name = fork ? fields.requiredText("session") : call.path("session");
     String through = fork ? fields.text("through").orElse("") : fields.requiredText("through");
     fields.validate();
-    SessionId to = sessionId(call, ResourceNames.requireValid("session", name));
-    MessageContext.MessageRef from = new MessageContext.MessageRef(sessionId(call), through);
+    ResourceNames.requireValid("session", name);
+    MessageContext.MessageRef from =
+        new MessageContext.MessageRef(sessionId(call, AccessLevel.FULL), through);
+    // The fork of an end user's session is that end user's too.
+    ApiCall forker = call.query("onBehalfOf").map(call::forEndUser).orElse(call);
+    SessionId to =
+        fork
+            ? new SessionLocator(journals).findOwn(forker, from.session().agent(), name)
+            : from.session();
     if (fork && to.equals(from.session())) {
       throw ProblemException.conflict("A fork must have a different name from its source session.");
     }
-    return sendCommand(
-            to, replyTo -> new SessionCommand.Continue(from, call.caller().id(), replyTo))
-        .thenApply(_ -> ApiResponse.ok(Map.of("session", name)));
+    Blocking.await(
+        sendCommand(to, replyTo -> new SessionCommand.Continue(from, call.caller().id(), replyTo))
+            .thenApply(_ -> to));
+    return ApiResponse.ok(Map.of("session", name));
   }
 
   private CompletionStage<ApiResponse> mailbox(SessionId id) {
@@ -188,9 +224,7 @@ public record AgentSessionRoutes(
             _ ->
                 fields.addError("message", "must have at most " + MAX_EDIT_LENGTH + " characters"));
     fields.validate();
-    // An operator addresses the session with exactly this name, never their own private session.
-    return requireAgent(call)
-        .thenApply(it -> new SessionId(it.tenant(), it.agent(), call.path("session")))
+    return requireAgent(call, action == Mailbox.Act.EDIT ? AccessLevel.FULL : AccessLevel.CONTROL)
         .thenCompose(
             id ->
                 sendCommand(id, to -> new SessionCommand.Steer(steered, to))

@@ -5,10 +5,16 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -18,12 +24,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The routes for searching, adding, correcting and deleting memories. */
-public record MemoryRoutes(MemoryService memories, InstantSource clock) {
+public record MemoryRoutes(
+    ModuleClients modules,
+    MemoryService memories,
+    SessionJournalReader journals,
+    InstantSource clock) {
   private static final String SCOPE_PATH = "/v1/memory/{scope}";
   private static final String WRITE_PERMISSION = "memory:{scope}:write";
   private static final int MAX_BATCH_SIZE = 500;
@@ -52,22 +63,8 @@ public record MemoryRoutes(MemoryService memories, InstantSource clock) {
             .requiresPermission(WRITE_PERMISSION));
   }
 
-  private static Optional<String> missingPermission(
-      ApiCall call, MemoryScope scope, String action) {
-    return scope.missingPermission(
-        call.caller().onBehalfOf().map(it -> it.id()).orElse(call.caller().id()),
-        call.caller().rights(),
-        action);
-  }
-
-  private static MemoryScope authorizedScope(ApiCall call, String action) {
-    MemoryScope scope = new MemoryScope(call.tenant(), call.path("scope"));
-    missingPermission(call, scope, action)
-        .ifPresent(
-            it -> {
-              throw ProblemException.notPermitted(it);
-            });
-    return scope;
+  private MemoryAccess access(ApiCall call) {
+    return new MemoryAccess(call.query("onBehalfOf").map(call::forEndUser).orElse(call), journals);
   }
 
   /**
@@ -76,23 +73,43 @@ public record MemoryRoutes(MemoryService memories, InstantSource clock) {
    */
   private ApiResponse listScopes(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    List<String> names =
+    MemoryAccess access = access(call);
+    Predicate<MemoryScope> isReadable = readableKnowledge(call);
+    List<MemoryScope> scopes =
         Stream.iterate(
                 memories.scopes(call.tenant(), QueryParameters.cursor(call).orElse(""), 5_000),
                 page -> !page.isEmpty(),
                 page -> memories.scopes(call.tenant(), page.getLast(), 5_000))
             .flatMap(List::stream)
-            .filter(
-                it -> missingPermission(call, new MemoryScope(call.tenant(), it), "read").isEmpty())
+            .map(it -> new MemoryScope(call.tenant(), it))
+            .filter(it -> isReadable.test(it) && access.findListedName(it).isPresent())
             .limit(limit)
             .toList();
     return QueryParameters.pageResponse(
-        names.stream().map(it -> Json.object().put("scope", it)).toList(),
-        names.size() == limit ? Optional.of(names.getLast()) : Optional.empty());
+        scopes.stream()
+            .flatMap(it -> access.findListedName(it).stream())
+            .map(it -> Json.object().put("scope", it))
+            .toList(),
+        scopes.size() == limit ? Optional.of(scopes.getLast().name()) : Optional.empty());
+  }
+
+  /** The scope of a knowledge base follows the owner of its definition. */
+  private Predicate<MemoryScope> readableKnowledge(ApiCall call) {
+    if (call.visibility().overseesAll()) {
+      return _ -> true;
+    }
+    DefinitionOwners owners = Blocking.await(modules.owners(call));
+    return it ->
+        !it.isKnowledge()
+            || owners.accessOf(
+                    call.visibility(),
+                    new ResourceId(
+                        ResourceId.KNOWLEDGE, it.name().substring(MemoryScope.KNOWLEDGE.length())))
+                != AccessLevel.NONE;
   }
 
   private ApiResponse search(ApiCall call) {
-    MemoryScope scope = authorizedScope(call, "read");
+    MemoryScope scope = access(call).require(AccessLevel.READ);
     int limit = QueryParameters.limit(call);
     String recency = call.query("recency").orElse("0");
     if (!recency.matches("0(\\.\\d{1,9})?|1(\\.0)?")) {
@@ -121,7 +138,7 @@ public record MemoryRoutes(MemoryService memories, InstantSource clock) {
 
   /** The response omits the memory's text, because responses are stored for idempotent replay. */
   private ApiResponse add(ApiCall call) {
-    MemoryScope scope = authorizedScope(call, "write");
+    MemoryScope scope = access(call).require(AccessLevel.FULL);
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     boolean isBatch = fields.any("items").isPresent();
     List<JsonFieldReader> items = isBatch ? fields.objects("items") : List.of(fields);
@@ -181,7 +198,7 @@ public record MemoryRoutes(MemoryService memories, InstantSource clock) {
   }
 
   private ApiResponse forget(ApiCall call, Optional<Long> id) {
-    int count = memories.forget(authorizedScope(call, "write"), id);
+    int count = memories.forget(access(call).require(AccessLevel.CONTROL), id);
     if (count == 0 && id.isPresent()) {
       throw ProblemException.notFound("The memory does not exist.");
     }

@@ -216,7 +216,7 @@ public final class ResourceFileRoutes {
   }
 
   private InternalApi api(ApiCall call, List<HttpEndpoint> routes) {
-    return new InternalApi(call, routes, new NamespaceScopeGuard(modules.runs()));
+    return new InternalApi(call, routes, new NamespaceScopeGuard(modules));
   }
 
   private static CatalogResource toResource(ResourceDocument document) {

@@ -1,8 +1,10 @@
 package io.signalbox.http.rest.approval;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -12,8 +14,11 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Handling;
@@ -21,6 +26,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -47,12 +53,12 @@ public final class ApprovalRoutes {
     return List.of(
         HttpEndpoint.get("/v1/approvals", this::list),
         HttpEndpoint.get("/v1/approvals/{id}", this::get),
-        HttpEndpoint.post("/v1/approvals/{id}/decisions", this::decide)
+        HttpEndpoint.post("/v1/approvals/{id}/decisions", ifVisible(this::decide))
             .requiresPermission("approval:decide")
             .urgent(),
-        HttpEndpoint.post("/v1/approvals/{id}/claim", this::claim),
-        HttpEndpoint.delete("/v1/approvals/{id}/claim", this::release),
-        HttpEndpoint.post("/v1/approvals/{id}/delegations", this::delegate));
+        HttpEndpoint.post("/v1/approvals/{id}/claim", ifVisible(this::claim)),
+        HttpEndpoint.delete("/v1/approvals/{id}/claim", ifVisible(this::release)),
+        HttpEndpoint.post("/v1/approvals/{id}/delegations", ifVisible(this::delegate)));
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
@@ -68,19 +74,51 @@ public final class ApprovalRoutes {
             ViewQuery.Reply.Approvals.class,
             to ->
                 new ViewQuery.ListApprovals(
-                    call.tenant(), status, limit, QueryParameters.cursor(call), to))
+                    call.caller(), status, limit, QueryParameters.cursor(call), to))
         .thenCompose(
             page ->
                 NamespaceFilter.byRun(modules, call, page.items(), ApprovalView::run)
-                    .thenApply(
+                    .thenCompose(
                         items ->
-                            ListResponses.page(
-                                call,
-                                items,
-                                ApprovalView::id,
-                                it -> HeldResultVisibility.toJson(it, call.caller()),
-                                page.nextCursor(),
-                                page.unreadable())));
+                            findOwners(call, items)
+                                .thenApply(
+                                    owners ->
+                                        ListResponses.page(
+                                            call,
+                                            items,
+                                            ApprovalView::id,
+                                            it ->
+                                                toListItem(
+                                                    call,
+                                                    it,
+                                                    owners.getOrDefault(
+                                                        it.run(), Owner.ADMINISTRATORS)),
+                                            page.nextCursor(),
+                                            page.unreadable()))));
+  }
+
+  private CompletionStage<Map<String, Owner>> findOwners(ApiCall call, List<ApprovalView> items) {
+    List<String> runs = items.stream().map(ApprovalView::run).distinct().toList();
+    return call.visibility().ignoresOwners()
+        ? completedStage(Map.of())
+        : modules
+            .views()
+            .ask(
+                ViewQuery.Reply.Namespaces.class,
+                to -> new ViewQuery.FindNamespaces(call.tenant(), runs, to))
+            .thenApply(ViewQuery.Reply.Namespaces::owners);
+  }
+
+  /** Another person's request is listed without its content, unless it asks the caller. */
+  private static JsonNode toListItem(ApiCall call, ApprovalView approval, Owner owner) {
+    ObjectNode item = (ObjectNode) HeldResultVisibility.toJson(approval, call.caller());
+    if (!approval.asks(call.caller()) && call.visibility().auditsReadingOf(owner)) {
+      item.remove(List.of("arguments", "terms", "delegations"));
+      item.put("title", "Approval of " + approval.tool().orElse(approval.task()));
+      item.putObject("details");
+      item.path("decisions").forEach(it -> ((ObjectNode) it).remove("reason"));
+    }
+    return item;
   }
 
   /** Lists the approvals that the caller can decide now. */
@@ -109,36 +147,66 @@ public final class ApprovalRoutes {
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
+    return findVisible(call).thenApply(it -> show(call, it));
+  }
+
+  /**
+   * A change answers with the approval, and its refusal describes it, so both need access to it.
+   */
+  private HttpEndpoint.Handler ifVisible(HttpEndpoint.Handler handler) {
+    return call ->
+        call.visibility().ignoresOwners()
+            ? handler.handle(call)
+            : findVisible(call).thenCompose(_ -> handler.handle(call));
+  }
+
+  /** Returns the approval in the path if it asks the caller, or if the caller may read its run. */
+  private CompletionStage<ApprovalView> findVisible(ApiCall call) {
     String id = call.path("id");
-    return modules
-        .runs()
-        .askApproval(runOf(call, id), to -> new RunCommand.GetApproval(id, to))
-        .thenApply(it -> show(call, it))
-        .exceptionallyCompose(
-            failure ->
-                ProblemException.hasStatus(404, failure)
-                    ? getSettled(call, id)
-                    : failedStage(failure));
+    RunId run = runOf(call, id);
+    CompletionStage<ApprovalView> found =
+        modules
+            .runs()
+            .askApproval(run, to -> new RunCommand.GetApproval(id, to))
+            .exceptionallyCompose(
+                failure ->
+                    ProblemException.hasStatus(404, failure)
+                        ? getSettled(call, id)
+                        : failedStage(failure));
+    if (call.visibility().ignoresOwners()) {
+      return found;
+    }
+    return found.thenCompose(
+        approval ->
+            new RunAccessGuard(modules)
+                .find(call, run.id())
+                .thenApply(
+                    origin -> {
+                      if (approval.asks(call.caller())) {
+                        call.noteReading(origin.owner(), "approval", id);
+                      } else {
+                        call.require(
+                            origin.owner(), AccessLevel.READ, "approval", id, () -> missing(id));
+                      }
+                      return approval;
+                    }));
   }
 
   /**
    * Reads a settled approval from the journal's view, because the run knows only its open
    * approvals.
    */
-  private CompletionStage<ApiResponse> getSettled(ApiCall call, String id) {
+  private CompletionStage<ApprovalView> getSettled(ApiCall call, String id) {
     return modules
         .views()
         .ask(
             ViewQuery.Reply.Approvals.class, to -> new ViewQuery.GetApproval(call.tenant(), id, to))
-        .thenApply(
-            page ->
-                page.items().stream()
-                    .findFirst()
-                    .map(it -> show(call, it))
-                    .orElseThrow(
-                        () ->
-                            ProblemException.notFound("There is no approval " + id + ".")
-                                .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
+        .thenApply(page -> page.items().stream().findFirst().orElseThrow(() -> missing(id)));
+  }
+
+  private static ProblemException missing(String id) {
+    return ProblemException.notFound("There is no approval " + id + ".")
+        .withCode(ErrorCode.APPROVAL_NOT_FOUND);
   }
 
   private CompletionStage<ApiResponse> decide(ApiCall call) {

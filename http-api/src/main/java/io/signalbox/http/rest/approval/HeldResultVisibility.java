@@ -26,8 +26,6 @@ final class HeldResultVisibility {
 
   private static boolean isApprover(ApprovalView approval, Principal reader) {
     return reader.localAdmin()
-        || (!reader.id().equals(approval.requestedBy())
-            && (approval.approvers().stream().anyMatch(reader::matches)
-                || approval.delegated().stream().anyMatch(it -> it.to().equals(reader.id()))));
+        || (!reader.id().equals(approval.requestedBy()) && approval.asks(reader));
   }
 }

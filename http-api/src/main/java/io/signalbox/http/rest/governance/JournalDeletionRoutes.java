@@ -7,35 +7,51 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
+import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.conversation.ConversationId;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The routes that delete an agent session or a conversation. */
-public record JournalDeletionRoutes(ModuleClients modules, AuditArchive archive) {
+public record JournalDeletionRoutes(
+    ModuleClients modules, SessionLocator sessions, AuditArchive archive) {
+
+  private static final String DELETE_PERMISSION = "admin:agent:write";
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.delete("/v1/agents/{name}/sessions/{session}", this::deleteSession).admin(),
+        HttpEndpoint.delete(
+                "/v1/agents/{name}/sessions/{session}", HttpEndpoint.blocking(this::deleteSession))
+            .requiresPermission(DELETE_PERMISSION)
+            .ownWithoutPermission(),
         HttpEndpoint.delete("/v1/runs/{id}/conversations/{conversation}", this::deleteConversation)
             .admin());
   }
 
-  /** The query parameter {@code owner} selects the private session of that principal. */
-  private CompletionStage<ApiResponse> deleteSession(ApiCall call) {
-    String name = ResourceNames.requireValid("session", call.path("session"));
+  /** An end user's session needs no permission, nor does an own one while teams are separated. */
+  private ApiResponse deleteSession(ApiCall call) {
+    if (call.isLimitedToOwn()
+        && !call.caller().membership().separated()
+        && SessionLocator.findNamedOwner(call).flatMap(Owner::endUser).isEmpty()) {
+      throw ProblemException.notPermitted(DELETE_PERMISSION);
+    }
     SessionId session =
-        new SessionId(
-            call.tenant(),
+        sessions.require(
+            call,
             ResourceNames.requireValid("agent", call.path("name")),
-            call.query("owner").map(it -> SessionId.privateName(name, it)).orElse(name));
-    return archive
-        .delete(new DeletionRequest.OfSession(session, call.caller().id(), reason(call)))
-        .thenApply(_ -> ApiResponse.noContent());
+            ResourceNames.requireValid("session", call.path("session")),
+            AccessLevel.CONTROL);
+    return Blocking.await(
+        archive
+            .delete(new DeletionRequest.OfSession(session, call.caller().id(), reason(call)))
+            .thenApply(_ -> ApiResponse.noContent()));
   }
 
   private CompletionStage<ApiResponse> deleteConversation(ApiCall call) {

@@ -72,7 +72,7 @@ public final class ChangeRoutes {
         .views()
         .ask(
             ViewQuery.Reply.Changed.class,
-            replyTo -> new ViewQuery.ListChanges(call.tenant(), after, replyTo));
+            replyTo -> new ViewQuery.ListChanges(call.caller(), after, replyTo));
   }
 
   private ApiResponse stream(ApiCall call, ViewQuery.Reply.Changed first) {

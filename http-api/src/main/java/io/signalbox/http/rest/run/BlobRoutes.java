@@ -4,9 +4,14 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -14,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** Serves the large values that other responses only link to. */
-public record BlobRoutes(BlobStore blobs) {
+public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   public List<HttpEndpoint> endpoints() {
@@ -24,8 +29,39 @@ public record BlobRoutes(BlobStore blobs) {
   private CompletionStage<ApiResponse> get(ApiCall call) {
     String digest = call.path("digest");
     if (!DIGEST.matcher(digest).matches()) {
-      throw ProblemException.notFound("There is no value with digest " + digest + ".");
+      throw missing(digest);
     }
+    return call.visibility().ignoresOwners()
+        ? fetch(call, digest)
+        : modules
+            .views()
+            .ask(
+                ViewQuery.Reply.Owners.class,
+                to -> new ViewQuery.FindBlobOwners(call.tenant(), digest, to))
+            .thenAccept(it -> requireReadable(call, digest, it.items()))
+            .thenCompose(_ -> fetch(call, digest));
+  }
+
+  /**
+   * Equal values are stored once, so access to one run or session that holds the value suffices.
+   */
+  private static void requireReadable(ApiCall call, String digest, List<Owner> owners) {
+    Visibility visibility = call.visibility();
+    if (owners.stream().noneMatch(visibility::listsContentOf)) {
+      Owner owner =
+          owners.stream()
+              .filter(it -> visibility.accessTo(it).allows(AccessLevel.READ))
+              .findFirst()
+              .orElse(Owner.ADMINISTRATORS);
+      call.require(owner, AccessLevel.READ, "blob", digest, () -> missing(digest));
+    }
+  }
+
+  private static ProblemException missing(String digest) {
+    return ProblemException.notFound("There is no value with digest " + digest + ".");
+  }
+
+  private CompletionStage<ApiResponse> fetch(ApiCall call, String digest) {
     BlobReference reference = new BlobReference(digest, 0);
     return blobs
         .fetch(call.tenant(), Set.of(reference))
@@ -38,7 +74,7 @@ public record BlobRoutes(BlobStore blobs) {
                       ? failure.getCause()
                       : failure;
               throw cause instanceof MissingBlobException
-                  ? ProblemException.notFound("There is no value with digest " + digest + ".")
+                  ? missing(digest)
                   : new CompletionException(cause);
             });
   }

@@ -36,7 +36,7 @@ public final class DiagnosisRoutes {
         .ask(
             ViewQuery.Reply.Diagnosed.class,
             TIMEOUT,
-            replyTo -> new ViewQuery.Diagnose(run, clock.instant(), replyTo))
+            replyTo -> new ViewQuery.Diagnose(run, call.visibility(), clock.instant(), replyTo))
         .thenApply(
             it ->
                 call.caller().rights().allowsInAnyNamespace("tool:read")

@@ -52,14 +52,16 @@ public final class RunRoutes {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.post("/v1/runs", this::start).requiresPermission("run:start"),
-        HttpEndpoint.get("/v1/runs", this::list),
-        HttpEndpoint.get("/v1/runs/{id}", this::get),
+        HttpEndpoint.get("/v1/runs", this::list).ownWithoutPermission(),
+        HttpEndpoint.get("/v1/runs/{id}", this::get).ownWithoutPermission(),
         HttpEndpoint.get("/v1/runs/{id}/trace", this::trace));
   }
 
-  private CompletionStage<ApiResponse> start(ApiCall call) {
+  private CompletionStage<ApiResponse> start(ApiCall request) {
+    JsonFieldReader fields = JsonFieldReader.of(request.json());
+    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     Optional<Duration> wait = QueryParameters.duration(call, "wait", waitLimit);
-    RunStarter.StartRequest startRequest = parseStartRequest(call.json());
+    RunStarter.StartRequest startRequest = parseStartRequest(fields);
     NamespaceScopeGuard.requireCanStart(
         call, startRequest.namespace(), Optional.of(startRequest.name()));
     return modelRuns
@@ -69,8 +71,7 @@ public final class RunRoutes {
         .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
   }
 
-  private static RunStarter.StartRequest parseStartRequest(JsonNode body) {
-    JsonFieldReader fields = JsonFieldReader.of(body);
+  private static RunStarter.StartRequest parseStartRequest(JsonFieldReader fields) {
     JsonFieldReader workflow = fields.nestedObject("workflow");
     String namespace = workflow.requiredText("namespace");
     String name = workflow.requiredText("name");
@@ -124,6 +125,7 @@ public final class RunRoutes {
             replyTo ->
                 new ViewQuery.ListRuns(
                     call.tenant(),
+                    call.visibility(),
                     status,
                     call.query("namespace"),
                     call.query("workflow"),
@@ -162,7 +164,7 @@ public final class RunRoutes {
     item.set("waitingFor", Json.tree(row.waitingFor()));
     row.startedBy().ifPresent(it -> item.put("startedBy", it));
     row.costMicros().ifPresent(it -> item.put("costMicros", it));
-    return item;
+    return item.set("owner", Json.tree(row.owner()));
   }
 
   private CompletionStage<ApiResponse> trace(ApiCall call) {

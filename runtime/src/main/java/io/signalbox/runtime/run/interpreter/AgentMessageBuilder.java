@@ -6,12 +6,14 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ReplayMode;
@@ -85,7 +87,7 @@ public final class AgentMessageBuilder {
                                 Optional.of(startInfo.span(run, call.key())),
                                 startInfo.replay().map(ReplayMode::modelTarget),
                                 Optional.of(startInfo.owner()))),
-                        Optional.of(messageContext(run, state, execution, agent, call))
+                        Optional.of(messageContext(run, rules, state, execution, agent, call))
                             .filter(it -> !it.equals(MessageContext.NONE)))));
   }
 
@@ -138,16 +140,40 @@ public final class AgentMessageBuilder {
   }
 
   /** Returns the arguments with the session name resolved for this run. */
-  static JsonNode withResolvedSession(RunId run, RunState state, JsonNode with) {
+  static JsonNode withResolvedSession(DecisionContext context, JsonNode with) {
+    RunId run = context.run;
     return text(with, "session")
-        .map(it -> ConversationProgress.sessionName(run, state, it))
+        .map(it -> resolveSession(context, it))
         .or(() -> text(with, "conversation").map(_ -> run.id()))
         .<JsonNode>map(it -> Json.object().<ObjectNode>setAll((ObjectNode) with).put("session", it))
         .orElse(with);
   }
 
+  /**
+   * Names are private to the run's owner for an end user, and while teams are separated. The name
+   * of a direct message was resolved with its request, which can find the sessions of earlier
+   * versions.
+   */
+  private static String resolveSession(DecisionContext context, String name) {
+    RunStartInfo startInfo = context.state().startInfo();
+    boolean isCopy = startInfo.forkedFrom().isPresent() || startInfo.replay().isPresent();
+    boolean isDirect = !isCopy && SessionOwners.isDirect(FreezeRules.namespaces(startInfo));
+    boolean isPrivate = OwnedNames.findKey(name).isPresent();
+    if (startInfo.owner().endUser().isEmpty()
+        && !(isCopy && isPrivate)
+        && (isDirect || !context.rules.separatesTeams())) {
+      return ConversationProgress.sessionName(context.run, context.state(), name);
+    }
+    String plain =
+        ConversationProgress.sessionName(context.run, context.state(), OwnedNames.plain(name));
+    return !isPrivate && SessionOwners.isNamedAfter(context.run, plain)
+        ? plain
+        : OwnedNames.of(plain, startInfo.owner());
+  }
+
   private static MessageContext messageContext(
       RunId run,
+      TenantRules rules,
       RunState state,
       TaskExecution execution,
       AgentDefinition agent,
@@ -176,7 +202,7 @@ public final class AgentMessageBuilder {
                             .filter(it -> it.id() < execution.id())
                             .reduce((_, last) -> last)
                             .map(it -> run.id() + "-" + it.id()))),
-        MemoryScopeResolver.recordingScope(state.startInfo(), execution, session, agent),
+        MemoryScopeResolver.recordingScope(rules, state.startInfo(), execution, session, agent),
         ConversationProgress.forkPoint(run, state, session),
         text(with, "whenBusy"),
         Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))

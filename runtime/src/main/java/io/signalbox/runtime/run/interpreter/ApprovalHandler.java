@@ -3,6 +3,8 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
@@ -60,7 +62,7 @@ public final class ApprovalHandler {
             Optional.empty(),
             Optional.empty(),
             isQuestion ? "run:" + context.run.id() : requester(),
-            texts(with.path("approvers")),
+            approvers(texts(with.path("approvers"))),
             Math.max(1, with.path("quorum").asInt(1)),
             with.hasNonNull("expires")
                 ? Optional.of(context.now.plus(context.durationFromNow(with.get("expires"))))
@@ -77,6 +79,21 @@ public final class ApprovalHandler {
                         : excludedApprovers(texts(with.path("neverBy"))),
                     with.path("delegable").asBoolean(true),
                     Optional.empty()))));
+  }
+
+  /**
+   * While teams are separated, a request that names nobody asks the team's leads and the
+   * administrators.
+   */
+  List<String> approvers(List<String> named) {
+    Teams teams = context.rules.accessRules().roles().teams();
+    if (!named.isEmpty() || !teams.separated()) {
+      return named;
+    }
+    Stream<String> leads =
+        context.state().startInfo().owner().team().map(teams.defined()::get).stream()
+            .flatMap(it -> it.leads().stream().sorted());
+    return Stream.concat(leads, Stream.of("role:" + Role.ADMIN)).toList();
   }
 
   /** Returns the id of the approval that a task execution requests. */

@@ -168,8 +168,7 @@ final class CallHandler {
         CallKind.AGENT,
         name,
         AgentMessageBuilder.withResolvedSession(
-            context.run,
-            context.state(),
+            context,
             PeerDescriptions.hideUnreachable(
                 PeerDescriptions.addCrewMembers(
                     context.definition.source(),

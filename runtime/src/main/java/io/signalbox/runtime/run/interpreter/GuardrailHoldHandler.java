@@ -95,7 +95,7 @@ public final class GuardrailHoldHandler {
             Optional.of(JsonHashes.of(call.arguments())),
             call.tool().map(it -> it.risk().text()),
             context.approvals.requester(),
-            guarded.approvers(),
+            context.approvals.approvers(guarded.approvers()),
             1,
             Optional.empty(),
             List.of(),

@@ -159,8 +159,7 @@ final class HeldCallHandler {
             call.kind(),
             call.target(),
             call.kind() == CallKind.AGENT
-                ? AgentMessageBuilder.withResolvedSession(
-                    context.run, context.state(), call.arguments())
+                ? AgentMessageBuilder.withResolvedSession(context, call.arguments())
                 : call.arguments(),
             unlessRecorded(call.tool()),
             call.onUnknownOutcome(),

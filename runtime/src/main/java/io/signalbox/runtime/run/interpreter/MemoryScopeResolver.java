@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -10,6 +11,7 @@ import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -29,8 +31,26 @@ final class MemoryScopeResolver {
         .toList();
   }
 
-  /** Resolves a scope. A bare kind stands for the run's own scope of that kind. */
-  static String resolve(RunStartInfo startInfo, Optional<SessionId> session, String scope) {
+  /**
+   * Resolves a scope. A bare kind stands for the run's own scope of that kind. While teams are
+   * separated, a run reaches only its owner's copy of a shared scope and its owner's sessions.
+   */
+  private static String resolve(
+      TenantRules rules, RunStartInfo startInfo, Optional<SessionId> session, String scope) {
+    String name = expand(startInfo, session, scope);
+    if (rules.separatesTeams() && MemoryScope.isShared(name)) {
+      return MemoryScope.copyOf(name, MemoryScope.keeperOf(startInfo.owner()));
+    }
+    return isConfined(rules, startInfo) && scope.startsWith("session:")
+        ? OwnedNames.of(name, startInfo.owner())
+        : name;
+  }
+
+  private static boolean isConfined(TenantRules rules, RunStartInfo startInfo) {
+    return rules.separatesTeams() || startInfo.owner().endUser().isPresent();
+  }
+
+  private static String expand(RunStartInfo startInfo, Optional<SessionId> session, String scope) {
     return switch (scope) {
       case "session" ->
           session.map(it -> "session:" + it.agent() + ":" + it.session()).orElse(scope);
@@ -43,6 +63,9 @@ final class MemoryScopeResolver {
   }
 
   private static String person(RunStartInfo startInfo) {
+    if (startInfo.owner().endUser().isPresent()) {
+      return MemoryScope.personOf(startInfo.owner());
+    }
     return startInfo
         .caller()
         .flatMap(Caller::behalf)
@@ -60,7 +83,7 @@ final class MemoryScopeResolver {
     Optional<SessionId> session = AgentMessageTree.findFirstSession(context.state(), execution);
     Optional<String> requested =
         Optional.ofNullable(arguments.path("scope").textValue())
-            .map(it -> resolve(startInfo, session, it));
+            .map(it -> resolve(context.rules, startInfo, session, it));
     if (session.isEmpty()) {
       return requested
           .filter(MemoryScope::isValidName)
@@ -92,7 +115,7 @@ final class MemoryScopeResolver {
     Optional<SessionId> session = AgentMessageTree.findFirstSession(context.state(), execution);
     Optional<String> requested =
         Optional.ofNullable(arguments.path("scope").textValue())
-            .map(it -> resolve(startInfo, session, it));
+            .map(it -> resolve(context.rules, startInfo, session, it));
     return session
         .flatMap(it -> definedScopes(context, it, requested, writes).findFirst())
         .flatMap(
@@ -106,11 +129,15 @@ final class MemoryScopeResolver {
    * Returns the scope that records an agent's exchange, if the caller's credential may write it.
    */
   static Optional<String> recordingScope(
-      RunStartInfo startInfo, TaskExecution execution, SessionId session, AgentDefinition agent) {
+      TenantRules rules,
+      RunStartInfo startInfo,
+      TaskExecution execution,
+      SessionId session,
+      AgentDefinition agent) {
     return agent
         .abilities()
         .record()
-        .map(it -> resolve(startInfo, Optional.of(session), it))
+        .map(it -> resolve(rules, startInfo, Optional.of(session), it))
         .filter(_ -> startInfo.replay().isEmpty())
         .filter(scope -> missingToRecord(startInfo, execution, scope).isEmpty());
   }
@@ -128,6 +155,7 @@ final class MemoryScopeResolver {
         .map(
             it ->
                 resolve(
+                    context.rules,
                     startInfo,
                     Optional.of(AgentMessageBuilder.session(context.run, execution.id(), call)),
                     it))
@@ -182,7 +210,7 @@ final class MemoryScopeResolver {
     return Optional.ofNullable(context.rules.agents().get(session.agent())).stream()
         .map(AgentDefinition::abilities)
         .flatMap(it -> (writes ? it.memory() : readableScopes(it)).stream())
-        .map(it -> resolve(startInfo, Optional.of(session), it))
+        .map(it -> resolve(context.rules, startInfo, Optional.of(session), it))
         .filter(it -> requested.map(it::equals).orElse(true))
         .filter(
             it ->
@@ -201,6 +229,11 @@ final class MemoryScopeResolver {
     if (!namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
         && scope.namespace().equals(Optional.of(namespace))) {
       return true;
+    }
+    if (isConfined(context.rules, startInfo)
+        && scope.name().startsWith("person:")
+        && !scope.name().equals(MemoryScope.personalScopeOf(person(startInfo)))) {
+      return false;
     }
     Caller caller = RunCallers.of(context, execution);
     // A timer or an event has no roles, and so no scopes outside the namespace.

@@ -77,6 +77,7 @@ final class RunCallers {
       DecisionContext context, RunInput.JobRequested request, ObjectNode callDetails) {
     request
         .caller()
+        .map(it -> it.withOwner(context.state().startInfo().owner()))
         .filter(it -> !it.equals(starter(context)))
         .ifPresent(it -> JobCallCaller.write(callDetails, it));
     return callDetails;

@@ -223,8 +223,7 @@ final class RunForkHandler {
             work.kind(),
             work.target(),
             work.kind() == CallKind.AGENT
-                ? AgentMessageBuilder.withResolvedSession(
-                    context.run, context.state(), work.arguments())
+                ? AgentMessageBuilder.withResolvedSession(context, work.arguments())
                 : unpinned(work),
             Optional.empty(),
             work.onUnknownOutcome(),

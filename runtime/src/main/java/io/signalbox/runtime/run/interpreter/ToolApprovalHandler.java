@@ -96,7 +96,7 @@ final class ToolApprovalHandler {
             Optional.of(JsonHashes.of(arguments)),
             Optional.of(tool.risk().text()),
             context.approvals.requester(),
-            approvals.getFirst().approvers(),
+            context.approvals.approvers(approvals.getFirst().approvers()),
             policy.quorum(),
             policy.expires().map(context.now::plus),
             policy.escalate().stream()

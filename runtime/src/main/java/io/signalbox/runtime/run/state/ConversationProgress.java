@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.definition.CallKind;
@@ -100,9 +101,12 @@ public record ConversationProgress(String key, String name, long position) {
         .filter(it -> it.session().agent().equals(copy.agent()))
         .filter(
             it ->
-                it.session().equals(copy)
+                OwnedNames.plain(it.session().session()).equals(OwnedNames.plain(copy.session()))
                     || Stream.of(replay.id(), run.id())
-                        .anyMatch(id -> copy.session().equals(it.session().session() + "." + id)))
+                        .anyMatch(
+                            id ->
+                                OwnedNames.plain(copy.session())
+                                    .equals(OwnedNames.plain(it.session().session()) + "." + id)))
         .findFirst()
         .map(
             it ->
@@ -130,7 +134,8 @@ public record ConversationProgress(String key, String name, long position) {
   }
 
   /** Returns the part of a session's name that is the same in a run and its forks. */
-  private static String sharedName(String agent, String session, String run) {
+  private static String sharedName(String agent, String name, String run) {
+    String session = OwnedNames.plain(name);
     String stem = session.contains(run) ? wholeWord(run).matcher(session).replaceAll("*") : session;
     return agent + "|" + (stem.endsWith(".*") ? stem.substring(0, stem.length() - 2) : stem);
   }

@@ -81,7 +81,8 @@ public final class RunViews {
         state.usage(),
         startInfo.parent(),
         startInfo.forkedFrom(),
-        compensation(state));
+        compensation(state),
+        Optional.of(startInfo.owner()));
   }
 
   private static Optional<RunView.Compensation> compensation(RunState state) {

@@ -1,0 +1,139 @@
+package io.signalbox.http.runs;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Checks the namespace and the owner of the run that a request names. A run that the caller may not
+ * read is reported as missing.
+ */
+public record RunAccessGuard(ModuleClients modules) {
+
+  /** The changes that stop or continue a run. Every other change speaks for the run's owner. */
+  private static final Set<String> CONTROLS =
+      Set.of("cancel", "suspend", "resume", "retry", "resolve", "migrate");
+
+  /** Returns the request for a route below {@code /v1/runs/ID}, if the caller may make it. */
+  CompletionStage<ApiCall> check(ApiCall call) {
+    if (call.visibility().ignoresOwners() && NamespaceScopeGuard.isAllowedEverywhere(call)) {
+      return CompletableFuture.completedStage(call);
+    }
+    String id = call.path("id");
+    return checkRun(call, id)
+        .exceptionallyCompose(
+            failure ->
+                JobIds.findAlias(call, id)
+                    .filter(_ -> ProblemException.hasStatus(404, failure))
+                    .map(own -> checkRun(call, own.id()))
+                    .orElseGet(() -> CompletableFuture.failedStage(failure)));
+  }
+
+  private CompletionStage<ApiCall> checkRun(ApiCall call, String id) {
+    Map<String, String> path = new HashMap<>(call.path());
+    path.put("id", id);
+    ApiCall resolved =
+        new ApiCall(
+            call.request(), call.endpoint(), path, call.principal(), call.body(), call.seed());
+    return find(call, id)
+        .thenApply(
+            run -> {
+              if (!NamespaceScopeGuard.canSee(call, run.namespace())) {
+                throw missing(call.path("id"));
+              }
+              call.require(
+                  run.owner(),
+                  neededFor(call.endpoint()),
+                  "run",
+                  id,
+                  () -> missing(call.path("id")));
+              return resolved;
+            });
+  }
+
+  private static AccessLevel neededFor(HttpEndpoint endpoint) {
+    if (endpoint.method().equals("GET")) {
+      return AccessLevel.READ;
+    }
+    return endpoint.method().equals("DELETE") || CONTROLS.contains(endpoint.segments().getLast())
+        ? AccessLevel.CONTROL
+        : AccessLevel.FULL;
+  }
+
+  /** The properties of a run that decide who reaches it. */
+  public record Origin(String namespace, Owner owner) {}
+
+  /**
+   * Asks the run, or the list of runs if the run does not answer, because a damaged run can still
+   * be diagnosed and deleted. The reason for a failure is not told, because it can name other
+   * people.
+   */
+  public CompletionStage<Origin> find(ApiCall call, String id) {
+    return modules
+        .runs()
+        .get(new RunId(call.tenant(), id))
+        .thenCompose(
+            run ->
+                run.owner().isPresent()
+                    ? CompletableFuture.completedStage(
+                        new Origin(run.workflow().namespace(), run.owner().get()))
+                    : findListed(call, id)
+                        .thenApply(
+                            it ->
+                                it.orElse(
+                                    new Origin(run.workflow().namespace(), Owner.ADMINISTRATORS))))
+        .exceptionallyCompose(
+            failure ->
+                findListed(call, id)
+                    .thenApply(
+                        listed ->
+                            listed.orElseThrow(
+                                () ->
+                                    ProblemException.hasStatus(404, failure)
+                                        ? missing(call.path().getOrDefault("id", id))
+                                        : ProblemMapper.toProblem(failure))));
+  }
+
+  private CompletionStage<Optional<Origin>> findListed(ApiCall call, String id) {
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Namespaces.class,
+            replyTo -> new ViewQuery.FindNamespaces(call.tenant(), List.of(id), replyTo))
+        .thenApply(
+            found ->
+                Optional.ofNullable(found.workflows().get(id))
+                    .map(
+                        it ->
+                            new Origin(
+                                it.namespace(),
+                                found.owners().getOrDefault(id, Owner.ADMINISTRATORS))));
+  }
+
+  /** Returns whether a run that the caller's principal started is also visible for its end user. */
+  public static boolean isOfEndUser(ApiCall call, RunView run) {
+    return run.owner()
+        .map(it -> call.visibility().accessTo(it).allows(AccessLevel.READ))
+        .orElse(true);
+  }
+
+  /** Returns the problem for a run that does not exist for the caller. */
+  public static ProblemException missing(String id) {
+    return ProblemException.notFound("There is no run " + id + ".")
+        .withCode(ErrorCode.RUN_NOT_FOUND);
+  }
+}
