@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.runtime.storage.Sql;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two teams define agents, tools, workflows, knowledge and suites on one gateway. */
 class TeamDefinitionsJourney {
@@ -219,7 +221,7 @@ class TeamDefinitionsJourney {
   }
 
   @Test
-  void filesKeepTheOwnerAndAResponseCanBeSentBack() throws Exception {
+  void filesKeepTheOwnerAndAResponseCanBeSentBack(@TempDir Path folder) throws Exception {
     admin
         .put(
             "/v1/agents/filed",
@@ -232,6 +234,11 @@ class TeamDefinitionsJourney {
     assertThat(ann.post("/v1/resources/check", check).json().at("/changes/0/action").asText())
         .isEqualTo("unchanged");
     ann.put("/v1/agents/filed", text(ann.get("/v1/agents/filed").expect(200))).expect(200);
+
+    CliSession cli = CliSession.of(ann, folder.resolve("data"));
+    cli.run("export", folder.resolve("files")).expect(0);
+    assertThat(folder.resolve("files/agents/filed.yaml")).content().contains("team: red");
+    assertThat(cli.run("diff", folder.resolve("files")).expect(0)).isEmpty();
 
     admin.put("/v1/owners/agent/filed", "{team: blue}").expect(200);
     ann.get("/v1/agents/filed").expect(404);
@@ -289,6 +296,24 @@ class TeamDefinitionsJourney {
     bob.put("/v1/agents/gate-blue", REPLY).expect(409);
     assertThat(text(ann.put("/v1/agents/gate-lent", REPLY.replace("done", "other")).expect(409)))
         .doesNotContain("gate-crew", "blue-suite");
+  }
+
+  @Test
+  void theScheduledRunsOfATransferredWorkflowBelongToItsNewTeam() throws Exception {
+    ann.deploy("moved", "schedule: {on: {one: {with: {type: moved}}}}\ndo: [{a: {set: {b: 1}}}]");
+    admin.put("/v1/owners/workflow/journey/moved", "{team: blue}").expect(200);
+    admin
+        .send(
+            "POST",
+            "/v1/events",
+            "{\"specversion\": \"1.0\", \"id\": \"1\", \"source\": \"s\", \"type\": \"moved\"}",
+            "Content-Type",
+            "application/cloudevents+json")
+        .expect(202);
+    String runs = "/v1/runs?namespace=journey&workflow=moved";
+    Eventually.get(
+        "the new team sees the run", () -> bob.get(runs).json().path("items"), it -> !it.isEmpty());
+    assertThat(ann.get(runs).expect(200).json().path("items")).isEmpty();
   }
 
   @Test

@@ -4212,6 +4212,7 @@ components:
           enum: [full, protected, single, none]
           description: "A `protected` kind holds data that no file restores, a `single` kind exists once with the name `default`, and `none` is not configuration."
         note: {type: string, description: "The part that files do not hold, and the reason."}
+        hidden: {type: boolean, description: "Teams are separated and the caller may not read this kind, so `export`, `diff` and `--prune` leave it out."}
     ResourceDocument:
       type: object
       required: [kind, name, spec]

@@ -30,8 +30,11 @@ public final class ExportCommand extends ServerCommand {
     List<String> leftOut = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     for (GatewayKinds.Kind kind : kinds.all()) {
-      if (!kind.isConfiguration()) {
-        notes.add(kind.plural() + ": " + kind.note());
+      if (!kind.isConfiguration() || kind.hidden()) {
+        notes.add(
+            kind.plural()
+                + ": "
+                + (kind.isConfiguration() ? "This key may not read them." : kind.note()));
         continue;
       }
       Map<String, Integer> reasons = new TreeMap<>();

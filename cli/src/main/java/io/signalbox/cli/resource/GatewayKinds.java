@@ -18,8 +18,10 @@ public record GatewayKinds(List<Kind> all) {
    * One kind, as {@code GET /v1/resources/kinds} describes it.
    *
    * @param note the part that files do not hold, or an empty string
+   * @param hidden whether the caller is limited to its teams and may not read this kind
    */
-  public record Kind(String name, String plural, String path, String management, String note) {
+  public record Kind(
+      String name, String plural, String path, String management, String note, boolean hidden) {
     public boolean isConfiguration() {
       return !management.equals("none");
     }
@@ -58,12 +60,13 @@ public record GatewayKinds(List<Kind> all) {
                         it.path("plural").asText(),
                         it.path("path").asText(),
                         it.path("management").asText(),
-                        it.path("note").asText()))
+                        it.path("note").asText(),
+                        it.path("hidden").asBoolean()))
             .toList());
   }
 
   public List<Kind> configuration() {
-    return all.stream().filter(Kind::isConfiguration).toList();
+    return all.stream().filter(it -> it.isConfiguration() && !it.hidden()).toList();
   }
 
   /** Finds a kind by its name or plural, ignoring case and dashes, as in {@code ModelRoute}. */

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** An export changes and removes only its own files. */
 class ExportFolderTest {
   private static final GatewayKinds KINDS =
-      new GatewayKinds(List.of(new GatewayKinds.Kind("role", "roles", "/v1/roles", "full", "")));
+      new GatewayKinds(
+          List.of(new GatewayKinds.Kind("role", "roles", "/v1/roles", "full", "", false)));
 
   @TempDir private Path folder;
 

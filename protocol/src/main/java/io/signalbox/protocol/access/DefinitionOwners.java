@@ -3,6 +3,7 @@ package io.signalbox.protocol.access;
 import com.google.common.collect.ImmutableMap;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
@@ -71,6 +72,19 @@ public record DefinitionOwners(Map<ResourceId, Ownership> all, Teams teams) {
             || id.namespace().equals(Optional.of(MessageOrigin.SYSTEM_NAMESPACE));
     Ownership it = all.getOrDefault(id, new Ownership(Owner.ADMINISTRATORS, mayBeBuiltIn));
     return visibility.accessToDefinition(it.owner(), it.shared() || isGranted(visibility, id));
+  }
+
+  /**
+   * Returns the owner of the runs that a schedule or an event starts. That is the version's author,
+   * unless teams are separated and the workflow belongs to another team than its author's.
+   */
+  public Owner ownerOfTriggeredRuns(WorkflowDefinition workflow) {
+    Owner author = workflow.owner();
+    return find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()))
+        .map(Ownership::owner)
+        .filter(it -> teams.separated() && !it.team().equals(author.team()))
+        .map(it -> it.team().map(team -> Owner.of("service:" + team)).orElse(it))
+        .orElse(author);
   }
 
   /** Returns whether the definition may be started, messaged, called or searched. */

@@ -42,7 +42,7 @@ public record WorkflowDefinition(
     extensions = List.copyOf(extensions);
   }
 
-  /** Returns who owns and pays for the runs that an event, a webhook or a schedule starts. */
+  /** Returns the author as an owner, who usually pays for the runs that nobody requested. */
   public Owner owner() {
     return author.map(it -> it.owner().withoutEndUser()).orElse(Owner.ADMINISTRATORS);
   }

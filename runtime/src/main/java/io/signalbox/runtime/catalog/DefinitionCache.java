@@ -1,7 +1,6 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -97,14 +96,14 @@ public final class DefinitionCache {
   }
 
   /**
-   * Reads the latest version of each workflow that an event triggers, with the roles of the same
+   * Reads the latest version of each workflow that an event triggers, with the rules of the same
    * revision.
    */
   public <T> CompletionStage<T> scheduledOnEvents(
-      String tenant, BiFunction<List<WorkflowDefinition>, TenantRoles, T> reader) {
+      String tenant, BiFunction<List<WorkflowDefinition>, AccessRules, T> reader) {
     return catalogs
         .load(tenant)
-        .thenApply(it -> reader.apply(it.scheduled(), it.rules().accessRules().roles()));
+        .thenApply(it -> reader.apply(it.scheduled(), it.rules().accessRules()));
   }
 
   static Optional<CatalogResource> find(

@@ -8,7 +8,6 @@ import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.AgentDefinition;
@@ -17,7 +16,6 @@ import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.catalog.AccessRules;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -102,9 +100,7 @@ public record DefinitionReach(AccessRules rules) {
     }
     Set<String> roles =
         caller.roles().map(it -> rules.roles().rolesOf(caller.id(), it)).orElse(Set.of());
-    Set<String> memberOf = new HashSet<>(teams.of(caller.id(), Set.of()));
-    caller.owner().team().ifPresent(memberOf::add);
-    roles.forEach(it -> teams.findByRole(it).map(Team::name).ifPresent(memberOf::add));
+
     Permissions rights = rules.roles().rights(roles);
     Principal principal =
         new Principal(
@@ -115,7 +111,8 @@ public record DefinitionReach(AccessRules rules) {
             Optional.of(caller.scopes().map(rights::intersect).orElse(rights)),
             caller.behalf(),
             caller.scopes(),
-            new Membership(Set.of(), memberOf, Set.of(), Optional.empty(), Optional.empty(), true));
+            new Membership(
+                Set.of(), caller.teams(teams), Set.of(), Optional.empty(), Optional.empty(), true));
     return rules.owners().allowsUse(Visibility.of(principal), target);
   }
 }

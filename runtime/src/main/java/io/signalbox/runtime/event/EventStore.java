@@ -87,7 +87,7 @@ final class EventStore {
           tenant ->
               definitions
                   .scheduledOnEvents(
-                      tenant, (scheduled, roles) -> triggers.of(tenant, scheduled, roles))
+                      tenant, (scheduled, rules) -> triggers.of(tenant, scheduled, rules))
                   .toCompletableFuture());
     }
     return CompletableFuture.allOf(triggersByTenant.values().toArray(CompletableFuture[]::new))

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.definition.EventConsumption;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventAudience;
+import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.expression.ExpressionException;
 import io.signalbox.runtime.match.EventFilterResolver;
@@ -33,7 +33,7 @@ record EventTrigger(String digest, EventConsumption on, EventAudience audience) 
     // The catalog returns the same list until it loads a newer one, so identity is a cheap and
     // sufficient check.
     @SuppressWarnings("ReferenceEquality")
-    List<EventTrigger> of(String tenant, List<WorkflowDefinition> definitions, TenantRoles roles) {
+    List<EventTrigger> of(String tenant, List<WorkflowDefinition> definitions, AccessRules rules) {
       return byTenant
           .compute(
               tenant,
@@ -42,14 +42,17 @@ record EventTrigger(String digest, EventConsumption on, EventAudience audience) 
                       ? old
                       : new CachedTriggers(
                           definitions,
-                          definitions.stream().flatMap(it -> triggerOf(it, roles)).toList()))
+                          definitions.stream().flatMap(it -> triggerOf(it, rules)).toList()))
           .triggers();
     }
 
     private static Stream<EventTrigger> triggerOf(
-        WorkflowDefinition definition, TenantRoles roles) {
+        WorkflowDefinition definition, AccessRules rules) {
       EventAudience audience =
-          EventAudience.of(definition.owner(), definition.author().stream(), roles);
+          EventAudience.of(
+              rules.owners().ownerOfTriggeredRuns(definition),
+              definition.author().stream(),
+              rules.roles());
       try {
         Optional<EventConsumption> on =
             DefinitionReader.scheduledOn(definition)

@@ -63,6 +63,13 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
     return endpoints.stream().anyMatch(it -> match(it, target).isPresent());
   }
 
+  /** Returns whether the caller has the permission of the target's route. */
+  boolean admits(Target target) {
+    return endpoints.stream()
+        .anyMatch(
+            it -> match(it, target).filter(path -> it.admits(call.caller(), path)).isPresent());
+  }
+
   /** Returns the body of a GET response, or nothing if the route answers 404. */
   Optional<JsonNode> find(Target target, Map<String, String> query) {
     try {

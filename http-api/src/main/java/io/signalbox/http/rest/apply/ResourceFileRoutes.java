@@ -74,7 +74,7 @@ public final class ResourceFileRoutes {
     return List.of(
         HttpEndpoint.get("/v1/resources/schema", HttpEndpoint.blocking(_ -> schema()))
             .unauthenticated(),
-        HttpEndpoint.get("/v1/resources/kinds", HttpEndpoint.blocking(_ -> describeKinds()))
+        HttpEndpoint.get("/v1/resources/kinds", HttpEndpoint.blocking(this::describeKinds))
             .anyAuthenticated(),
         HttpEndpoint.get("/v1/resources/kinds/{kind}", HttpEndpoint.blocking(this::list))
             .anyAuthenticated(),
@@ -90,9 +90,22 @@ public final class ResourceFileRoutes {
     return ApiResponse.ok(built);
   }
 
-  private ApiResponse describeKinds() {
+  /**
+   * A team's configuration is a part of the tenant's, so its files cover only some of the kinds.
+   */
+  private ApiResponse describeKinds(ApiCall call) {
+    InternalApi api = api(call, endpoints);
     return QueryParameters.pageResponse(
-        kinds.all().stream().map(it -> it.description().toJson()).toList(), Optional.empty());
+        kinds.all().stream()
+            .map(KindAdapter::description)
+            .map(
+                it ->
+                    call.visibility().overseesAll()
+                            || api.admits(InternalApi.Target.of("GET", it.path()))
+                        ? it.toJson()
+                        : it.toJson().put("hidden", true))
+            .toList(),
+        Optional.empty());
   }
 
   private ApiResponse list(ApiCall call) {

@@ -208,7 +208,7 @@ public final class DecisionContext {
             deadline,
             request.parent(),
             tag,
-            RunCallers.atStart(request, definition),
+            RunCallers.atStart(request, this),
             request.trace(),
             inherited));
     request.replay().ifPresent(it -> record(new RunEvent.ReplayStarted(it)));

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.StartRun;
@@ -26,7 +25,7 @@ final class RunCallers {
    * Returns the caller to record. Work that no principal requested belongs to its definition's
    * owner.
    */
-  static Optional<Caller> atStart(StartRun request, WorkflowDefinition definition) {
+  static Optional<Caller> atStart(StartRun request, DecisionContext context) {
     boolean isTriggered =
         request.parent().isEmpty()
             && Stream.of("event:", "schedule:").anyMatch(request.startedBy()::startsWith);
@@ -36,7 +35,15 @@ final class RunCallers {
             () ->
                 Optional.of(request.startedBy())
                     .filter(_ -> isTriggered)
-                    .map(it -> Caller.named(it).withOwner(definition.owner())));
+                    .map(
+                        it ->
+                            Caller.named(it)
+                                .withOwner(
+                                    context
+                                        .rules
+                                        .accessRules()
+                                        .owners()
+                                        .ownerOfTriggeredRuns(context.definition))));
   }
 
   /** Returns the runs with which this run exchanges events. */
