@@ -107,7 +107,7 @@ public record JudgeCallLogger(
     return SystemCallAccounting.bill(
             origin.tenant(), path, text.length() / CHARACTERS_PER_TOKEN + 1L, 1)
         .withReplay(source.where().replay())
-        .withAncestors(source.where().namespaces(), Optional.empty());
+        .withAncestors(source.where().namespaces(), Optional.empty()).paidBy(origin.owner());
   }
 
   private static ModelCallRecord.Origin origin(DetectorDescriptor.Source source, String judge) {
@@ -115,7 +115,7 @@ public record JudgeCallLogger(
     return new ModelCallRecord.Origin(
         source.run().tenant(),
         Optional.of(source.run().id()).filter(it -> !it.isEmpty()),
-        Owner.of(CALLER),
+        where.payer().orElse(Owner.of(CALLER)),
         where.namespace().isEmpty() ? MessageOrigin.SYSTEM_NAMESPACE : where.namespace(),
         Optional.of(where.agent()).filter(it -> !it.isEmpty()),
         judge,

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
  */
 record ModelComparisonRoutes(
     EvaluationLookup lookup, TrialRunner trials, EvaluationDriver driver, CallLog callLog) {
+  private static final int MAX_CALLS_OF_TURN = 500;
   private static final String COMPARISON = "/v1/model-comparisons/{id}";
   private static final int MAX_TURNS = 1_000;
   private static final Pattern MODEL = Pattern.compile("[\\x21-\\x7e]{1,256}");
@@ -239,7 +240,7 @@ record ModelComparisonRoutes(
         Optional.of(content.put("outcome", outcome).set("candidate", Json.tree(candidate))));
   }
 
-  /** The judges of guardrails are logged in the same run, but under a caller of their own. */
+  /** The judges of guardrails are logged in the same run, and may have the same caller. */
   private JsonNode lastCall(ApiCall call, RunId run) {
     CallLog.CallFilter filter =
         new CallLog.CallFilter(
@@ -254,9 +255,9 @@ record ModelComparisonRoutes(
         .listCalls(
             new CallLog.Visibility(call.tenant(), Optional.empty()),
             filter,
-            new CallLog.PageRequest(1, Optional.empty()))
+            new CallLog.PageRequest(MAX_CALLS_OF_TURN, Optional.empty()))
         .items()
-        .stream()
+        .stream().filter(it -> !it.path("requestedModel").asText().startsWith("judge/"))
         .findFirst()
         .orElseGet(Json::object);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.guardrail;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.access.Caller;
@@ -120,13 +121,14 @@ public record Guardrail(
    * @param target the call target, or empty for an agent's messages and replies
    * @param ancestors the namespaces of the runs above this one, if there are any
    * @param replay whether the run is part of a replay
+   * @param payer the owner who pays for the calls of judges; absent unless teams are separated
    */
   public record Location(
       String namespace,
       String agent,
       String target,
       Optional<List<String>> ancestors,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay, Optional<Owner> payer) {
     @JsonCreator
     public Location {
       ancestors = ancestors.map(List::copyOf);
@@ -140,7 +142,7 @@ public record Guardrail(
     /** Creates a location outside a replay. */
     public Location(
         String namespace, String agent, String target, Optional<List<String>> ancestors) {
-      this(namespace, agent, target, ancestors, false);
+      this(namespace, agent, target, ancestors, false, Optional.empty());
     }
 
     /** Returns the namespace, followed by those of the ancestors. */

@@ -109,7 +109,7 @@ public record MemoryCallGuard(
                 : "",
             "",
             Optional.empty(),
-            isReplay);
+            isReplay, Optional.empty());
     // All texts are inspected before the first is sent.
     List<List<String>> batches =
         texts.stream()

@@ -24,13 +24,13 @@ public final class GuardrailSelector {
   /** Returns the guardrails for a message to this agent and for its reply. */
   static Optional<AppliedGuardrails> forMessage(
       TenantRules rules, RunState state, String agent, boolean cleared) {
-    return select(rules, state, location(state, agent, ""), cleared);
+    return select(rules, state, location(rules, state, agent, ""), cleared);
   }
 
   /** Returns the guardrails for an external call. */
   public static Optional<AppliedGuardrails> forCall(
       TenantRules rules, RunState state, long id, String target, boolean cleared) {
-    return select(rules, state, location(state, agent(state, id), target), cleared);
+    return select(rules, state, location(rules, state, agent(state, id), target), cleared);
   }
 
   private static Optional<AppliedGuardrails> select(
@@ -54,13 +54,13 @@ public final class GuardrailSelector {
         : Optional.of(new AppliedGuardrails(where, matching, cleared));
   }
 
-  private static Guardrail.Location location(RunState state, String agent, String target) {
+  private static Guardrail.Location location(TenantRules rules, RunState state, String agent, String target) {
     return new Guardrail.Location(
         state.begun().map(it -> it.workflow().namespace()).orElse(""),
         agent,
         target,
         state.begun().flatMap(RunStartInfo::ancestorNamespaces),
-        state.replay().isPresent());
+        state.replay().isPresent(), state.begun().map(RunStartInfo::owner).filter(_ -> rules.accessRules().roles().teams().separated()));
   }
 
   /** Returns the requesting agent, or an empty string. */
@@ -84,7 +84,7 @@ public final class GuardrailSelector {
   static Optional<String> findLoopViolation(
       TenantRules rules, RunState state, TaskExecution agent, ToolCall toolCall) {
     Optional<AppliedGuardrails> guards =
-        select(rules, state, location(state, toolCall.agent(), toolCall.tool()), false);
+        select(rules, state, location(rules, state, toolCall.agent(), toolCall.tool()), false);
     for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
       for (GuardrailCheck check : rule.checks()) {
         if (check.detector().equals("loop")
