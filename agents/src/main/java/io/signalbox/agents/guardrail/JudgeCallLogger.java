@@ -107,7 +107,8 @@ public record JudgeCallLogger(
     return SystemCallAccounting.bill(
             origin.tenant(), path, text.length() / CHARACTERS_PER_TOKEN + 1L, 1)
         .withReplay(source.where().replay())
-        .withAncestors(source.where().namespaces(), Optional.empty()).paidBy(origin.owner());
+        .withAncestors(source.where().namespaces(), Optional.empty())
+        .paidBy(origin.owner());
   }
 
   private static ModelCallRecord.Origin origin(DetectorDescriptor.Source source, String judge) {

@@ -257,7 +257,8 @@ record ModelComparisonRoutes(
             filter,
             new CallLog.PageRequest(MAX_CALLS_OF_TURN, Optional.empty()))
         .items()
-        .stream().filter(it -> !it.path("requestedModel").asText().startsWith("judge/"))
+        .stream()
+        .filter(it -> !it.path("requestedModel").asText().startsWith("judge/"))
         .findFirst()
         .orElseGet(Json::object);
   }

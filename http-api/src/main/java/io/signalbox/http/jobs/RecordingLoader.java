@@ -133,6 +133,7 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
                 call.caller().id(),
                 new CallLog.PageRequest(1, Optional.empty()))
             .orElseThrow(() -> ProblemException.notFound("There is no thread " + idOrName + "."));
+    call.noteReading(found.owner(), "thread", found.thread().path("id").asText());
     return withListedTools(
         call, services.recordings().readThread(call.tenant(), found.thread().path("id").asText()));
   }

@@ -1,9 +1,9 @@
 package io.signalbox.protocol.guardrail;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Teams;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +128,8 @@ public record Guardrail(
       String agent,
       String target,
       Optional<List<String>> ancestors,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay, Optional<Owner> payer) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay,
+      Optional<Owner> payer) {
     @JsonCreator
     public Location {
       ancestors = ancestors.map(List::copyOf);

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.memory;
 
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,5 +44,19 @@ public interface TextEmbeddingModel {
   }
 
   /** One request to an embedding server, with the HTTP status and the tokens that it reported. */
-  record RemoteCall(int status, long inputTokens, Instant startedAt, Duration latency) {}
+  record RemoteCall(
+      int status, long inputTokens, Instant startedAt, Duration latency, Owner payer) {
+    /** Pays for the texts that have no owner, and for all while teams are not separated. */
+    public static final Owner SYSTEM = Owner.of("system:memory");
+
+    /** Creates a call that the gateway itself pays for. */
+    public RemoteCall(int status, long inputTokens, Instant startedAt, Duration latency) {
+      this(status, inputTokens, startedAt, latency, SYSTEM);
+    }
+
+    /** Returns the same call with another payer. */
+    public RemoteCall paidBy(Owner owner) {
+      return new RemoteCall(status, inputTokens, startedAt, latency, owner);
+    }
+  }
 }

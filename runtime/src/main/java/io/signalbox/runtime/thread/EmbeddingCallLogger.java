@@ -1,7 +1,6 @@
 package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
 public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, String model)
     implements BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddingCallLogger.class);
-  private static final String CALLER = "system:memory";
 
   /** Blocks until the call is committed. A failure is only logged, so that the vectors are used. */
   @Override
@@ -36,7 +34,7 @@ public record EmbeddingCallLogger(ThreadStore threads, CallLog.Pricing pricing, 
             new ModelCallRecord.Origin(
                 scope.tenant(),
                 Optional.empty(),
-                Owner.of(CALLER),
+                call.payer(),
                 scope.namespace().orElse(MessageOrigin.SYSTEM_NAMESPACE),
                 Optional.empty(),
                 model,

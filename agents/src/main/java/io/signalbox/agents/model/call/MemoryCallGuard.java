@@ -8,6 +8,8 @@ import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -37,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public record MemoryCallGuard(
     SystemCallAccounting accounting, GuardrailEnforcer guardrails, CallLog.Pricing pricing) {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryCallGuard.class);
-  private static final String CALLER = "system:memory";
+  private static final String CALLER = TextEmbeddingModel.RemoteCall.SYSTEM.principal();
   private static final String AGENT_SCOPE = "agent:";
 
   /** Returns a model that embeds the texts of a scope under the rules of its tenant. */
@@ -109,7 +112,8 @@ public record MemoryCallGuard(
                 : "",
             "",
             Optional.empty(),
-            isReplay, Optional.empty());
+            isReplay,
+            findPayer(scope));
     // All texts are inspected before the first is sent.
     List<List<String>> batches =
         texts.stream()
@@ -122,6 +126,21 @@ public record MemoryCallGuard(
       vectors.addAll(embedWithinBudget(model, scope.tenant(), where, batch, calls));
     }
     return vectors;
+  }
+
+  /** A person's scope names no team, so the first of the teams that list the person pays. */
+  private Optional<Owner> findPayer(MemoryScope scope) {
+    Teams teams = accounting.rules(scope.tenant()).teams();
+    return scope
+        .findOwner()
+        .filter(_ -> teams.separated())
+        .map(
+            it ->
+                new Owner(
+                    it.principal(),
+                    it.team()
+                        .or(() -> teams.of(it.principal(), Set.of()).stream().sorted().findFirst()),
+                    it.endUser()));
   }
 
   private List<String> inspect(MemoryScope scope, Guardrail.Location where, List<String> texts) {
@@ -162,12 +181,15 @@ public record MemoryCallGuard(
     if (!where.agent().isEmpty()) {
       path.put(Budget.AGENT, where.agent());
     }
+    Owner payer = where.payer().orElse(TextEmbeddingModel.RemoteCall.SYSTEM);
     // A token has at least one byte.
     long most = texts.stream().mapToLong(it -> it.getBytes(StandardCharsets.UTF_8).length).sum();
     CallLog.Pricing prices = pricing.forTenant(tenant);
     Optional<Long> cost = prices.costMicros(name, TokenUsage.of(most, 0));
     Bill bill =
-        SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L)).withReplay(where.replay());
+        SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L))
+            .withReplay(where.replay())
+            .paidBy(payer);
     try (var reservation =
         accounting.reserve(cost.isPresent() ? bill : bill.withUnpricedModel(name))) {
       return model.of(
@@ -180,7 +202,7 @@ public record MemoryCallGuard(
             } else if (call.status() < 500) {
               reservation.refund();
             }
-            calls.accept(call);
+            calls.accept(call.paidBy(payer));
           });
     }
   }

@@ -54,13 +54,18 @@ public final class GuardrailSelector {
         : Optional.of(new AppliedGuardrails(where, matching, cleared));
   }
 
-  private static Guardrail.Location location(TenantRules rules, RunState state, String agent, String target) {
+  private static Guardrail.Location location(
+      TenantRules rules, RunState state, String agent, String target) {
     return new Guardrail.Location(
         state.begun().map(it -> it.workflow().namespace()).orElse(""),
         agent,
         target,
         state.begun().flatMap(RunStartInfo::ancestorNamespaces),
-        state.replay().isPresent(), state.begun().map(RunStartInfo::owner).filter(_ -> rules.accessRules().roles().teams().separated()));
+        state.replay().isPresent(),
+        state
+            .begun()
+            .map(RunStartInfo::owner)
+            .filter(_ -> rules.accessRules().roles().teams().separated()));
   }
 
   /** Returns the requesting agent, or an empty string. */
