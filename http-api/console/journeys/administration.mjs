@@ -54,8 +54,9 @@ export const administrationJourneys = {
   },
 
   async 'a role and a key are created, and the audit log passes verification'({ env, user, open, name }) {
-    const page = await open('/access')
+    const page = await open('/roles')
     await user.fill(page, 'New role …', [[/^Name/, name], [/^Permissions/, 'run:read in billing']], 'Save')
+    await user.press(page, 'link', 'Keys')
     await user.fill(page, 'New key …', [[/^Name/, 'erik'], [/^Roles/, name]], 'Create key')
     const { principal, permissions } = await env.request('GET', '/v1/me', undefined, await page.getByText(/^sbk_/).innerText())
     assert.equal(principal, 'user:erik')

@@ -13,6 +13,7 @@ import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
 import { crashJourneys, runJourneys } from './runs.mjs'
 import { suiteJourneys } from './suites.mjs'
+import { teamJourneys } from './teams.mjs'
 import { toolJourneys } from './tools.mjs'
 import { browserPath, Environment } from './environment.mjs'
 
@@ -51,7 +52,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [teamJourneys, mouse]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

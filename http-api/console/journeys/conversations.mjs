@@ -45,7 +45,7 @@ export const conversationJourneys = {
     const page = await open(`/calls?model=${name}/small`)
     await page.getByText('No calls match these filters.').waitFor()
     const { id, run } = await withProvider(env, name, ANSWER, (send) => send([{ role: 'user', content: 'Can I return my kettle?' }], `/jobs/${name}`))
-    await page.getByRole('row', { name: /1,200 80 \$0\.0032/ }).getByRole('link').click()
+    await page.getByRole('row', { name: /Can I return my kettle\?.*1,200 80 \$0\.0032/ }).getByRole('link').click()
     const turn = page.locator('li[aria-current]')
     await turn.getByRole('cell', { name: 'Kettle' }).waitFor()
     assert.ok(page.url().includes(id))

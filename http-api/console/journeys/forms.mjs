@@ -91,12 +91,14 @@ export const formJourneys = {
     assert.deepEqual((await env.request('GET', `/v1/guardrails/${name}`)).checks[0].options, { any: ['merger', 'layoffs'] })
 
     await env.request('PUT', `/v1/channels/${name}`, WEBHOOK)
+    await user.press(page, 'link', 'Settings')
     await user.press(page, 'link', 'Channels')
     await page.getByRole('row', { name: new RegExp(`^${name} Webhook`) }).getByRole('button', { name: 'Edit …' }).click()
     await user.write(page, /^URL/, 'https://example.com/new')
     await user.press(page, 'button', 'Save')
     await until('the channel is saved', async () => (await env.request('GET', `/v1/channels/${name}`)).config.url === 'https://example.com/new', 30_000)
 
+    await user.press(page, 'link', 'Build')
     await user.press(page, 'link', 'Knowledge')
     await user.fill(page, 'New knowledge base …', [[/^Name$/, name]], 'Save')
     const file = (fileName, text) => ({ name: fileName, mimeType: 'text/plain', buffer: Buffer.from(text) })

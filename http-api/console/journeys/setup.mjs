@@ -49,6 +49,11 @@ async function submit(page, name) {
   await page.getByRole('dialog').waitFor({ state: 'hidden' })
 }
 
+async function openSetup(page) {
+  await follow(page, 'Settings')
+  await follow(page, 'Set-up')
+}
+
 async function signIn(page, env) {
   await page.goto(env.url)
   await page.getByText('admin.key').waitFor()
@@ -74,7 +79,7 @@ async function connectProvider(page, env) {
   await picture(page, 'provider')
   await submit(page, 'Save and test')
   await page.getByText('The test of stand-in failed.').waitFor()
-  await page.getByText('Steps done: 0 of 5').waitFor()
+  await page.getByText('Steps done: 0 of 6').waitFor()
   await press(page, 'Edit stand-in …')
   await page.getByLabel(/^API key/).fill(PROVIDER_KEY)
   await submit(page, 'Save and test')
@@ -85,22 +90,19 @@ async function connectProvider(page, env) {
 }
 
 async function createTeamKey(page, env) {
-  await press(page, 'New key for a team …')
-  await page.getByRole('combobox', { name: 'Team' }).fill('support')
-  await page.keyboard.press('Tab')
+  await press(page, 'New team …')
+  await page.getByLabel(/^Name/).fill('support')
   await pick(page, 'Models', 'stand-in/large')
   await pick(page, 'Models', 'stand-in/small')
+  await page.getByLabel(/^Team budget/).fill('50')
   await page.getByText(/no price for stand-in\/small\./).waitFor()
-  await page.getByLabel(/^Budget/).fill('50')
-  assert.ok(await page.getByLabel('Refuse calls of models without a price').isChecked())
-  await page.getByText('Refuse calls of models without a price').click()
-  await picture(page, 'key')
+  await picture(page, 'team')
+  await submit(page, 'Save')
+  await stepIsDone(page, 'Create a team')
+  assert.equal((await env.request('GET', '/v1/access-settings')).separation, 'teams')
 
-  await page.route('**/v1/budgets/team-support', (route) => route.abort(), { times: 1 })
-  await press(page, 'Create key')
-  await page.getByRole('dialog').getByRole('alert').waitFor()
-  assert.deepEqual((await env.request('GET', '/v1/keys')).items, [], 'no key is created without its budget')
-
+  await press(page, 'New service key …')
+  await page.getByLabel('Application').fill('desk')
   await submit(page, 'Create key')
   await press(page, 'Copy key')
   await page.getByRole('button', { name: 'Copied' }).waitFor()
@@ -124,7 +126,7 @@ async function makeCalls(page, env, key) {
   assert.match(JSON.parse(stdout).choices[0].message.content, /ships today/)
 
   await assert.rejects(ask(openai, 'stand-in/other'), { status: 403 })
-  await assert.rejects(env.request('GET', '/v1/runs', undefined, key), /403/)
+  await assert.rejects(env.request('GET', '/v1/roles', undefined, key), /403/)
   await ask(openai, 'stand-in/large')
   await page.getByRole('link', { name: 'stand-in/large' }).waitFor()
   await picture(page, 'called')
@@ -140,12 +142,15 @@ async function readUsage(page) {
   await follow(page, 'Usage')
   await page.getByRole('table', { name: 'Usage by team' }).getByRole('row', { name: /^support \$0\.40 and 1 call without a price 7,500 3/ }).waitFor()
   await page.locator('.recharts-bar-rectangle path').first().waitFor()
-  await page.getByText('$49.60 left of $50.00').waitFor()
   await page.getByText('Show the days as a table').click()
   await page.getByRole('table', { name: 'Usage by day' }).getByText(/^\$0\.[24]0/).first().waitFor()
   await picture(page, 'usage')
   const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Export CSV')])
-  assert.match(readFileSync(await download.path(), 'utf8'), /^day,team,key,model,calls.*,support,service:support,stand-in\/large,/s)
+  assert.match(readFileSync(await download.path(), 'utf8'), /^day,team,key,model,calls.*,support,service:support\/desk,stand-in\/large,/s)
+  await follow(page, 'support')
+  await page.getByText('$49.60 left of $50.00').waitFor()
+  await page.getByRole('table', { name: 'Usage by key' }).getByRole('link', { name: '3', exact: true }).click()
+  await page.getByRole('table', { name: 'Model calls' }).getByText('service:support/desk').nth(2).waitFor()
   await follow(page, 'Home')
   await page.getByText('3 calls since midnight UTC, 1 without a price').waitFor()
   await picture(page, 'home')
@@ -153,21 +158,19 @@ async function readUsage(page) {
 
 /** A second key of the team shares its budget, so lowering the budget stops both keys. */
 async function exhaustTeamBudget(page, env, firstKey) {
-  await follow(page, 'Keys and roles')
-  await press(page, 'New key for a team …')
-  await pick(page, 'Team', 'support')
-  await page.getByLabel(/^Key name/).fill('chatbot')
-  await pick(page, 'Models', 'stand-in/large')
-  await page.getByText(/shares the team's budget “team-support”: \$50\.00 per month/).waitFor()
+  await follow(page, 'Teams')
+  await follow(page, 'support')
+  await press(page, 'New service key …')
+  await page.getByLabel('Application').fill('chatbot')
   await submit(page, 'Create key')
   const secondKey = await page.getByText(/^sbk_/).innerText()
   await ask(client(env, secondKey), 'stand-in/large')
   await picture(page, 'access')
 
-  await follow(page, 'Limits')
+  await page.reload()
   await page.getByText('$49.40 left of $50.00').waitFor()
   await press(page, 'Edit …')
-  await page.getByLabel(/^US dollars/).fill('0.5')
+  await page.getByLabel(/^Team budget/).fill('0.5')
   await picture(page, 'budget')
   await submit(page, 'Save')
   await page.getByText('Nothing left of $0.50').waitFor()
@@ -175,6 +178,7 @@ async function exhaustTeamBudget(page, env, firstKey) {
 }
 
 async function addRoute(page, env) {
+  await follow(page, 'Models')
   await follow(page, 'Routes')
   await press(page, 'New route …')
   await page.getByLabel(/^Name/).fill('chat')
@@ -194,7 +198,7 @@ async function addRoute(page, env) {
 
 async function approveImportedTool(page, env) {
   const shop = await startShopStandIn()
-  await follow(page, 'Set-up')
+  await openSetup(page)
   await follow(page, 'Import an OpenAPI document')
   await page.getByLabel('Or download it from a URL').fill(shop.documentUrl)
   await press(page, 'Load')
@@ -202,7 +206,7 @@ async function approveImportedTool(page, env) {
   await page.getByRole('button', { name: /^Import \d+ tools?$/ }).click()
   await page.getByRole('link', { name: 'shop.refund' }).waitFor()
 
-  await follow(page, 'Set-up')
+  await openSetup(page)
   await stepIsDone(page, 'Add tools')
   await press(page, 'Require an approval …')
   await pick(page, 'Tools', 'shop.refund')
@@ -219,18 +223,21 @@ async function approveImportedTool(page, env) {
   assert.deepEqual(shop.refunds, ['/orders/4711/refund'])
 }
 
-/** Every entry that a restricted user sees must open. */
+/** Every entry and tab that a restricted user sees must open. */
 async function checkNavigation(env, teamKey) {
   const member = (await env.request('POST', '/v1/keys', { principal: 'user:carol' })).secret
   for (const key of [teamKey, member]) {
     const page = await env.signedIn(key)
     await page.goto(env.url)
-    await page.getByRole('heading', { name: 'No approvals are waiting for you' }).waitFor()
-    const links = page.getByRole('navigation').getByRole('link')
-    assert.equal((await links.allInnerTexts()).includes('Usage'), key === member)
-    for (const path of await links.evaluateAll((all) => all.map(({ pathname }) => pathname))) {
+    const entries = page.getByRole('navigation', { name: 'Main' }).getByRole('link')
+    await entries.getByText('Usage').waitFor()
+    assert.ok(!(await entries.allInnerTexts()).includes('Teams'))
+    const paths = new Set(['/', '/account'])
+    for (const path of paths) {
       await page.goto(env.url + path)
       assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /denied|failed/, path)
+      await entries.getByText('Usage').waitFor()
+      for (const next of await page.getByRole('navigation').getByRole('link').evaluateAll((all) => all.map(({ pathname }) => pathname))) paths.add(next)
     }
     await page.context().close()
   }

@@ -3,26 +3,30 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 
-/** Serves JSON on loopback. The handler returns a status and a body. */
+/** Serves JSON on loopback. The handler returns a status and a body. An array is sent as server-sent events. */
 async function serve(handle) {
   const server = createServer(async (request, response) => {
     const [status, body] = handle(request, JSON.parse(await text(request) || '{}'))
-    response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body))
+    if (!Array.isArray(body)) return response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body))
+    response.writeHead(status, { 'Content-Type': 'text/event-stream' }).end(`${body.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('')}data: [DONE]\n\n`)
   }).listen(0, '127.0.0.1').unref()
   await once(server, 'listening')
   return `http://127.0.0.1:${server.address().port}`
 }
 
-/** A stand-in for OpenAI's API. Every reply has 2,000 input tokens and 500 output tokens. Returns its address. */
-export async function startOpenAiStandIn(apiKey, models) {
-  const url = await serve((request, { model }) => {
+const ORDER_REPLY = { content: 'The stand-in says: order 4711 **ships today**.', input: 2_000, output: 500 }
+
+/** A stand-in for OpenAI's API. `reply` chooses the text and the token counts for the messages. Returns its address. */
+export async function startOpenAiStandIn(apiKey, models, reply = () => ORDER_REPLY) {
+  const url = await serve((request, { model, messages, stream }) => {
     if (request.headers.authorization !== `Bearer ${apiKey}`) return [401, { error: { message: 'Incorrect API key provided.' } }]
     if (request.url.startsWith('/v1/models')) return [200, { object: 'list', data: models.map((id) => ({ id, object: 'model' })) }]
-    return [200, {
-      id: 'chatcmpl-stand-in', object: 'chat.completion', created: 0, model,
-      choices: [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content: 'The stand-in says: order 4711 **ships today**.' } }],
-      usage: { prompt_tokens: 2_000, completion_tokens: 500, total_tokens: 2_500 },
-    }]
+    const { content, input, output } = reply(messages)
+    const usage = { prompt_tokens: input, completion_tokens: output, total_tokens: input + output }
+    const head = { id: 'chatcmpl-stand-in', object: stream ? 'chat.completion.chunk' : 'chat.completion', created: 0, model }
+    if (!stream) return [200, { ...head, choices: [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content } }], usage }]
+    const words = content.split(/(?<= )/).map((word) => ({ ...head, choices: [{ index: 0, delta: { content: word } }] }))
+    return [200, [...words, { ...head, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }] }, { ...head, choices: [], usage }]]
   })
   return `${url}/v1`
 }

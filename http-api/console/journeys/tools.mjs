@@ -47,7 +47,7 @@ async function requireApproval(page, user) {
   await page.getByRole('combobox', { name: 'Approvers' }).fill('role:compliance')
   await page.getByRole('option', { name: 'role:compliance-officer' }).click()
   await user.press(page, 'button', 'Save')
-  await page.getByText(/^Every call waits for .*ompliance/).waitFor()
+  await page.getByText(/^Decided by .*ompliance/).waitFor()
 }
 
 export const toolJourneys = {

@@ -2,8 +2,10 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import { lazy, Suspense, useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { useViewer } from '../api/viewer'
 import { liveQuery } from '../drafts/api'
 import { usePages } from '../operate/usePages'
+import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { Button, ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
@@ -17,6 +19,7 @@ import { AgentSpending } from './AgentSpending'
 import { Chat } from './Chat'
 import { Mailbox } from './Mailbox'
 import { ToolPermissions } from './ToolPermissions'
+import { useSessionOwner } from './useSessionOwner'
 
 const CheaperModelHint = lazy(() => import('../drafts/CheaperModelHint'))
 const DraftCard = lazy(() => import('../drafts/DraftCard'))
@@ -32,13 +35,14 @@ export default function AgentPage() {
   const go = useNavigate()
   const [saved, setSaved] = useState<unknown>()
   return (
-    <Page title={heading(name)} lead={agent ? [agent.role, agent.goal].filter(Boolean).join('. ') || agent.model : 'This agent is not live, so it cannot receive messages.'} actions={agent && <>
+    <Page title={heading(name)} lead={agent ? [agent.role, agent.goal].filter(Boolean).join('. ') || agent.model : 'This agent is not live, so it cannot receive messages.'} actions={agent && !isUseOnly(agent) && <>
       <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} remove={() => unwrap(gateway.DELETE('/v1/agents/{name}', { params: { path: { name } } }))} />
+      <ShareButton {...owner} ownership={agent.ownership} />
       <ButtonLink look="quiet" href={`/agents/${name}/versions`}>Versions</ButtonLink>
       <AgentForm agent={agent} done={setSaved} />
     </>}>
       <SaveWarnings saved={saved} />
-      <Suspense><DraftCard key={name} owner={owner} isNew={!agent} edit={(draft) => <AgentDraftForm draft={draft} />} /></Suspense>
+      <Suspense>{!isUseOnly(agent) && <DraftCard key={name} owner={owner} isNew={!agent} edit={(draft) => <AgentDraftForm draft={draft} />} />}</Suspense>
       {agent ? <LiveAgent agent={agent} /> : <Suspense><RequiredSuite owner={owner} /></Suspense>}
     </Page>
   )
@@ -47,29 +51,42 @@ export default function AgentPage() {
 function LiveAgent({ agent }: { agent: Agent }) {
   const { name } = agent
   const { session } = useSearch({ strict: false }) as { session?: string }
+  const query = useSessionOwner()
+  const { principal } = useViewer()
   const sessions = usePages(['/v1/agents/{name}/sessions', name], (cursor, signal) => unwrap(gateway.GET('/v1/agents/{name}/sessions', { params: { path: { name }, query: { limit: 10, cursor } }, signal })), 5_000)
   const go = useNavigate()
   const open = (next: string) => void go({ to: '/agents/$name', params: { name }, search: { session: next } as never })
   // Start a new session by default, because the latest one may belong to a workflow or to another user.
-  const now = String(session ?? '')
-  const isReplay = !!useQuery({ ...read('/v1/agents/{name}/sessions/{session}', { path: { name, session: now } }), enabled: now !== '', retry: false }).data?.replay
+  const now = String(session ?? '').split('~')[0]!
+  const isReplay = !!useQuery({ ...read('/v1/agents/{name}/sessions/{session}', { path: { name, session: now }, query }), enabled: now !== '', retry: false }).data?.replay
   return (
     <div className={css.pair}>
-      <Chat key={now} agent={name} session={now} open={open} />
+      <Chat key={JSON.stringify([now, query])} agent={name} session={now} open={open} />
       <div>
         {now && !isReplay && <Mailbox agent={name} session={now} />}
         <h2>Tool permissions</h2>
-        <ToolPermissions key={name} agent={agent} />
+        {isUseOnly(agent) ? <p className={css.none}>Only the agent’s team sees its tools.</p> : <ToolPermissions key={name} agent={agent} />}
         <AgentSpending agent={name} />
         <h2 className={css.next}>Sessions</h2>
-        <ul className={css.sessions}>{sessions.rows.map(({ session: each, lastAt }) => <li key={each}><Link to="/agents/$name" params={{ name }} search={{ session: each } as never} aria-current={each === now || undefined}>{each.length > 28 ? `…${each.slice(-8)}` : each}</Link> <span className="quiet">{moment(lastAt)}</span></li>)}</ul>
+        <ul className={css.sessions}>
+          {sessions.rows.map(({ session: each, owner, lastAt }) => {
+            const other = owner && (owner.principal !== principal || owner.endUser) ? { owner: owner.principal, onBehalfOf: owner.endUser } : {}
+            const isOpen = each === now && other.owner === query.owner && other.onBehalfOf === query.onBehalfOf
+            return (
+              <li key={JSON.stringify([each, other])}>
+                <Link to="/agents/$name" params={{ name }} search={{ session: each, ...other } as never} aria-current={isOpen || undefined}>{each.length > 28 ? `…${each.slice(-8)}` : each}</Link>
+                {' '}<span className="quiet">{other.owner && `${other.onBehalfOf ?? other.owner}, `}{moment(lastAt)}</span>
+              </li>
+            )
+          })}
+        </ul>
         <div className={css.acts}>
           <Button onPress={() => open(`console-${randomId().slice(0, 8)}`)}>New session</Button>
           {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
           <FormDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
           <Suspense>{now && !isReplay && <SaveToSuite what="this session" sources={{ sessions: [`${name}/${now}`] }} />}</Suspense>
         </div>
-        <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /><CheaperModelHint /></Suspense>
+        {!isUseOnly(agent) && <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /><CheaperModelHint /></Suspense>}
       </div>
     </div>
   )

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { DraftList } from '../drafts/DraftList'
 import { usePages } from '../operate/usePages'
+import { isUseOnly, ownerColumn } from '../teams/Ownership'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
@@ -19,8 +20,9 @@ export default function AgentsPage() {
         <Table label="Agents" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No agents yet. Select “New agent” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/agents/$name" params={{ name }}>{heading(name)}</Link> },
           { name: 'Role', show: ({ role, goal }) => role ?? goal },
-          { name: 'Tools', show: ({ tools = [] }) => (tools.length ? joinWords(tools) : <span className="quiet">None</span>) },
+          { name: 'Tools', show: (agent) => (agent.tools?.length ? joinWords(agent.tools) : !isUseOnly(agent) && <span className="quiet">None</span>) },
           { name: 'Model', show: ({ model }) => model },
+          ownerColumn(),
         ]} />
       </Card>
       <DraftList kind="agent" />

@@ -16,11 +16,13 @@ import { useJournals } from './useJournals'
 import { useKeepInView } from './useKeepInView'
 import { usePendingApprovals } from './usePendingApprovals'
 import { exportedEvents, useSessionFiles } from './useSessionFiles'
+import { useSessionOwner, type SessionOwner } from './useSessionOwner'
 
 /** The conversation of one session, with a field for the next message. An empty `session` starts a new one. */
 export function Chat({ agent, session, open }: { agent: string; session: string; open: (session: string) => void }) {
   const cache = useQueryClient()
   const { at } = useSearch({ strict: false }) as { at?: string }
+  const query = useSessionOwner()
   const [draft, setDraft] = useState('')
   const say = useMutation({
     mutationFn: ({ to, content }: { to: string; content: string; after?: string }) =>
@@ -33,10 +35,10 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   })
   const name = session || (say.variables?.to ?? '')
   const { data } = useQuery({
-    ...read('/v1/agents/{name}/sessions/{session}', { path: { name: agent, session: name } }), enabled: name !== '', retry: false,
+    ...read('/v1/agents/{name}/sessions/{session}', { path: { name: agent, session: name }, query }), enabled: name !== '', retry: false,
     refetchInterval: ({ state }) => (say.isPending || state.data?.status === 'busy' ? 1_500 : 15_000),
   })
-  const exported = useMutation({ mutationFn: () => exportSession(agent, name) })
+  const exported = useMutation({ mutationFn: () => exportSession(agent, name, query) })
   const turns = restoreContent(data?.transcript ?? [], exported.data ?? [])
   const attached = useSessionFiles(agent, name, turns)
   const entries = fromSession(heading(agent), turns, useJournals(turns), attached.files)
@@ -67,7 +69,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
       {say.isPending && approvals.length === 0 && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
       {data?.heldBy && <p><StatusBadge state="caution" word={`Blocked by ${data.heldBy.replace(':', ' ')}`} small /></p>}
       {error && <p role="alert" className={css.fault}>{error instanceof ApiError ? error.message : 'The gateway did not respond. Try again.'}</p>}
-      {!data?.replay && (
+      {query.owner && <p className="quiet">This session belongs to {query.owner}{query.onBehalfOf && ` for ${query.onBehalfOf}`}. Select “New session” to message the agent.</p>}
+      {!data?.replay && !query.owner && (
         <form ref={form} className={css.write} onSubmit={send}>
           <TextField aria-label="Message" value={draft} onChange={setDraft}><Input placeholder={`Message ${agent}`} /></TextField>
           <Button type="submit" look="main" icon aria-label="Send" isDisabled={say.isPending}><Send size={17} /></Button>
@@ -77,8 +80,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   )
 }
 
-async function exportSession(name: string, session: string): Promise<Record<string, unknown>[]> {
+async function exportSession(name: string, session: string, owner: SessionOwner): Promise<Record<string, unknown>[]> {
   const events: Record<string, unknown>[] = []
-  for await (const event of exportedEvents(name, session)) events.push(event)
+  for await (const event of exportedEvents(name, session, owner)) events.push(event)
   return events
 }

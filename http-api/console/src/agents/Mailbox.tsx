@@ -5,16 +5,17 @@ import { Button } from '../ui/Button'
 import { FormDialog } from '../ui/Form'
 import css from './AgentPage.module.css'
 import { usePendingApprovals } from './usePendingApprovals'
+import { useSessionOwner } from './useSessionOwner'
 
 interface Act { action: 'pause' | 'resume' | 'step' | 'edit' | 'drop'; key?: string; message?: string }
 const STATES = { waiting: ['waits', 'Queued'], working: ['running', 'Processing'], undelivered: ['failed', 'Undelivered'] } as const
 
 /** Lists the messages that a session has not answered yet. Operators can deliver, edit or drop them. */
 export function Mailbox({ agent, session }: { agent: string; session: string }) {
-  const path = { name: agent, session }
+  const params = { path: { name: agent, session }, query: useSessionOwner() }
   const cache = useQueryClient()
-  const box = useQuery(read('/v1/agents/{name}/sessions/{session}/mailbox', { path })).data
-  const send = (body: Act) => unwrap(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params: { path }, body }))
+  const box = useQuery(read('/v1/agents/{name}/sessions/{session}/mailbox', params)).data
+  const send = (body: Act) => unwrap(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params, body }))
   const act = useMutation({ mutationFn: send, onSettled: () => cache.invalidateQueries() })
   const approvals = usePendingApprovals(agent, session)
   if (!box) return null

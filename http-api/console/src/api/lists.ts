@@ -2,6 +2,9 @@ import { queryOptions, useQuery } from '@tanstack/react-query'
 import { ApiError, gateway, unwrap, type Schemas } from './gateway'
 import { usePermissions } from './permissions'
 
+/** A team as the gateway returns it, with every list. */
+export type Team = Schemas['Team'] & Required<Pick<Schemas['Team'], 'name' | 'members' | 'leads' | 'groups' | 'models' | 'tools' | 'allowances'>>
+
 /** The lists that forms and reports need in full, with the type of their items. */
 interface Lists {
   '/v1/agents': Schemas['Agent']
@@ -10,16 +13,19 @@ interface Lists {
   '/v1/crews': Schemas['Crew']
   '/v1/keys': Schemas['Key']
   '/v1/model-routes': Schemas['ModelRoute']
+  '/v1/people': Schemas['Person']
   '/v1/policies': Schemas['Policy']
   '/v1/providers': Schemas['Provider']
   '/v1/roles': Schemas['Role']
   '/v1/secrets': Schemas['Secret']
   '/v1/suites': Schemas['Suite']
+  '/v1/teams': Team
   '/v1/tools': Schemas['Tool']
   '/v1/workflows': Schemas['WorkflowVersion']
 }
 
 const MAX_PAGES = 200
+const PAGE_SIZE = 500
 
 /** Fetches every page of a list. It fails rather than return a part of the list. */
 export async function fetchAll<T>(path: string, query: object = {}, signal?: AbortSignal): Promise<T[]> {
@@ -37,7 +43,7 @@ export async function fetchAll<T>(path: string, query: object = {}, signal?: Abo
 
 /** The query for a whole list. */
 export const wholeList = <P extends keyof Lists>(path: P) =>
-  queryOptions({ queryKey: [path, 'whole'], queryFn: ({ signal }) => fetchAll<Lists[P]>(path, {}, signal) })
+  queryOptions({ queryKey: [path, 'whole'], queryFn: ({ signal }) => fetchAll<Lists[P]>(path, { limit: PAGE_SIZE }, signal) })
 
 /** Returns a whole list for a picker. It is empty while it loads, and for a user without the permission. */
 export function useList<P extends keyof Lists>(path: P, permission: string): Lists[P][] {

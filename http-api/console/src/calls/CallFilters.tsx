@@ -3,6 +3,7 @@ import { read } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { Picker } from '../ui/Picker'
 import { SearchBox } from '../ui/SearchBox'
+import { OwnerFilters } from '../usage/OwnerFilters'
 import css from './Calls.module.css'
 import { fromLocalTime, toLocalTime, type Filters } from './filters'
 import type { ModelCall } from './status'
@@ -19,10 +20,9 @@ const STATUSES = [
   { value: '598', label: 'Lost in a crash (598)' },
 ]
 
-/** The filters of the call log. The pickers offer the values of the usage report and of the listed calls. */
+/** The filters of the call log. The picker of threads offers the newest ones, and accepts any ID or name. */
 export function CallFilters({ filters, calls, onChange }: { filters: Filters; calls: ModelCall[]; onChange: (changed: Filters) => void }) {
   const options = { retry: false, staleTime: 30_000 }
-  const usage = useQuery({ ...read('/v1/usage', { query: { by: 'key,model' } }), ...options }).data?.items ?? []
   const threads = useQuery({ ...read('/v1/threads', { query: { limit: 30 } }), ...options }).data?.items ?? []
   const names = (values: unknown[]) => [...new Set(values.filter((value) => typeof value === 'string'))].sort()
   const otherStatuses = names([filters.status, ...calls.map(({ status }) => String(status))]).filter((status) => !STATUSES.some(({ value }) => value === status))
@@ -31,10 +31,9 @@ export function CallFilters({ filters, calls, onChange }: { filters: Filters; ca
   return (
     <div className={css.filters} role="search">
       <SearchBox label="Search by ID" placeholder="Call, run or thread" words={filters.id ?? ''} find={(id) => onChange({ id })} />
-      <Picker label="Key" allowCustom options={names([...usage.map(({ key }) => key), ...calls.map(({ caller }) => caller)])} {...pick('key')} />
-      <Picker label="Model" allowCustom options={names([...usage.map(({ model }) => model), ...calls.map(({ model }) => model)])} {...pick('model')} />
+      <OwnerFilters filters={filters} onChange={onChange} />
       <Picker label="Status" options={[...STATUSES, ...otherStatuses]} {...pick('status')} />
-      <Picker label="Thread" allowCustom options={threads.map(({ id, name, caller }) => ({ value: id, label: name ?? id.slice(0, 8), description: caller }))} {...pick('thread')} />
+      <Picker label="Thread" allowCustom options={threads.map(({ id, name, preview, caller }) => ({ value: id, label: name ?? preview ?? id.slice(0, 8), description: caller }))} {...pick('thread')} />
       <TimeField label="From" value={filters.from} onChange={(from) => onChange({ from })} />
       <TimeField label="Until" value={filters.to} onChange={(to) => onChange({ to })} />
       {Object.keys(filters).length > 0 && <Button look="quiet" onPress={() => onChange(cleared)}>Clear filters</Button>}

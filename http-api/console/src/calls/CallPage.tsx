@@ -2,15 +2,17 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import { useEffect } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
-import { usePermissions } from '../api/permissions'
+import { useViewer } from '../api/viewer'
 import { describeUsage } from '../conversation/usage'
 import type { HistoryEvent } from '../run/history'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
+import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 import { timestamp } from '../ui/time'
 import { Fields } from '../ui/Value'
+import { mayOpenConversation } from './access'
 import { conversationPath } from './locate'
 import { describeFailure, type ModelCall } from './status'
 
@@ -22,11 +24,12 @@ export default function CallPage() {
   const { details } = useSearch({ strict: false }) as { details?: boolean }
   const cache = useQueryClient()
   const go = useNavigate()
-  const may = usePermissions()
+  const viewer = useViewer()
   const found = useQuery(read('/v1/model-calls', { query: { id, limit: 1 } }))
   const call = found.data?.items[0]
-  const history = useQuery({ queryKey: ['history of a call', id], enabled: !!call?.agent && !!call.run, retry: false, queryFn: () => historyUntil(call!) })
-  const path = call && !history.isLoading && may(call.thread ? 'thread:read' : 'run:read') ? conversationPath(call, history.data ?? []) : undefined
+  const isReadable = !!call && mayOpenConversation(viewer, call)
+  const history = useQuery({ queryKey: ['history of a call', id], enabled: isReadable && !!call.agent && !!call.run, retry: false, queryFn: () => historyUntil(call!) })
+  const path = call && !history.isLoading && isReadable ? conversationPath(call, history.data ?? []) : undefined
   useEffect(() => {
     if (path && !details) void go({ href: path, replace: true })
   }, [path, details, go])
@@ -37,12 +40,13 @@ export default function CallPage() {
   if (!call || history.isLoading || (path && !details)) return <LoadingPage />
   const actions = (
     <>
-      {call.run && <ButtonLink href={`/runs/${encodeURIComponent(call.run)}`}>Open run</ButtonLink>}
+      {call.run && isReadable && <ButtonLink href={`/runs/${encodeURIComponent(call.run)}`}>Open run</ButtonLink>}
       {path && <ButtonLink look="main" href={`/calls/${encodeURIComponent(id)}`}>Open conversation</ButtonLink>}
     </>
   )
   return (
     <Page title={`Call of ${call.model}`} lead={`${timestamp(call.startedAt)}, by ${call.caller}. ${call.status === 200 ? describeUsage(call) : describeFailure(call)}`} actions={actions}>
+      {!isReadable && <Notice>The conversation is private to {call.caller}. You can see what the call cost and how it ended.</Notice>}
       <Card title="Entry in the call log"><Fields value={call} /></Card>
     </Page>
   )

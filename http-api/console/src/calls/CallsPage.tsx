@@ -1,4 +1,4 @@
-import { Link, useNavigate, useSearch } from '@tanstack/react-router'
+import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { cost, count } from '../conversation/usage'
@@ -7,15 +7,21 @@ import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, type Column } from '../ui/Table'
 import { span, timestamp } from '../ui/time'
+import { useAddress } from '../ui/useAddress'
 import { CallFilters } from './CallFilters'
-import { normalizeFilters, toQuery, type Filters } from './filters'
+import css from './Calls.module.css'
+import { FILTER_NAMES, toQuery } from './filters'
 import { describeStatus, type ModelCall } from './status'
 
 const POLL_INTERVAL_MS = 3_000
 
 const COLUMNS: Column<ModelCall>[] = [
-  { name: 'Time', show: ({ id, startedAt }) => <Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link> },
-  { name: 'Caller', wraps: true, show: ({ caller, agent }) => <div>{caller}{agent && <p className="quiet">through the agent {agent}</p>}</div> },
+  { name: 'Call', wraps: true, show: ({ id, startedAt, preview }) => (
+    <><Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link>{preview && <p className={css.prompt}>{preview}</p>}</>
+  ) },
+  { name: 'Caller', wraps: true, show: ({ caller, team, endUser, agent }) => (
+    <div>{caller}<p className="quiet">{[team && `team ${team}`, endUser && `for ${endUser}`, agent && `through the agent ${agent}`].filter(Boolean).join(', ')}</p></div>
+  ) },
   { name: 'Model', wraps: true, show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
   { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className="quiet">{call.errorCode}</p>}</div> },
   { name: 'Tokens in', figures: true, show: ({ inputTokens, cachedInputTokens }) => <div>{count(inputTokens)}{cachedInputTokens > 0 && <p className="quiet">{count(cachedInputTokens)} cached</p>}</div> },
@@ -26,16 +32,13 @@ const COLUMNS: Column<ModelCall>[] = [
 
 /** The log of all model calls: those of clients, jobs, workflows, agents and crews. */
 export default function CallsPage() {
-  const filters = normalizeFilters(useSearch({ strict: false }))
+  const [filters, change] = useAddress(FILTER_NAMES)
   const may = usePermissions()
-  const go = useNavigate()
-  const change = (changed: Filters) =>
-    void go({ to: '/calls', search: ((before: Filters) => normalizeFilters({ ...before, ...changed })) as never, replace: true, resetScroll: false })
   const calls = usePages(['/v1/model-calls', filters], (cursor, signal) =>
-    unwrap(gateway.GET('/v1/model-calls', { params: { query: { ...toQuery(filters), limit: 50, cursor } }, signal })), POLL_INTERVAL_MS)
+    unwrap(gateway.GET('/v1/model-calls', { params: { query: { ...toQuery(filters), limit: 25, cursor } }, signal })), POLL_INTERVAL_MS)
   const empty = Object.keys(filters).length > 0
     ? 'No calls match these filters.'
-    : <>No model has been called yet. <Link to="/setup">Connect a model and make a first call.</Link></>
+    : <>No model has been called yet. <Link to="/playground">Make a first call in the playground.</Link></>
   const lead = (
     <>
       The model calls of clients, jobs, workflows, agents and crews, each listed when it has ended.

@@ -1,12 +1,7 @@
-const NAMES = ['id', 'key', 'model', 'status', 'thread', 'run', 'from', 'to'] as const
+export const FILTER_NAMES = ['id', 'team', 'person', 'key', 'model', 'endUser', 'status', 'thread', 'run', 'from', 'to'] as const
 
 /** The filters in the URL of the call log. `status` is an HTTP status or `failed`. */
-export type Filters = Partial<Record<(typeof NAMES)[number], string>>
-
-/** Keeps the known filters, as strings, because the router parses numeric values. */
-export function normalizeFilters(given: Record<string, unknown>): Filters {
-  return Object.fromEntries(NAMES.filter((name) => (given[name] ?? '') !== '').map((name) => [name, String(given[name])]))
-}
+export type Filters = Partial<Record<(typeof FILTER_NAMES)[number], string>>
 
 /** Returns the query parameters of `GET /v1/model-calls`. */
 export function toQuery({ status, ...others }: Filters) {

@@ -1,6 +1,7 @@
-import { useQueryClient } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useParams, useSearch } from '@tanstack/react-router'
 import { lazy, Suspense } from 'react'
+import { read } from '../api/gateway'
 import { useHistory } from '../run/useHistory'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
@@ -28,6 +29,8 @@ function Thread({ id, call }: { id: string; call?: string }) {
   const { thread, error } = loaded
   const job = [thread?.items.find((each) => each.id === call), ...(thread?.items ?? [])].map((each) => each?.run ?? '').find(isJobId)
   const { events } = useHistory(job ?? '', true)
+  // Only the list of threads has a line of the prompt.
+  const preview = useQuery({ ...read('/v1/threads', { query: { thread: id, limit: 1 } }), enabled: !!thread && !thread.name }).data?.items[0]?.preview
   if (!thread) return error ? <ErrorPage error={error} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />
   const isUnpriced = thread.costMicros === 0 && thread.items.some(({ priced }) => !priced)
   const totals = describeUsage({ ...thread, costMicros: isUnpriced ? undefined : thread.costMicros })
@@ -39,7 +42,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
     </>
   )
   return (
-    <Page title={thread.name ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
+    <Page title={thread.name ?? preview ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
       lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
       <Suspense><ModelComparisonList thread={thread.id} /></Suspense>
       <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} /></section>

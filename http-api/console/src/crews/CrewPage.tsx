@@ -5,6 +5,7 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { workflowYaml } from '../api/reads'
 import { Blocks } from '../blocks/Blocks'
 import { draftQuery, liveQuery } from '../drafts/api'
+import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
@@ -22,9 +23,25 @@ export default function CrewPage() {
   return name ? <SavedCrew key={name} name={name} /> : <Page title="New crew" lead="Choose the members, the process and the stop conditions."><Builder /></Page>
 }
 
+type Crew = Schemas['Crew']
+
 function SavedCrew({ name }: { name: string }) {
+  const crew = useSuspenseQuery(liveQuery<Crew>({ kind: 'crew', name })).data
+  if (!crew || !isUseOnly(crew)) return <OwnCrew name={name} crew={crew} />
+  return <Page title={heading(name)} lead={crew.description} actions={<StartButton crew={crew} />}><p>Another team shares this crew. You can start it, but you cannot read its definition.</p></Page>
+}
+
+function StartButton({ crew: { name, version } }: { crew: Crew }) {
+  const go = useNavigate()
+  const workflow = { namespace: 'crews', name, version }
+  return (
+    <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
+      send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
+  )
+}
+
+function OwnCrew({ name, crew }: { name: string; crew: Crew | null }) {
   const owner = { kind: 'crew' as const, name }
-  const crew = useSuspenseQuery(liveQuery<Schemas['Crew']>(owner)).data
   const draft = useSuspenseQuery(draftQuery(owner)).data
   const workflow = crew && { namespace: 'crews', name, version: crew.version }
   const go = useNavigate()
@@ -34,9 +51,9 @@ function SavedCrew({ name }: { name: string }) {
       <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} remove={() => unwrap(gateway.DELETE('/v1/crews/{name}', { params: { path: { name } } }))}>
         <p>Its agents are kept.</p>
       </DeleteDialog>
+      <ShareButton {...owner} ownership={crew.ownership} />
       <ButtonLink look="quiet" href={editor}>Open workflow</ButtonLink>
-      <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
-        send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
+      <StartButton crew={crew} />
     </>}>
       <Suspense><DraftCard owner={owner} isNew={!crew} /></Suspense>
       <div className={css.pair}>

@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { DraftList } from '../drafts/DraftList'
 import { usePages } from '../operate/usePages'
+import { isUseOnly, ownerColumn } from '../teams/Ownership'
 import { ButtonLink } from '../ui/Button'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
@@ -16,8 +17,9 @@ export default function CrewsPage() {
         <Table label="Crews" rows={rows} of={({ name }) => name} more={more} empty={ready ? 'No crews yet. Select “New crew” to create one.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => <Link to="/crews/$name" params={{ name }}>{heading(name)}</Link> },
           { name: 'Description', show: ({ description }) => description },
-          { name: 'Process', show: ({ process = 'sequential' }) => PROCESSES[process] },
-          { name: 'Members', show: ({ members }) => joinWords(members.map(nameOf)) },
+          { name: 'Process', show: (crew) => !isUseOnly(crew) && PROCESSES[crew.process ?? 'sequential'] },
+          { name: 'Members', show: (crew) => !isUseOnly(crew) && joinWords(crew.members.map(nameOf)) },
+          ownerColumn(),
         ]} />
       </Card>
       <DraftList kind="crew" />

@@ -4,7 +4,7 @@ import {
   Checkbox, CheckboxGroup, DurationInput, FieldRow, LinesInput, ListInput, MultiPickerInput, NumberInput, SelectInput, TextInput,
 } from '../forms/fields'
 import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
-import { useApproverChoices, useNameChoices, useNamespaceChoices } from '../forms/useChoices'
+import { useApproverChoices, useNameChoices, useNamespaceChoices, useUserChoices } from '../forms/useChoices'
 import { ACTIONS, DETECTOR_LABELS, DETECTORS, guardrailDraft, STAGES, withDetector, type Detector, type Option } from './detectors'
 
 const NEW_CHECK = { detector: 'personal', on: ['input'], action: 'redact' }
@@ -34,6 +34,8 @@ function GuardrailFields() {
       {(asks || hasApprovers) && <MultiPickerInput at="/approvers" label="Approvers" required={asks} options={approvers} hint="They review the content that a check holds." />}
       <h3>Scope</h3>
       <p className="quiet">Leave these empty to apply the guardrail everywhere. In a name, * matches any text.</p>
+      <MultiPickerInput at="/teams" label="Teams" options={useNameChoices('/v1/teams')} />
+      <MultiPickerInput at="/principals" label="People and services" options={useUserChoices()} hint="Write user:NAME or service:NAME." />
       <MultiPickerInput at="/agents" label="Agents" options={useNameChoices('/v1/agents')} />
       <MultiPickerInput at="/tools" label="Tools" options={tools} />
       <MultiPickerInput at="/namespaces" label="Namespaces" options={useNamespaceChoices()} />

@@ -1,8 +1,11 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { matchesPattern } from '../api/grants'
+import { usePermissions } from '../api/permissions'
 import { PREFIX } from '../api/prefix'
 import { modelChoices, routeChoices } from '../models/modelCatalog'
+import { ownModels } from '../models/ownModels'
 import { useModelCatalog } from '../models/useModelCatalog'
 import { CopyButton } from '../ui/CopyButton'
 import { Picker } from '../ui/Picker'
@@ -12,7 +15,9 @@ import { SNIPPETS } from './snippets'
 /** Shows how each client makes a first call. `models` are the names and patterns that the key may call. */
 export function ClientSnippets({ secret = 'YOUR_KEY', models = ['*'] }: { secret?: string | undefined; models?: string[] | undefined }) {
   const catalog = useModelCatalog()
-  const known = [...routeChoices(catalog), ...modelChoices(catalog)].filter(({ value }) => models.some((pattern) => matchesPattern(pattern, value)))
+  const own = useQuery(ownModels).data?.map(({ id }) => ({ value: id })) ?? []
+  const all = usePermissions()('admin:key:write') ? [...routeChoices(catalog), ...modelChoices(catalog)] : own
+  const known = all.filter(({ value }) => models.some((pattern) => matchesPattern(pattern, value)))
   const choices = [...models.filter((model) => !model.includes('*')).map((value) => ({ value })), ...known]
   const [chosen, choose] = useState('')
   const input = { url: location.origin + PREFIX, key: secret, model: chosen || (choices[0]?.value ?? 'PROVIDER/MODEL') }

@@ -5,13 +5,12 @@ import { DialogForm, FieldRow } from '../ui/DialogForm'
 import { Notice } from '../ui/Notice'
 import { MultiPicker, Picker } from '../ui/Picker'
 import { TextInput } from '../ui/TextInput'
+import { expiryAfter, LIFETIMES } from './lifetimes'
 import type { IssuedKey } from './NewKey'
 import { parsePermission, usePermissionChoices } from './permissionChoices'
 
 const HOLDERS = [{ value: 'user', label: 'A person' }, { value: 'service', label: 'A service' }, { value: 'agent', label: 'An agent' }]
-const LIFETIMES = [{ value: 'never', label: 'Never' }, ...[7, 30, 90, 365].map((days) => ({ value: String(days), label: `After ${days} days` }))]
 const BUILT_IN_ROLES = [{ value: 'member', description: 'Everything except administration' }, { value: 'admin', description: 'Everything' }]
-const DAY_MS = 86_400_000
 
 /** Creates a key with any roles and scopes. */
 export function KeyForm({ done }: { done: (key: IssuedKey) => void }) {
@@ -23,7 +22,7 @@ export function KeyForm({ done }: { done: (key: IssuedKey) => void }) {
     const name = form.name.trim()
     if (name === '') throw new Error('Fill in “Name”.')
     const principal = /^(user|service|agent):/.test(name) ? name : `${form.kind}:${name}`
-    const expires = form.days === 'never' ? undefined : new Date(Date.now() + Number(form.days) * DAY_MS).toISOString()
+    const expires = expiryAfter(form.days)
     const scopes = form.scopes.length > 0 ? form.scopes.map(parsePermission) : undefined
     return unwrap(gateway.POST('/v1/keys', { body: { principal, roles: form.roles, scopes, expires } }))
   }

@@ -2,6 +2,7 @@ import { Link, useNavigate } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { useGrants } from '../api/permissions'
 import { usePages } from '../operate/usePages'
+import { isUseOnly, linkUnlessShared, ownerColumn } from '../teams/Ownership'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table } from '../ui/Table'
@@ -19,11 +20,12 @@ export default function KnowledgeListPage() {
       <Card title="All knowledge bases">
         <Table label="Knowledge bases" rows={rows} of={({ name }) => name} more={more}
           empty={ready ? `No knowledge bases yet.${mayCreate ? ' Select “New knowledge base” to create one.' : ''}` : 'Loading …'} columns={[
-            { name: 'Name', show: ({ name }) => <Link to="/knowledge/$name" params={{ name }}>{name}</Link> },
-            { name: 'Documents', show: ({ documentCount }) => documentCount.toLocaleString('en') },
-            { name: 'Passages', show: ({ passageCount }) => passageCount.toLocaleString('en') },
-            { name: 'Problems', show: ({ failedCount }) => (failedCount > 0
-              ? <StatusBadge state="caution" word={`${countOf(failedCount, 'document')} not read`} small />
+            { name: 'Name', show: (base) => linkUnlessShared(base, <Link to="/knowledge/$name" params={{ name: base.name }}>{base.name}</Link>) },
+            ownerColumn(),
+            { name: 'Documents', show: (base) => !isUseOnly(base) && base.documentCount.toLocaleString('en') },
+            { name: 'Passages', show: (base) => !isUseOnly(base) && base.passageCount.toLocaleString('en') },
+            { name: 'Problems', show: (base) => !isUseOnly(base) && (base.failedCount > 0
+              ? <StatusBadge state="caution" word={`${countOf(base.failedCount, 'document')} not read`} small />
               : <span className="quiet">None</span>) },
           ]} />
       </Card>

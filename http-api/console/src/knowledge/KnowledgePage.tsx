@@ -9,6 +9,7 @@ import { DeleteDialog } from '../ui/DeleteDialog'
 import { FormDialog } from '../ui/Form'
 import { withVisibleCodes } from '../ui/invisible'
 import { RefreshError } from '../ui/RefreshError'
+import { ShareButton } from '../teams/Ownership'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, Toolbar, type Column } from '../ui/Table'
@@ -29,6 +30,7 @@ export default function KnowledgePage() {
   const navigate = useNavigate()
   return (
     <Page title={name} lead={`${describeSources(knowledge.sources)}. To let an agent search it, choose it in the agent’s form.`} actions={mayWrite && <>
+      <ShareButton kind="knowledge" name={name} ownership={knowledge.ownership} />
       <DeleteDialog kind="knowledge" name={name} done={() => navigate({ to: '/knowledge' })}
         remove={() => unwrap(gateway.DELETE('/v1/knowledge/{name}', { params: { path: { name } } }))}>
         <p>The knowledge base and its {countOf(knowledge.documents.length, 'document')} are deleted permanently.</p>

@@ -6,6 +6,7 @@ import { requireNew, wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { DeleteDialog, describeUsers, references } from '../ui/DeleteDialog'
 import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { splitList } from '../ui/Form'
 import { parseName } from '../ui/formValues'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -13,6 +14,7 @@ import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { moment } from '../ui/time'
+import { useLongList } from '../ui/useLongList'
 import { joinWords } from '../workflow/names'
 
 type Secret = Schemas['Secret']
@@ -24,7 +26,7 @@ export default function SecretsPage() {
   const secrets = useSuspenseQuery(wholeList('/v1/secrets')).data
   const mayWrite = usePermissions()('admin:secret:write')
   const [saved, setSaved] = useState<Secret>()
-  const [shown, show] = useState(ROWS_PER_PAGE)
+  const { search, rows, more } = useLongList(secrets, 'Search secrets', ({ name }) => name, ROWS_PER_PAGE)
   const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } } }))
   return (
     <Page title="Secrets" lead="Providers, tools and MCP servers refer to credentials by name. A value is encrypted and is never shown again."
@@ -32,13 +34,15 @@ export default function SecretsPage() {
       {saved && <Notice tone="success">The value of <b>{saved.name}</b> is saved.</Notice>}
       <SaveWarnings saved={saved} />
       <Card title={countOf(secrets.length, 'secret')}>
-        <Table label="Secrets" rows={secrets.slice(0, shown)} of={({ name, source }) => `${source} ${name}`} empty="No secrets yet. Select “New secret” to store one."
-          more={secrets.length > shown ? () => show(shown + ROWS_PER_PAGE) : undefined} columns={[
+        {search}
+        <Table label="Secrets" rows={rows} of={({ name, source }) => `${source} ${name}`} empty={search ? 'No secret matches this search.' : 'No secrets yet. Select “New secret” to store one.'}
+          more={more} columns={[
             { name: 'Name', show: ({ name, shadowed }) => <>{name}{shadowed && <p className="quiet">Unused, because the settings define this name</p>}</> },
             { name: 'Last set', show: ({ createdAt }) => (createdAt ? moment(createdAt) : <span className="quiet">In the gateway's settings</span>) },
+            { name: 'Sent only to', wraps: true, show: ({ origins = [] }) => origins.join(', ') || <span className="quiet">Any address</span> },
             { name: 'Used by', show: ({ name }) => <UsedBy name={name} /> },
-            { name: 'Actions', acts: true, show: ({ name, source }) => mayWrite && source === 'api' && <>
-              <DialogButton button="Replace …"><SecretForm existing={name} done={setSaved} /></DialogButton>
+            { name: 'Actions', acts: true, show: ({ name, source, origins }) => mayWrite && source === 'api' && <>
+              <DialogButton button="Replace …"><SecretForm existing={name} bound={origins} done={setSaved} /></DialogButton>
               <DeleteDialog kind="secret" name={name} remove={remove(name)} done={() => setSaved(undefined)}><p>The value cannot be restored.</p></DeleteDialog>
             </> },
           ]} />
@@ -53,15 +57,16 @@ function UsedBy({ name }: { name: string }) {
   return users.length > 0 ? joinWords(users) : <span className="quiet">{error?.message ?? (data ? 'Nothing' : 'Loading …')}</span>
 }
 
-function SecretForm({ existing, done }: { existing?: string; done: (saved: Secret) => void }) {
+function SecretForm({ existing, bound = [], done }: { existing?: string; bound?: string[]; done: (saved: Secret) => void }) {
   const [typedName, setName] = useState('')
   const [value, setValue] = useState('')
+  const [origins, setOrigins] = useState(bound.join(', '))
   const [multiline, setMultiline] = useState(false)
 
   async function save() {
     const name = existing ?? parseName('Name', typedName)
     if (!existing) await requireNew('/v1/secrets', 'secret', name)
-    return unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }))
+    return unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value, origins: splitList(origins) } }))
   }
 
   return (
@@ -75,6 +80,8 @@ function SecretForm({ existing, done }: { existing?: string; done: (saved: Secre
         </TextField>
       ) : <TextInput label="Value" kind="secret" value={value} onChange={setValue} />}
       <CheckInput checked={multiline} onChange={setMultiline}>It has several lines, such as a private key</CheckInput>
+      <TextInput label="Allowed origins" optional value={origins} onChange={setOrigins} placeholder="https://api.example.com"
+        hint="The gateway sends the secret only to these origins. Separate them with commas." />
     </DialogForm>
   )
 }

@@ -3,6 +3,7 @@ import { gateway, unwrap } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import type { ModelCatalog } from './modelCatalog'
+import { ownModels } from './ownModels'
 
 /** Tests the connection to a provider. Without a model, the test only asks for the provider's list of models. */
 export const testProvider = (name: string, model?: string) =>
@@ -20,7 +21,7 @@ export function useModelCatalog(): ModelCatalog {
   const may = usePermissions()
   const routes = useList('/v1/model-routes', 'model-route:read')
   const providers = useList('/v1/providers', 'provider:read')
-  const listed = useQuery({ queryKey: ['/v1/models'], queryFn: () => unwrap<{ data: { id: string }[] }>(gateway.GET('/v1/models') as never) })
+  const listed = useQuery(ownModels)
   const tests = useQueries({
     queries: providers.map(({ name, version }) => ({
       queryKey: ['provider-models', name, version],
@@ -32,7 +33,7 @@ export function useModelCatalog(): ModelCatalog {
   })
   return {
     priced: [
-      ...(listed.data?.data ?? []).map(({ id }) => id).filter((id) => id.includes('/')),
+      ...(listed.data ?? []).map(({ id }) => id).filter((id) => id.includes('/')),
       ...providers.flatMap(({ name, prices }) => Object.keys(prices ?? {}).map((model) => `${name}/${model}`)),
     ],
     offered: tests.flatMap(({ data }) => data ?? []),

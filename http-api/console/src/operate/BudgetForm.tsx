@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { requireNew, useList } from '../api/lists'
-import { teamOf } from '../keys/teamKey'
+import { teamOf } from '../keys/keyBudgets'
 import { modelChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
 import { DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
@@ -10,10 +10,11 @@ import { MultiPicker, Picker } from '../ui/Picker'
 import { plainInterval } from '../ui/quantities'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { hasTimeZone, toBudget, toDraft, type BudgetDraft } from './budgetDraft'
-import { periodChoices } from './budgets'
+import { describeScope, periodChoices } from './budgets'
 import { scopesOf, useScopeChoices } from './useScopeChoices'
 
-const EACH = ['team', 'key', 'model', 'agent', 'tool', 'namespace', 'run'].map((kind) => ({ value: `${kind}:*`, label: `each ${kind} separately` }))
+const EACH = ['team', 'person', 'key', 'endUser', 'model', 'agent', 'tool', 'namespace', 'run']
+  .map((kind) => ({ value: `${kind}:*`, label: `${describeScope({ [kind]: '*' })} separately` }))
 
 /** Creates or edits a budget. */
 export function BudgetForm({ budget, done }: { budget?: Schemas['Budget']; done: (saved: unknown) => void }) {
@@ -22,7 +23,7 @@ export function BudgetForm({ budget, done }: { budget?: Schemas['Budget']; done:
   const set = <K extends keyof BudgetDraft>(key: K) => (value: BudgetDraft[K]) => setForm({ ...form, [key]: value })
   const principals = useList('/v1/keys', 'admin:key:read').map(({ principal }) => principal)
   const models = modelChoices(useModelCatalog()).map(({ value }) => value)
-  const scopes = [...scopesOf('team', principals.map(teamOf)), ...scopesOf('key', principals), ...EACH, ...scopesOf('model', models), ...useScopeChoices()]
+  const scopes = [...scopesOf('team', principals.map(teamOf)), ...scopesOf('key', principals), ...EACH, ...scopesOf('model', models), ...useScopeChoices('person')]
   const channels = useList('/v1/channels', 'admin:channel:read').map(({ name }) => name)
   const intervals = ['PT1S', 'PT1M', 'PT1H', initial.ratePer].map((value) => ({ value, label: plainInterval(value) }))
   const restarts = budget && (form.period !== initial.period || form.timeZone !== initial.timeZone)

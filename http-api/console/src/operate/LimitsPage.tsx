@@ -1,5 +1,8 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
+import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { name } from '../pages/decision'
 import { DialogButton } from '../ui/DialogForm'
@@ -8,6 +11,7 @@ import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
+import { useLongList } from '../ui/useLongList'
 import { BudgetBalance } from '../usage/BudgetBalance'
 import { BudgetForm } from './BudgetForm'
 import { describeLimits, describeScope } from './budgets'
@@ -42,7 +46,7 @@ export default function LimitsPage() {
 
 function Freeze() {
   const localTools = useLocalToolNames().map((tool) => ({ value: `tool:${tool}`, label: `local tool ${tool}` }))
-  const choices = [{ value: 'everything' }, ...useScopeChoices(), ...localTools]
+  const choices = [{ value: 'everything' }, ...useScopeChoices('user'), ...localTools]
   return (
     <FormDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop
       fields={[{ name: 'scope', needed: true, value: 'everything', choices, allowCustom: true }, { name: 'reason', needed: true }]}
@@ -53,19 +57,21 @@ function Freeze() {
 }
 
 function Budgets() {
-  const budgets = usePages(['/v1/budgets'], (cursor, signal) => unwrap(gateway.GET('/v1/budgets', { params: { query: { cursor } }, signal })))
+  const all = useSuspenseQuery(wholeList('/v1/budgets')).data
+  const budgets = useLongList(all, 'Search budgets', (budget) => `${budget.name} ${describeScope(budget.scope)}`, 10)
   const [saved, setSaved] = useState<unknown>()
   return (
     <Card title="Budgets" actions={<DialogButton button="New budget …" look="plain"><BudgetForm done={setSaved} /></DialogButton>}>
       <SaveWarnings saved={saved} />
+      {budgets.search}
       <Table label="Budgets" rows={budgets.rows} of={(budget) => budget.name!} more={budgets.more}
-        empty={budgets.ready ? 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.' : '…'} columns={[
-          { name: 'Name', show: (budget) => budget.name },
+        empty={all.length > 0 ? 'No budget matches this search.' : 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.'} columns={[
+          { name: 'Name', wraps: true, show: (budget) => budget.name },
           { name: 'Scope', show: ({ scope }) => describeScope(scope) },
           { name: 'Limit', show: describeLimits },
           { name: 'Left', show: (budget) => <BudgetBalance name={budget.name!} /> },
           { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
-          { name: 'Actions', acts: true, show: (budget) => <>
+          { name: 'Actions', acts: true, show: (budget) => budget.source === 'team' ? <Link to="/teams/$name" params={{ name: budget.name!.split(':')[1]! }}>Open the team</Link> : <>
             <DialogButton button="Edit …"><BudgetForm budget={budget} done={setSaved} /></DialogButton>
             <FormDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop fields={[]}
               send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }))}>

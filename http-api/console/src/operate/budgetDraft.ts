@@ -65,7 +65,7 @@ export function toBudget(draft: BudgetDraft, stored?: Budget): Budget {
 function parseScope(entries: string[]): Record<string, string> {
   const scope = new Map<string, string>()
   for (const entry of entries) {
-    const [, kind, value] = /^([a-z]+):(.+)$/.exec(entry) ?? []
+    const [, kind, value] = /^([a-zA-Z]+):(.+)$/.exec(entry) ?? []
     if (!kind || !value) throw new Error(`Choose “${entry}” from the list, or write it with its kind, such as team:${entry}.`)
     if (scope.has(kind)) throw new Error(`A budget can name only one ${kind}. Create a second budget for ${value}.`)
     scope.set(kind, value)

@@ -6,10 +6,12 @@ import { dollars } from '../ui/runs'
 type Budget = Schemas['Budget']
 type Usage = Schemas['BudgetUsage']
 
+const SCOPE_WORDS: Record<string, string> = { endUser: 'end user' }
+
 /** Describes the calls that count towards a budget. The gateway returns an empty object for a tenant-wide budget. */
 export function describeScope(scope: Schemas['Budget']['scope'] = 'tenant'): string {
   if (typeof scope === 'string') return scope === 'tenant' ? 'Everything' : scope.replace(':', ' ')
-  return Object.entries(scope).map(([kind, value]) => (value === '*' ? `each ${kind}` : `${kind} ${value}`)).join(', ') || 'Everything'
+  return Object.entries(scope).map(([kind, value]) => (value === 'user:*' ? 'each person' : value === '*' ? `each ${SCOPE_WORDS[kind] ?? kind}` : `${SCOPE_WORDS[kind] ?? kind} ${value}`)).join(', ') || 'Everything'
 }
 
 /** Sorts usage with the highest first. Amounts that the budget limits are compared before the others. */

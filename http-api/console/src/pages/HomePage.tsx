@@ -1,22 +1,26 @@
-import { useQuery, useSuspenseQueries, useSuspenseQuery } from '@tanstack/react-query'
+import { useQuery, useSuspenseQueries } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
+import { GetStarted } from '../account/GetStarted'
 import { read } from '../api/gateway'
 import { allows } from '../api/grants'
-import { me, myApprovals, summary, type Summary } from '../api/reads'
+import { myApprovals, summary, type Summary } from '../api/reads'
+import { useViewer } from '../api/viewer'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { useNow } from '../ui/now'
+import { countOf } from '../ui/quantities'
 import { RunLine } from '../ui/RunLine'
 import { stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
-import { moment, span } from '../ui/time'
+import { span } from '../ui/time'
+import { SpendingSummary } from '../usage/SpendingSummary'
 import { heading } from '../workflow/names'
 import { AffectedRuns, useAffectedRuns } from './AffectedRuns'
-import { name, summarizeArguments, reasons, describeRequest } from './decision'
+import { summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
-import { RecentCalls, Spending } from './Spending'
+import { RecentCalls, recentCalls, Spending, useToday } from './Spending'
 
 const SOON = 3_600_000
 const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten']
@@ -24,8 +28,8 @@ const number = (count: number) => NUMBERS[count] ?? count.toLocaleString('en')
 
 export default function HomePage() {
   const counts = useQuery(summary).data
-  const { permissions } = useSuspenseQuery(me).data
-  const may = (permission: string) => allows(permissions, permission)
+  const viewer = useViewer()
+  const may = (permission: string) => allows(viewer.permissions, permission)
   // Everybody may open this page, so a list that the user may not read is empty.
   const ifAllowed = <T extends object>(permission: string, query: T): T =>
     (may(permission) ? query : { ...query, queryKey: ['forbidden', query], queryFn: () => ({ items: [] }) })
@@ -42,8 +46,21 @@ export default function HomePage() {
   const order = ['unknown', 'running', 'asks', 'waits']
   const lines = [...running.data.items, ...waiting.data.items].sort((a, b) => order.indexOf(stateOf(a)) - order.indexOf(stateOf(b))).slice(0, 7)
   const way = counts ? counts.running + counts.waiting : 0
+  const isDeveloper = viewer.isPerson && !viewer.administrator && (viewer.teams.length > 0 || viewer.separation === 'teams' || !may('run:read'))
+  const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) > 0
+  const today = useToday()
+  const latest = useQuery(recentCalls).data?.items
+  // An approver needs no models, and is not told to ask for them.
+  const offersModels = isDeveloper && (viewer.teams.length > 0 || questions.length === 0)
+  const isNew = offersModels && latest?.length === 0
+  const title = questions.length > 0 ? `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
+    : needsAttention ? 'Some runs need attention'
+    : isNew ? 'Welcome to Signalbox'
+    : today?.calls ? `${countOf(today.calls, 'model call')} today` : 'Nothing needs you'
+  const lead = needsAttention ? counts && <Lead counts={counts} />
+    : isNew && viewer.teams.length > 0 && 'To make your first call, try a model in the playground, or create a key for your coding agent or SDK.'
   return (
-    <Page title={questions.length === 0 ? 'No approvals are waiting for you' : questions.length === 1 ? 'One approval is waiting for you' : `${number(questions.length)} approvals are waiting for you`} lead={counts && <Lead counts={counts} />}>
+    <Page title={title} lead={lead}>
       {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
       <AffectedRuns />
       {questions.length > 0 && (
@@ -68,22 +85,27 @@ export default function HomePage() {
           <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>
         </section>
       ))}
-      <div className={css.pair}>
-        <section className={css.board} data-theme="dark">
-          <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
-          {lines.length === 0 ? <p className={css.calm}>No active runs. {may('run:start') && <Link to="/workflows">Start a workflow</Link>}</p> : <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>}
-        </section>
-        {may('usage:read') && <Spending agents={counts?.spentToday ?? []} />}
+      {offersModels && <GetStarted />}
+      {isDeveloper && !isNew && <SpendingSummary title="Your spending" filters={{ key: viewer.principal }} budgets={{ mine: true }} />}
+      {viewer.led.map((team) => <SpendingSummary key={team} title={`Spending of ${team}`} filters={{ team }} budgets={{ team }} />)}
+      <div className={css.pair} data-single={isDeveloper || undefined}>
+        <div className={css.stack}>
+          {lines.length > 0 && (
+            <section className={css.board} data-theme="dark">
+              <h2>Active runs {way > lines.length && <span className="quiet">{lines.length} of {way.toLocaleString('en')}</span>}</h2>
+              <ul>{lines.map((line) => <li key={line.id}><RunLine line={line} /></li>)}</ul>
+            </section>
+          )}
+          {!isNew && <RecentCalls />}
+        </div>
+        {!isDeveloper && <Spending agents={counts?.spentToday ?? []} />}
       </div>
-      {may('model-call:read') && <RecentCalls />}
     </Page>
   )
 }
 
-function Lead({ counts: { faulted, unknownOutcomes, approvals } }: { counts: Summary }) {
-  const last = useQuery({ ...read('/v1/approvals', { query: { status: 'approved', limit: 1 } }), enabled: approvals === 0 }).data?.items[0]?.decisions.at(-1)
+function Lead({ counts: { faulted, unknownOutcomes } }: { counts: Summary }) {
   const lost = unknownOutcomes > 0 && <>{number(unknownOutcomes)} {unknownOutcomes === 1 ? 'call' : 'calls'} {unknownOutcomes === 1 ? 'has' : 'have'} an unknown outcome. </>
   const failed = faulted > 0 && <><Link to="/runs" search={{ status: 'faulted' } as never}>{number(faulted)} {faulted === 1 ? 'run has' : 'runs have'} failed</Link> since yesterday. </>
-  const affected = useAffectedRuns() && 'A database failover has affected runs. '
-  return <>{affected}{lost}{failed}{last && !lost && <>Last approval: {name(last.by)}, {moment(last.at)}. </>}{!affected && !lost && !failed && 'No runs need attention.'}</>
+  return <>{useAffectedRuns() && 'A database failover has affected runs. '}{lost}{failed}</>
 }

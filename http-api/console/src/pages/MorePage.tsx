@@ -1,16 +1,18 @@
 import { Link } from '@tanstack/react-router'
-import { useNavigation } from '../ui/navigation'
+import { PHONE_SECTIONS, useSections } from '../ui/navigation'
 import { Page } from '../ui/Shell'
 import css from './MorePage.module.css'
+
+const ACCOUNT = { name: 'You', tabs: [{ to: '/account', label: 'Your account' }] }
 
 /** Links to the pages that do not fit in the bottom bar of a narrow screen. */
 export default function MorePage() {
   return (
     <Page title="More">
-      {useNavigation().groups.map(({ title, entries }) => (
-        <section key={title} className={css.group}>
-          <h2>{title}</h2>
-          <div>{entries.map(({ to, label, icon: Icon }) => <Link key={to} to={to}><Icon size={18} aria-hidden />{label}</Link>)}</div>
+      {[ACCOUNT, ...useSections().slice(PHONE_SECTIONS)].map(({ name, tabs }) => (
+        <section key={name} className={css.group}>
+          <h2>{name}</h2>
+          <div>{tabs.map(({ to, label }) => <Link key={to} to={to}>{label}</Link>)}</div>
         </section>
       ))}
     </Page>

@@ -14,12 +14,19 @@ import css from './HomePage.module.css'
 const REFRESH_MS = 10_000
 const SHOWN_MODELS = 5
 
+export const recentCalls = { ...read('/v1/model-calls', { query: { limit: 5 } }), refetchInterval: REFRESH_MS }
+
+/** Loads today's totals of the calls that the user may see, with a row for each model. */
+export function useToday() {
+  const rows = useQuery({ ...read('/v1/usage', { query: { ...presetPeriods(useNow()).Today, by: 'model' } }), refetchInterval: REFRESH_MS }).data?.items
+  return rows && { rows, ...sumRows(rows) }
+}
+
 /** Today's cost of all model calls, from the same totals as the usage report. */
 export function Spending({ agents }: { agents: Summary['spentToday'] }) {
-  const today = presetPeriods(useNow()).Today
-  const rows = useQuery({ ...read('/v1/usage', { query: { ...today, by: 'model' } }), refetchInterval: REFRESH_MS }).data?.items
-  if (!rows) return null
-  const { cost, calls, unpriced } = sumRows(rows)
+  const today = useToday()
+  if (!today) return null
+  const { rows, cost, calls, unpriced } = today
   const models = groupRows(rows, 'model', 'cost').filter((model) => model.calls > 0)
   const budget = agents.flatMap((agent) => (agent.budget?.limits.money ? [agent.budget] : []))[0]
   const part = budget ? Math.min(1, budget.used.money / budget.limits.money!) : 0
@@ -44,10 +51,11 @@ export function Spending({ agents }: { agents: Summary['spentToday'] }) {
 
 /** The newest model calls. */
 export function RecentCalls() {
-  const calls = useQuery({ ...read('/v1/model-calls', { query: { limit: 5 } }), refetchInterval: REFRESH_MS }).data?.items ?? []
-  if (calls.length === 0) return null
+  const calls = useQuery(recentCalls).data?.items
+  if (!calls) return null
   return (
     <Card title="Recent model calls" actions={<ButtonLink look="quiet" href="/calls">All calls</ButtonLink>}>
+      {calls.length === 0 && <p>No model has been called yet. <Link to="/playground">Try one in the playground.</Link></p>}
       <ul>{calls.map((call) => <li key={call.id}><CallLine call={call} /></li>)}</ul>
     </Card>
   )

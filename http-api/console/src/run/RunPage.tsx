@@ -54,7 +54,9 @@ function RunLoader({ id }: { id: string }) {
   const found = useQuery({ ...diagnosis(id), enabled: missing }).data
   const loss = missing && describeLoss(found)
   if (loss) return <Page title="This run was lost in a database failover" lead={loss} actions={<ButtonLink href="/">Home</ButtonLink>}><p><Advice text={found?.next ?? ''} /></p></Page>
-  if (run && source.data !== undefined) return <RunView run={run} text={source.data} history={history} />
+  // The run of a workflow that another team shares is shown without its diagram.
+  const text = source.error instanceof ApiError && [403, 404].includes(source.error.problem.status) ? '' : source.data
+  if (run && text !== undefined) return <RunView run={run} text={text} history={history} />
   const failure = error ?? source.error
   return failure ? <ErrorPage error={failure} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />
 }

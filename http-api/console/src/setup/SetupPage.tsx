@@ -2,11 +2,16 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useNavigate } from '@tanstack/react-router'
 import { useEffect, useState, type ReactNode } from 'react'
 import { read, type Schemas } from '../api/gateway'
+import type { Team } from '../api/lists'
+import { useViewer } from '../api/viewer'
 import { ClientSnippets } from '../keys/ClientSnippets'
 import { NewKey, type IssuedKey } from '../keys/NewKey'
-import { TeamKeyForm } from '../keys/TeamKeyForm'
 import { ConnectionResult, useConnectionTest } from '../models/ConnectionTest'
 import { ProviderForm } from '../models/ProviderForm'
+import { separateTeams } from '../teams/separation'
+import { SeparationForm } from '../teams/SeparationForm'
+import { ServiceKeyForm } from '../teams/ServiceKeyForm'
+import { TeamForm } from '../teams/TeamForm'
 import { Button, ButtonLink } from '../ui/Button'
 import { DialogButton, MoreFields } from '../ui/DialogForm'
 import { SaveWarnings } from '../ui/Notice'
@@ -35,6 +40,11 @@ export default function SetupPage() {
   const [provider, setProvider] = useState<Schemas['Provider']>()
   const [issued, setIssued] = useState<IssuedKey>()
   const [policy, setPolicy] = useState<unknown>()
+  const [newTeam, setNewTeam] = useState<Team>()
+  const team = newTeam ?? inventory.teams[0]
+  const isSeparated = useViewer().separation === 'teams'
+  // Existing keys may lose access, so their gateway gets the dialog that lists them first.
+  const separatesAtOnce = !isSeparated && !progress.team && !progress.key
   const connected = (saved: Schemas['Provider']) => {
     setProvider(saved)
     test.mutate({ name: saved.name! })
@@ -47,7 +57,7 @@ export default function SetupPage() {
   }
   return (
     <Page title={next ? 'Set up Signalbox' : 'Signalbox is set up'} actions={<Button look={next ? 'quiet' : 'main'} onPress={leave}>{next ? 'Skip the set-up' : 'Go to Home'}</Button>}
-      lead={`Steps done: ${STEPS.filter((step) => progress[step]).length} of ${STEPS.length}. You can return to this page with “Set-up” in the navigation.`}>
+      lead={`Steps done: ${STEPS.filter((step) => progress[step]).length} of ${STEPS.length}. You can return to this page under Settings.`}>
       <ol className={css.steps}>
         <SetupStep {...state('model')} title="Connect a model"
           actions={<>
@@ -60,11 +70,21 @@ export default function SetupPage() {
           <SaveWarnings saved={provider} />
           <ConnectionResult key={test.variables?.name} test={test} />
         </SetupStep>
+        <SetupStep {...state('team')} title="Create a team"
+          actions={<>
+            {progress.team && !isSeparated && <DialogButton button="Turn separation on …" look="main"><SeparationForm /></DialogButton>}
+            <TeamForm look={look('team')} done={setNewTeam} afterSave={separatesAtOnce ? separateTeams : undefined} />
+          </>}
+          text={progress.team
+            ? <>The gateway has <Link to="/teams">{countOf(inventory.teams.length, 'team')}</Link>. {isSeparated ? 'Each sees only its own content.' : 'Teams can still read each other’s content.'}</>
+            : `A team gives people and applications models and a budget.${separatesAtOnce ? ' The first team also turns separation on, so that each team sees only its own content.' : ''}`}>
+          <SaveWarnings saved={newTeam} />
+        </SetupStep>
         <SetupStep {...state('key')} title="Create a key"
-          actions={<DialogButton button="New key for a team …" look={look('key')}><TeamKeyForm done={setIssued} /></DialogButton>}
+          actions={team && <DialogButton button="New service key …" look={look('key')}><ServiceKeyForm team={team} done={setIssued} /></DialogButton>}
           text={progress.key
-            ? <>The gateway has {countOf(inventory.keys.length, 'key')}. You can rotate and revoke keys under <Link to="/access">Keys and roles</Link>.</>
-            : "Clients get a Signalbox key with chosen models and a budget. The provider's key stays in the gateway."}>
+            ? <>You can rotate and revoke keys under <Link to="/access">Keys</Link>. People create their own after they sign in.</>
+            : "An application gets a key of its team. The provider's key stays in the gateway."}>
           {issued && <NewKey issued={issued} />}
         </SetupStep>
         <SetupStep {...state('call')} title="Make a first call" actions={progress.call && <ButtonLink href="/calls">Open the call log</ButtonLink>}

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { findProgress, type Inventory } from './progress'
 
-const empty: Inventory = { providers: [], keys: [], answeredCalls: [], tools: [{ name: 'echo', kind: 'builtin', approvers: ['role:admin'] }], policies: [] }
+const empty: Inventory = { providers: [], teams: [], keys: [], answeredCalls: [], tools: [{ name: 'echo', kind: 'builtin', approvers: ['role:admin'] }], policies: [] }
 
 test('built-in tools and shadow policies complete no step', () => {
   const rules = [{ effect: 'ask' as const, tools: ['*'] }]

@@ -1,24 +1,27 @@
 import type { Schemas } from '../api/gateway'
+import type { Team } from '../api/lists'
 
 /** What the gateway has, as far as the set-up is concerned. */
 export interface Inventory {
   providers: Pick<Schemas['Provider'], 'name' | 'kind'>[]
   keys: Pick<Schemas['Key'], 'principal'>[]
+  teams: Team[]
   answeredCalls: unknown[]
   tools: Pick<Schemas['Tool'], 'name' | 'kind' | 'approvers'>[]
   policies: Schemas['Policy'][]
 }
 
-export const STEPS = ['model', 'key', 'call', 'tools', 'approval'] as const
+export const STEPS = ['model', 'team', 'key', 'call', 'tools', 'approval'] as const
 export type Step = (typeof STEPS)[number]
 
 /** Returns the tools that somebody has added. */
 export const addedTools = <T extends { kind: string }>(tools: T[]): T[] => tools.filter(({ kind }) => kind !== 'builtin')
 
 /** Returns which steps are done. A policy in shadow mode holds no call, so it does not count. */
-export function findProgress({ providers, keys, answeredCalls, tools, policies }: Inventory): Record<Step, boolean> {
+export function findProgress({ providers, teams, keys, answeredCalls, tools, policies }: Inventory): Record<Step, boolean> {
   return {
     model: providers.length > 0,
+    team: teams.length > 0,
     key: keys.length > 0,
     call: answeredCalls.length > 0,
     tools: addedTools(tools).length > 0,

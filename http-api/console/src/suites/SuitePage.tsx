@@ -16,6 +16,7 @@ import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { RefreshError } from '../ui/RefreshError'
+import { ShareButton } from '../teams/Ownership'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, type Column } from '../ui/Table'
@@ -46,6 +47,7 @@ export default function SuitePage() {
   const lead = (suite.description || isRequired) && <>{suite.description} {isRequired && <>A change of <RequiredBy users={suite.requiredBy} /> must pass this suite.</>}</>
   return (
     <Page title={name} lead={lead} actions={<>
+      {mayWrite && <ShareButton kind="suite" name={name} ownership={suite.ownership} />}
       {mayWrite && !isRequired && (
         <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={remove}>
           <p>The suite, its {countOf(suite.cases, 'case')} and its evaluations are deleted permanently.</p>

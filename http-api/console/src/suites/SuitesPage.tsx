@@ -4,6 +4,7 @@ import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { EvaluationBadge } from '../evaluations/EvaluationBadge'
 import { usePages } from '../operate/usePages'
+import { isUseOnly, linkUnlessShared, ownerColumn } from '../teams/Ownership'
 import { DialogButton } from '../ui/DialogForm'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
@@ -24,11 +25,14 @@ export default function SuitesPage() {
     </>}>
       <Card title="All suites">
         <Table label="Suites" rows={rows} of={({ name }) => name} more={more} empty={ready ? empty : 'Loading …'} columns={[
-          { name: 'Name', wraps: true, show: ({ name, description }) => <><Link to="/suites/$name" params={{ name }}>{name}</Link><p className={css.note}>{description}</p></> },
-          { name: 'Cases', figures: true, show: ({ cases }) => cases.toLocaleString('en') },
-          { name: 'Latest evaluation', show: ({ name }) => <LatestEvaluation suite={name} /> },
-          { name: 'Required by', show: ({ requiredBy }) => requiredBy.length > 0 && <RequiredBy users={requiredBy} /> },
-          { name: 'Changed', show: ({ updatedAt }) => moment(updatedAt) },
+          { name: 'Name', wraps: true, show: (suite) => (
+            <>{linkUnlessShared(suite, <Link to="/suites/$name" params={{ name: suite.name }}>{suite.name}</Link>)}<p className={css.note}>{suite.description}</p></>
+          ) },
+          { name: 'Cases', figures: true, show: (suite) => !isUseOnly(suite) && suite.cases.toLocaleString('en') },
+          { name: 'Latest evaluation', show: (suite) => !isUseOnly(suite) && <LatestEvaluation suite={suite.name} /> },
+          { name: 'Required by', show: (suite) => !isUseOnly(suite) && suite.requiredBy.length > 0 && <RequiredBy users={suite.requiredBy} /> },
+          { name: 'Changed', show: (suite) => !isUseOnly(suite) && moment(suite.updatedAt) },
+          ownerColumn(),
         ]} />
       </Card>
     </Page>

@@ -1,6 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { ShareButton } from '../teams/Ownership'
 import { ActionDialog } from '../ui/ActionDialog'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
@@ -18,6 +19,7 @@ export function ServiceCard({ service, tools }: { service: Schemas['OpenApiServi
   const { name, baseUrl, operations = [] } = service
   const actions = usePermissions()('admin:openapi-service:write') && (
     <>
+      <ShareButton kind="openapi-service" name={name} ownership={service.ownership} />
       <ButtonLink href={`/tools/-import/${name}`}>Update</ButtonLink>
       <DeleteDialog kind="openapi-service" name={name} remove={() => unwrap(gateway.DELETE('/v1/openapi-services/{name}', { params: { path: { name } } }))}>
         <p>This also deletes its {countOf(operations.length, 'tool')}.</p>
@@ -25,7 +27,7 @@ export function ServiceCard({ service, tools }: { service: Schemas['OpenApiServi
     </>
   )
   return (
-    <Card title={name} lead={<span className={css.prose}>OpenAPI service at {baseUrl}</span>} actions={actions}>
+    <Card title={name} lead={<span className={css.prose}>OpenAPI service{baseUrl && ` at ${baseUrl}`}</span>} actions={actions}>
       <ToolTable label={`Tools of ${name}`} tools={tools} empty="This service has no tools." />
     </Card>
   )

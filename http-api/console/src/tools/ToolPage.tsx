@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { describeOwnership, isUseOnly, ShareButton } from '../teams/Ownership'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { DialogButton, DialogForm } from '../ui/DialogForm'
 import { parseAmount } from '../ui/formValues'
@@ -12,10 +13,10 @@ import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { Fields, Raw } from '../ui/Value'
-import { formatApprovers } from '../workflow/names'
 import { countOf } from '../ui/quantities'
 import { ApproversInput, SelectInput } from './fields'
 import { HttpRequestForm, ToolJsonDialog } from './OwnToolForms'
+import { ToolApproval } from './ToolApproval'
 import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
 import css from './Tools.module.css'
 import { RISKS, sourceOf, type Tool } from './toolSources'
@@ -39,12 +40,13 @@ export default function ToolPage() {
   const approvers = approversOf(tool, useList('/v1/policies', 'admin:policy:read'))
   const [saved, setSaved] = useState<unknown>()
   const source = sourceOf(tool)
-  const { method, path, url } = tool.config as Record<string, string | undefined>
-  const actions = may(permissionFor(tool)) && (
+  const { method, path, url } = (tool.config ?? {}) as Record<string, string | undefined>
+  const actions = !isUseOnly(tool) && may(permissionFor(tool)) && (
     <>
       {source.kind === 'own' && (
         <>
           <DeleteDialog kind="tool" name={name} remove={() => unwrap(gateway.DELETE('/v1/tools/{name}', { params }))} done={() => go({ to: '/tools' })} />
+          <ShareButton kind="tool" name={name} ownership={tool.ownership} />
           <ToolJsonDialog tool={tool} />
           {tool.kind === 'http' && <DialogButton button="Edit request …" look="plain"><HttpRequestForm tool={tool} done={setSaved} /></DialogButton>}
         </>
@@ -65,16 +67,16 @@ export default function ToolPage() {
           source: `${SOURCES[source.kind]} ${source.name}`,
           ...((path ?? url) && { request: `${method?.toUpperCase() ?? ''} ${path ?? url}`.trim() }),
           risk: RISKS[tool.risk],
-          approval: approvers.length > 0 ? `Every call waits for ${formatApprovers(approvers)}` : 'Only if a policy requires it',
-          ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome],
-          timeout: countOf(secondsOf(tool.timeout), 'second'),
+          ...(tool.ownership && { team: describeOwnership(tool.ownership) }),
+          ...(!isUseOnly(tool) && { ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome], timeout: countOf(secondsOf(tool.timeout), 'second') }),
         }} />
       </Card>
+      <Card title="Approval" lead="A guardrail or the defence against prompt injection can also hold a single call."><ToolApproval tool={tool} /></Card>
       {may(`tool:${name}:call`) && <TryTool key={name} tool={tool} />}
       <Card title="Definition">
         <div className={css.changes}>
           <details><summary>Schema of the arguments</summary><Raw value={tool.parameters} /></details>
-          <details><summary>Configuration</summary><Raw value={tool.config} /></details>
+          {!isUseOnly(tool) && <details><summary>Configuration</summary><Raw value={tool.config} /></details>}
         </div>
       </Card>
     </Page>

@@ -11,6 +11,8 @@ export type Order = keyof typeof ORDERS
 export interface Source { kind: 'own' | 'builtin' | 'openapi' | 'mcp'; name: string; item?: string }
 
 export function sourceOf(tool: Tool): Source {
+  // A tool that another team shares comes without its configuration.
+  if (!tool.config && tool.kind !== 'builtin') return { kind: 'own', name: '' }
   const config = tool.config as Record<string, string | undefined>
   if (tool.kind === 'openapi') return { kind: 'openapi', name: config.service ?? '', item: config.operation }
   if (tool.kind === 'mcp') return { kind: 'mcp', name: config.server ?? '', item: config.tool }

@@ -23,6 +23,8 @@ export function DialogButton({ button, look = 'quiet', children }: { button: str
 interface DialogFormProps<T> {
   title: string
   act?: string
+  /** Marks an action that ends or deletes something. */
+  stop?: boolean
   /** Saves the form. It throws an error whose message tells the user what to correct. */
   send: () => Promise<T>
   done?: ((saved: T) => void) | undefined
@@ -34,7 +36,7 @@ interface DialogFormProps<T> {
 }
 
 /** The form inside a `DialogButton`. It closes the dialog after a successful save. */
-export function DialogForm<T>({ title, act = 'Save', send, done, outcome, labels = {}, children }: DialogFormProps<T>) {
+export function DialogForm<T>({ title, act = 'Save', stop, send, done, outcome, labels = {}, children }: DialogFormProps<T>) {
   const cache = useQueryClient()
   const dialog = useContext(OverlayTriggerStateContext)
   const outcomeId = useId()
@@ -67,7 +69,7 @@ export function DialogForm<T>({ title, act = 'Save', send, done, outcome, labels
       {run.error && <div role="alert" className={css.fault}>{describeFailure(run.error, labels).map((line) => <p key={line}>{line}</p>)}</div>}
       <div className={css.acts}>
         <Button look="quiet" onPress={() => dialog?.close()}>Cancel</Button>
-        <Button type="submit" look="main" isPending={run.isPending}>{act}</Button>
+        <Button type="submit" look={stop ? 'stop' : 'main'} isPending={run.isPending}>{act}</Button>
       </div>
     </form>
   )

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
-import { definition } from '../api/reads'
+import { definition, me } from '../api/reads'
 import { cost } from '../conversation/usage'
 import { formatRequester } from '../pages/decision'
 import { useNow } from './now'
@@ -16,13 +16,19 @@ export function RunLine({ line }: { line: Line }) {
   const workflow = useQuery(definition(line.workflow)).data?.definition
   const now = useNow()
   const state = stateOf(line)
+  const viewer = useQuery(me).data
+  const owner = line.owner?.principal ?? ''
+  // Reading another person's run is refused or audited, so a list does not do it.
+  const isPrivate = !viewer || (viewer.separation === 'teams' && owner.startsWith('user:') && owner !== viewer.principal)
   // A list entry does not include the current step of a run that is not waiting.
-  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: state === 'running' || state === 'failed' }).data
+  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: !isPrivate && (state === 'running' || state === 'failed') }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
   const { title, subtitle } = useTrialCaptions(line.id) ?? captions(line, workflow)
   return (
     <div className={css.line}>
-      <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{line.labels[REPLAY_LABEL] && <><i className={css.replay}>Replay</i> </>}{subtitle}</span></Link>
+      {viewer && isPrivate && !viewer.administrator && !viewer.auditor
+        ? <div className={css.private}><b title={title}>{title}</b><span>Private to {owner}</span></div>
+        : <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{line.labels[REPLAY_LABEL] && <><i className={css.replay}>Replay</i> </>}{subtitle}</span></Link>}
       <Track sections={sections(line, workflow, at)} />
       <span className={css.start}><time dateTime={line.startedAt}>{timestamp(line.startedAt)}</time><span title={line.startedBy}>{line.startedBy && formatRequester(line.startedBy)}</span></span>
       <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}{!!line.costMicros && <span>{cost(line.costMicros)}</span>}</span>

@@ -7,53 +7,50 @@ import { me, myApprovals } from '../api/reads'
 import { Button } from './Button'
 import { Moon, More, SignOut, Sun } from './icons'
 import { Logo } from './Logo'
-import { PARENT_ENTRIES, useNavigation } from './navigation'
-import { toWords } from '../workflow/condition'
+import { PHONE_SECTIONS, SECTION_ICONS, useSections } from './navigation'
+import { sectionAt } from './sections'
 import css from './Shell.module.css'
 
 export function Shell() {
   const waiting = useQuery(myApprovals).data?.items.length ?? 0
   const who = useQuery(me).data
   const up = useLive()
-  const { daily, groups } = useNavigation()
-  const parent = useLocation({ select: ({ pathname }) => PARENT_ENTRIES[pathname.split('/')[1] ?? ''] })
-  const statusOf = (to: string) => (to === parent ? 'active' : undefined)
+  const sections = useSections()
+  const pathname = useLocation({ select: (location) => location.pathname })
+  const current = sectionAt(sections, pathname)
+  const tabs = current?.tabs.some(({ to }) => to === pathname) ? current.tabs : []
   return (
     <div className={css.shell}>
       <a href="#content" className={css.skip}>Skip to content</a>
       <header className={css.bar}>
         <Link to="/" className={css.name}><Logo />Signalbox</Link>
         <nav aria-label="Main">
-          {daily.map(({ to, label, icon: Icon }) => (
-            <Link key={to} to={to} activeOptions={{ exact: to === '/', includeSearch: false }} className={css.place} data-status={statusOf(to)}>
-              <Icon size={18} strokeWidth={1.9} aria-hidden />
-              <span>{label}</span>
-              {to === '/approvals' && waiting > 0 && <b><span className="hidden">pending: </span>{waiting}</b>}
-            </Link>
-          ))}
-          <Link to="/more" className={`${css.place} ${css.more}`}><More size={18} aria-hidden /><span>More</span></Link>
+          {sections.map((section, index) => {
+            const Icon = SECTION_ICONS[section.name]
+            return (
+              <Link key={section.name} to={section.to} activeOptions={{ exact: true, includeSearch: false }} className={css.place}
+                data-current={section === current || undefined} data-overflow={index >= PHONE_SECTIONS || undefined}>
+                <Icon size={18} strokeWidth={1.9} aria-hidden />
+                <span>{section.name}</span>
+                {section.name === 'Approvals' && waiting > 0 && <b><span className="hidden">pending: </span>{waiting}</b>}
+              </Link>
+            )
+          })}
+          <Link to="/more" className={`${css.place} ${css.more}`} data-current={pathname === '/more' || undefined}><More size={18} aria-hidden /><span>More</span></Link>
         </nav>
-        <div className={css.groups}>
-          {groups.map(({ title, entries }) => (
-            <nav key={title} aria-label={title}>
-              <p aria-hidden>{title}</p>
-              {entries.map(({ to, label, icon: Icon }) => (
-                <Link key={to} to={to} activeOptions={{ includeSearch: false }} className={css.place} data-status={statusOf(to)}>
-                  <Icon size={16} strokeWidth={1.9} aria-hidden />
-                  <span>{label}</span>
-                </Link>
-              ))}
-            </nav>
-          ))}
-        </div>
         <div className={css.me}>
-          {who && <span className={css.who}><b>{who.name}</b><span className="quiet">{who.roles.map(toWords).join(', ') || (who.localAdmin ? 'administrator' : who.principal)}</span></span>}
+          {who && <Link to="/account" className={css.who} title={who.name}><b>{who.name}</b><span className="quiet">Your account</span></Link>}
           <Theme />
           <Button look="quiet" icon aria-label="Sign out" onPress={() => void signOut()}><SignOut size={17} /></Button>
         </div>
       </header>
       <main id="content" className={css.content} tabIndex={-1}>
         {!up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
+        {tabs.length > 1 && (
+          <nav aria-label={current!.name} className={css.tabs}>
+            <div>{tabs.map(({ to, label }) => <Link key={to} to={to} activeOptions={{ includeSearch: false }}>{label}</Link>)}</div>
+          </nav>
+        )}
         <Outlet />
       </main>
     </div>

@@ -1,6 +1,10 @@
 /** Formats a count with its noun, for example "1 call" or "1,200 calls". */
 export const countOf = (count: number, noun: string): string => `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
 
+/** Lists the first names and counts the rest, for example "a, b and 3 more". */
+export const abridge = (names: string[], max: number): string =>
+  names.slice(0, max).join(', ') + (names.length > max ? ` and ${(names.length - max).toLocaleString('en')} more` : '')
+
 const ISO_DURATION = /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?)?$/
 const FIXED_UNITS = [['day', 86_400], ['hour', 3_600], ['minute', 60]] as const
 

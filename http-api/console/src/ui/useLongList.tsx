@@ -2,8 +2,6 @@ import { useState } from 'react'
 import { Input, Label, SearchField } from 'react-aria-components'
 import { Toolbar } from './Table'
 
-const MORE_ROWS = 200
-
 /**
  * Shows the start of a list that is loaded in full. `rows` and `more` are for a `Table`.
  * `search` is a field that filters the list by name. It is absent while the whole list fits.
@@ -19,5 +17,5 @@ export function useLongList<T>(all: T[], label: string, nameOf: (item: T) => str
       <p role="status" className="quiet">{Math.min(limit, found.length).toLocaleString('en')} of {found.length.toLocaleString('en')} shown</p>
     </Toolbar>
   )
-  return { search, rows: found.slice(0, limit), more: found.length > limit ? () => setLimit(limit + MORE_ROWS) : undefined }
+  return { search, rows: found.slice(0, limit), more: found.length > limit ? () => setLimit(limit + 4 * firstRows) : undefined }
 }

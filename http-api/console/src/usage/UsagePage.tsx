@@ -1,79 +1,81 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
-import { Link, useNavigate, useSearch } from '@tanstack/react-router'
+import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
-import { fetchAll, wholeList } from '../api/lists'
+import { fetchAll } from '../api/lists'
 import { usePermissions } from '../api/permissions'
-import { describeLimits, describeScope } from '../operate/budgets'
+import { useViewer } from '../api/viewer'
 import { Button, ButtonLink } from '../ui/Button'
 import { download } from '../ui/download'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
-import { Card, Table, Toolbar } from '../ui/Table'
-import { TextInput } from '../ui/TextInput'
-import { BudgetBalance } from './BudgetBalance'
-import { daysOf, DIMENSIONS, METRICS, presetPeriods, type Dimension, type Metric, type Period, type UsageRow } from './report'
+import { Toolbar } from '../ui/Table'
+import { SelectField, TextInput } from '../ui/TextInput'
+import { useAddress } from '../ui/useAddress'
+import { OwnerFilters } from './OwnerFilters'
+import { daysOf, DIMENSIONS, METRICS, presetPeriods, timesOf, type Dimension, type Interval, type Metric, type Period, type UsageFilters, type UsageRow } from './report'
+import { SpendingSummary } from './SpendingSummary'
+import css from './Usage.module.css'
 import { UsageReport } from './UsageReport'
 
 const CUSTOM = 'Custom'
 const REFRESH_MS = 30_000
-
-/** The page's choices. They are kept in its address, so that a report can be shared. */
-interface View { period?: string; from?: string; to?: string; by?: string; show?: string }
+const MAX_DAILY_BARS = 100
+const FILTERS = Object.keys(DIMENSIONS) as Dimension[]
+const METRIC_LABELS = Object.fromEntries(Object.entries(METRICS).map(([key, { label }]) => [key, label]))
 
 export default function UsagePage() {
-  const view: View = useSearch({ strict: false })
-  const navigate = useNavigate()
-  const change = (next: View) => void navigate({ search: { ...view, ...next } as never, replace: true, resetScroll: false })
-  const [presets] = useState(() => presetPeriods(Date.now()))
-  const periodName = [...Object.keys(presets), CUSTOM].find((name) => name === view.period) ?? 'Last 30 days'
-  const period = presets[periodName] ?? { from: String(view.from ?? ''), to: String(view.to ?? '') }
-  const dimension = (Object.keys(DIMENSIONS).find((key) => key === view.by) ?? 'team') as Dimension
-  const metric = (Object.keys(METRICS).find((key) => key === view.show) ?? 'cost') as Metric
-  const days = daysOf(period)
-  const usage = useQuery({
-    queryKey: ['/v1/usage', period, dimension],
-    queryFn: ({ signal }) => fetchAll<UsageRow>('/v1/usage', { ...period, by: `${dimension},day` }, signal),
-    enabled: days.length > 0,
-    refetchInterval: REFRESH_MS,
-  })
-  const exporting = useMutation({ mutationFn: () => downloadCsv(period) })
-  const error = usage.error ?? exporting.error
+  const [{ period: chosen, from = '', to = '', by, show, per, ...filters }, change] = useAddress(['period', 'from', 'to', 'by', 'show', 'per', ...FILTERS])
+  const viewer = useViewer()
   const may = usePermissions()
+  const seesAll = viewer.separation === 'teams' ? viewer.administrator || viewer.auditor : may('usage:read')
+  const [presets] = useState(() => presetPeriods(Date.now()))
+  const periodNames = [...Object.keys(presets), CUSTOM]
+  const periodName = periodNames.find((name) => name === chosen) ?? 'Last 30 days'
+  const period = presets[periodName] ?? { from, to }
+  const dimension = FILTERS.find((key) => key === by) ?? (seesAll ? 'team' : viewer.led.length > 0 ? 'key' : 'model')
+  const metric = (Object.keys(METRICS).find((key) => key === show) ?? 'cost') as Metric
+  const days = daysOf(period).length
+  const interval: Interval = per === 'day' || per === 'month' ? per : days > MAX_DAILY_BARS ? 'month' : 'day'
+  const query = { ...period, ...filters, by: `${dimension},${interval}` }
+  const usage = useQuery({ queryKey: ['/v1/usage', query], queryFn: ({ signal }) => fetchAll<UsageRow>('/v1/usage', query, signal), enabled: days > 0, refetchInterval: REFRESH_MS })
+  const exporting = useMutation({ mutationFn: () => downloadCsv(period, filters, [interval, 'team', 'key', 'model', ...(dimension === 'endUser' ? [dimension] : [])]) })
+  const error = usage.error ?? exporting.error
+  const isFiltered = Object.keys(filters).length > 0
+  const whose = seesAll ? 'all model calls' : viewer.led.length > 0 ? 'your calls and those of the teams that you lead' : 'your model calls'
   return (
-    <Page title="Usage" lead="The cost and tokens of all model calls. Calls that failed without using a token are counted separately. Requests refused for their key or permissions are only in the audit log. Days begin at midnight UTC."
-      actions={<Button isDisabled={days.length === 0} isPending={exporting.isPending} onPress={() => exporting.mutate()}>Export CSV</Button>}>
-      <Toolbar>
-        <Select label="Period" value={periodName} options={[...Object.keys(presets), CUSTOM].map((name) => [name, name])}
-          onChange={(name) => change({ period: name, ...(name === CUSTOM ? period : { from: undefined, to: undefined }) })} />
-        {periodName === CUSTOM && <>
-          <DayInput label="First day" initial={period.from} onChange={(from) => change({ from })} />
-          <DayInput label="Last day" initial={period.to} onChange={(to) => change({ to })} />
-        </>}
-        <Select label="Group by" value={dimension} options={Object.entries(DIMENSIONS)} onChange={(by) => change({ by })} />
-        <Select label="Show" value={metric} options={Object.entries(METRICS).map(([key, { label }]) => [key, label])} onChange={(show) => change({ show })} />
-      </Toolbar>
-      {days.length === 0 && <Notice>Choose a first day and a last day that is at most two years later.</Notice>}
+    <Page title="Usage" lead={`The cost and tokens of ${whose}. Days begin at midnight UTC.`} actions={days > 0 && <>
+      <ButtonLink href={`/calls?${new URLSearchParams(Object.entries({ ...filters, ...timesOf(period) }).map(([name, value]) => [name, JSON.stringify(value)]))}`}>List calls</ButtonLink>
+      <Button isPending={exporting.isPending} onPress={() => exporting.mutate()}>Export CSV</Button>
+    </>}>
+      <div className={css.controls}>
+        <Toolbar>
+          <SelectField label="Period" value={periodName} options={Object.fromEntries(periodNames.map((name) => [name, name]))}
+            onChange={(name) => change({ period: name, per: undefined, ...(name === CUSTOM ? period : { from: undefined, to: undefined }) })} />
+          {periodName === CUSTOM && <>
+            <DayInput label="First day" initial={period.from} onChange={(day) => change({ from: day })} />
+            <DayInput label="Last day" initial={period.to} onChange={(day) => change({ to: day })} />
+          </>}
+          <SelectField label="Interval" value={interval} options={{ day: 'Day', month: 'Month' }} onChange={(next) => change({ per: next })} />
+          <SelectField label="Group by" value={dimension} options={DIMENSIONS} onChange={(next) => change({ by: next })} />
+          <SelectField<string> label="Show" value={metric} options={METRIC_LABELS} onChange={(next) => change({ show: next })} />
+        </Toolbar>
+        <Toolbar>
+          <OwnerFilters filters={filters} onChange={change} />
+          {isFiltered && <Button look="quiet" onPress={() => change(Object.fromEntries(FILTERS.map((name) => [name, undefined])))}>Clear filters</Button>}
+        </Toolbar>
+      </div>
+      {days === 0 && <Notice>Choose a first day and a last day that is at most two years later.</Notice>}
       {error && <Notice tone="failure">{error.message}</Notice>}
       {usage.isLoading && <p className="quiet" role="status">Loading …</p>}
-      {usage.data?.length === 0 && (
-        <p>No model was called in this period. Choose another period{may('admin:key:write') && <>, or <Link to="/setup">make a first call</Link></>}.</p>
-      )}
-      {!!usage.data?.length && <UsageReport rows={usage.data} days={days} dimension={dimension} metric={metric} />}
-      {may('admin:budget:read') && <Budgets />}
+      {usage.data?.length === 0 && (isFiltered
+        ? <p>No call in this period matches the filters.</p>
+        : <p>No model was called in this period. Choose another period, or <Link to="/playground">try a model</Link>.</p>)}
+      {!!usage.data?.length && <UsageReport key={dimension} rows={usage.data} period={period} interval={interval} filters={filters} dimension={dimension} metric={metric} />}
+      {filters.team && (seesAll || viewer.led.includes(filters.team))
+        ? <SpendingSummary title={`Budgets of ${filters.team}`} filters={{ team: filters.team }} budgets={{ team: filters.team }} />
+        : !seesAll && <SpendingSummary title="Your budgets" filters={{ key: viewer.principal }} budgets={{ mine: true }} />}
     </Page>
-  )
-}
-
-function Select({ label, value, options, onChange }: { label: string; value: string; options: [string, string][]; onChange: (value: string) => void }) {
-  const id = `usage-${label.replace(' ', '-')}`
-  return (
-    <div>
-      <label htmlFor={id}>{label}</label>
-      <select id={id} value={value} onChange={(event) => onChange(event.target.value)}>
-        {options.map(([key, text]) => <option key={key} value={key}>{text}</option>)}
-      </select>
-    </div>
   )
 }
 
@@ -83,27 +85,12 @@ function DayInput({ label, initial, onChange }: { label: string; initial: string
   return <TextInput label={label} kind="date" value={day} onChange={(next) => { setDay(next); onChange(next) }} />
 }
 
-function Budgets() {
-  const { data, error } = useQuery(wholeList('/v1/budgets'))
-  const budgets = (data ?? []).filter(({ limits }) => limits)
-  return (
-    <Card title="Budgets" lead="Each budget counts its own current period." actions={<ButtonLink href="/limits">Edit budgets</ButtonLink>}>
-      <Table label="Budgets" rows={budgets} of={({ name }) => name!} empty={error?.message ?? (data ? 'No budget limits spending.' : 'Loading …')} columns={[
-        { name: 'Name', show: ({ name }) => name },
-        { name: 'Scope', show: ({ scope }) => describeScope(scope) },
-        { name: 'Limit', show: describeLimits },
-        { name: 'Left', show: ({ name }) => <BudgetBalance name={name!} /> },
-      ]} />
-    </Card>
-  )
-}
-
 /** Saves the gateway's CSV report of the period, and follows its pages. */
-async function downloadCsv(period: Period): Promise<void> {
+async function downloadCsv(period: Period, filters: UsageFilters, columns: string[]): Promise<void> {
   const pages: string[] = []
   let cursor: string | undefined
   do {
-    const query = { ...period, by: 'day,team,key,model', format: 'csv' as const, limit: 10_000, cursor }
+    const query = { ...period, ...filters, by: columns.join(','), format: 'csv' as const, limit: 10_000, cursor }
     const request = gateway.GET('/v1/usage', { params: { query }, parseAs: 'text' })
     const text = await unwrap<string>(request)
     pages.push(pages.length === 0 ? text : text.slice(text.indexOf('\n') + 1))

@@ -1,31 +1,49 @@
-import { lazy, Suspense, useState } from 'react'
+import { Link } from '@tanstack/react-router'
+import { lazy, Suspense } from 'react'
 import { MoreFields } from '../ui/DialogForm'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
-import { dailySeries, formatDay, groupRows, METRICS, sumRows, type Dimension, type Group, type Metric, type Totals, type UsageRow } from './report'
+import { useLongList } from '../ui/useLongList'
+import { dailySeries, DIMENSIONS, formatDay, groupRows, intervalsOf, METRICS, sumRows, timesOf } from './report'
+import type { Dimension, Group, Interval, Metric, Period, Totals, UsageFilters, UsageRow } from './report'
 import css from './Usage.module.css'
 
 const DailyChart = lazy(() => import('./DailyChart'))
 
-const ROWS_PER_PAGE = 20
+const ROWS_PER_PAGE = 10
 
-const TOTAL_COLUMNS: Column<Group>[] = [
-  { name: 'Cost', figures: true, show: (group) => <Cost totals={group} /> },
-  { name: 'Tokens', figures: true, show: ({ tokens }) => tokens.toLocaleString('en') },
-  { name: 'Answered calls', figures: true, show: ({ calls }) => calls.toLocaleString('en') },
-  { name: 'Failed calls', figures: true, show: ({ failed }) => failed.toLocaleString('en') },
-]
+/** The dimension that a click on a name opens next. */
+const NEXT_DIMENSION: Record<Dimension, Dimension> = { team: 'key', person: 'model', key: 'model', endUser: 'model', model: 'team' }
 
-/** The totals of a period, their chart by day, and their table by team, key or model. */
-export function UsageReport({ rows, days, dimension, metric }: { rows: UsageRow[]; days: string[]; dimension: Dimension; metric: Metric }) {
-  const [shown, show] = useState(ROWS_PER_PAGE)
+/** `callsOf` returns the filters that select the calls of a row in the call log, if any do. */
+function totalColumns(callsOf: (group: Group) => object | undefined): Column<Group>[] {
+  const linked = (group: Group, count: number, status: string) => {
+    const filters = callsOf(group)
+    return filters && count > 0 ? <Link to="/calls" search={{ ...filters, status } as never}>{count.toLocaleString('en')}</Link> : count.toLocaleString('en')
+  }
+  return [
+    { name: 'Cost', figures: true, show: (group) => <Cost totals={group} /> },
+    { name: 'Tokens', figures: true, show: ({ tokens }) => tokens.toLocaleString('en') },
+    { name: 'Answered calls', figures: true, show: (group) => linked(group, group.calls, '200') },
+    { name: 'Failed calls', figures: true, show: (group) => linked(group, group.failed, 'failed') },
+  ]
+}
+
+interface UsageReportProps { rows: UsageRow[]; period: Period; interval: Interval; filters: UsageFilters; dimension: Dimension; metric: Metric }
+
+/** The totals of a period, their chart by day or month, and their table by one dimension. Names narrow the report, and counts lead to the calls. */
+export function UsageReport({ rows, period, interval, filters, dimension, metric }: UsageReportProps) {
   const totals = sumRows(rows)
   const groups = groupRows(rows, dimension, metric)
-  const series = dailySeries(groups, days, metric)
-  const byDay = groupRows(rows, 'day', metric).sort((a, b) => b.name.localeCompare(a.name))
+  const noun = DIMENSIONS[dimension].toLowerCase()
+  const listed = useLongList(groups, `Search by ${noun}`, ({ name }) => name, ROWS_PER_PAGE)
+  const days = intervalsOf(period, interval)
+  const series = dailySeries(groups, days, metric, interval)
+  const byDay = groupRows(rows, interval, metric).sort((a, b) => b.name.localeCompare(a.name))
   const { label } = METRICS[metric]
+  const narrowTo = (value: string) => (before: object) => ({ ...before, [dimension]: value, by: NEXT_DIMENSION[dimension] })
   return (
     <>
       <dl className={css.totals}>
@@ -35,25 +53,29 @@ export function UsageReport({ rows, days, dimension, metric }: { rows: UsageRow[
       {totals.unpriced > 0 && (
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} without a price. Group by model to see which models need a price on the page Providers.</Notice>
       )}
-      <Card title={`${label} by day`}>
+      <Card title={`${label} by ${interval}`}>
         <Suspense fallback={<div className={css.chart} />}><DailyChart days={days} series={series} metric={metric} /></Suspense>
         <ul className={css.legend} aria-hidden>
           {series.map(({ name }, index) => <li key={name}><i style={{ background: `var(--series-${index})` }} />{name}</li>)}
         </ul>
-        <MoreFields title="Show the days as a table">
-          <Table label="Usage by day" rows={byDay} of={({ name }) => name} empty="" columns={[{ name: 'Day', show: ({ name }) => formatDay(name) }, ...TOTAL_COLUMNS]} />
+        <MoreFields title={`Show the ${interval}s as a table`}>
+          <Table label={`Usage by ${interval}`} rows={byDay} of={({ name }) => name} empty="" columns={[
+            { name: interval === 'day' ? 'Day' : 'Month', show: ({ name }) => formatDay(name) },
+            ...totalColumns(({ name }) => ({ ...filters, ...timesOf(period, name) })),
+          ]} />
         </MoreFields>
       </Card>
-      <Card title={`${label} by ${dimension}`}>
-        <Table label={`Usage by ${dimension}`} rows={groups.slice(0, shown)} of={({ name }) => name} empty=""
-          more={groups.length > shown ? () => show(shown + ROWS_PER_PAGE) : undefined} columns={[
+      <Card title={`${label} by ${noun}`}>
+        {listed.search}
+        <Table label={`Usage by ${noun}`} rows={listed.rows} of={({ name }) => name} empty="Nothing matches this search."
+          more={listed.more} columns={[
             { name: 'Name', show: (group) => (
               <div className={css.share}>
-                {group.name}
+                {group.value ? <Link to="/usage" search={narrowTo(group.value) as never}>{group.name}</Link> : group.name}
                 <div className={css.meter} aria-hidden><i style={{ width: `${(100 * group[metric]) / (totals[metric] || 1)}%` }} /></div>
               </div>
             ) },
-            ...TOTAL_COLUMNS,
+            ...totalColumns(({ value }) => (value ? { ...filters, [dimension]: value, ...timesOf(period) } : undefined)),
           ]} />
       </Card>
     </>

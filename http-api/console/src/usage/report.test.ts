@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { dailySeries, daysOf, groupRows, presetPeriods, type UsageRow } from './report'
+import { dailySeries, daysOf, groupRows, intervalsOf, presetPeriods, timesOf, type UsageRow } from './report'
 
 const row = (team: string | null, day: string, costMicros: number): UsageRow => (
   { team, day, costMicros, calls: 1, inputTokens: 0, cachedInputTokens: 0, outputTokens: 0, cacheWriteTokens: 0, reasoningTokens: 0, unpricedCalls: 0, failedCalls: 0 }
@@ -10,6 +10,13 @@ test('periods are whole days in UTC, and calendar months', () => {
   expect(periods['Last month']).toEqual({ from: '2028-02-01', to: '2028-02-29' })
   expect(daysOf(periods['This month']!)).toEqual(['2028-03-01', '2028-03-02', '2028-03-03'])
   expect([daysOf({ from: '', to: '2028-01-01' }), daysOf({ from: '2028-01-02', to: '2028-01-01' })]).toEqual([[], []])
+})
+
+test('a link to the calls of a month stays inside the chosen period', () => {
+  const period = { from: '2028-01-20', to: '2028-02-10' }
+  expect(intervalsOf(period, 'month')).toEqual(['2028-01', '2028-02'])
+  expect(timesOf(period, '2028-01')).toEqual({ from: '2028-01-20T00:00:00Z', to: '2028-02-01T00:00:00Z' })
+  expect(presetPeriods(Date.parse('2028-01-31'))['November 2027']).toEqual({ from: '2027-11-01', to: '2027-11-30' })
 })
 
 test('the series of a day add up to its total, however many groups there are', () => {

@@ -10,6 +10,13 @@ const DAY_MS = 86_400_000
 const MAX_DAYS = 731
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
 
+function monthBefore(now: number, months: number): Period {
+  const [year, month] = [new Date(now).getUTCFullYear(), new Date(now).getUTCMonth() - months]
+  return { from: dayOf(Date.UTC(year, month, 1)), to: dayOf(Date.UTC(year, month + 1, 0)) }
+}
+
+const formatMonth = (day: string, month: 'short' | 'long') => new Date(day).toLocaleDateString('en-GB', { month, year: 'numeric', timeZone: 'UTC' })
+
 /** The periods that the page offers, for the given time. */
 export function presetPeriods(now: number): Record<string, Period> {
   const to = dayOf(now)
@@ -23,6 +30,8 @@ export function presetPeriods(now: number): Record<string, Period> {
     'This month': { from: firstOfMonth(to), to },
     'Last month': { from: firstOfMonth(endOfLastMonth), to: endOfLastMonth },
     'Last 90 days': lastDays(90),
+    'Last 12 months': { from: monthBefore(now, 11).from, to },
+    ...Object.fromEntries(Array.from({ length: 10 }, (_, i) => monthBefore(now, i + 2)).map((month) => [formatMonth(month.from, 'long'), month])),
   }
 }
 
@@ -32,7 +41,21 @@ export function daysOf({ from, to }: Period): string[] {
   return count >= 1 && count <= MAX_DAYS ? Array.from({ length: count }, (_, i) => dayOf(Date.parse(from) + i * DAY_MS)) : []
 }
 
-export const formatDay = (day: string): string => new Date(day).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' })
+/** The length of one bar of the chart. */
+export type Interval = 'day' | 'month'
+
+/** Lists the days of a period, or its months as in `2026-01`. */
+export const intervalsOf = (period: Period, interval: Interval): string[] => [...new Set(daysOf(period).map((day) => (interval === 'day' ? day : day.slice(0, 7))))]
+
+/** Formats a day or a month. */
+export const formatDay = (day: string): string =>
+  (day.length === 7 ? formatMonth(day, 'short') : new Date(day).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' }))
+
+/** Returns the times between which the calls of a period lie, or those of one of its days or months. */
+export function timesOf(period: Period, part = ''): Period {
+  const days = daysOf(period).filter((day) => day.startsWith(part))
+  return { from: `${days[0]}T00:00:00Z`, to: `${dayOf(Date.parse(days.at(-1) ?? period.to) + DAY_MS)}T00:00:00Z` }
+}
 
 export interface Totals { cost: number; tokens: number; calls: number; unpriced: number; failed: number }
 
@@ -43,8 +66,11 @@ export const METRICS = {
 }
 export type Metric = keyof typeof METRICS
 
-export const DIMENSIONS = { team: 'Team', key: 'Key', model: 'Model' }
+export const DIMENSIONS = { team: 'Team', person: 'Person', key: 'Key', model: 'Model', endUser: 'End user' }
 export type Dimension = keyof typeof DIMENSIONS
+
+/** Each dimension is also a filter of the usage report and of the call log. */
+export type UsageFilters = Partial<Record<Dimension, string>>
 
 /** Adds up rows. The cost is in dollars. */
 export function sumRows(rows: UsageRow[]): Totals {
@@ -58,28 +84,29 @@ export function sumRows(rows: UsageRow[]): Totals {
   }
 }
 
-export interface Group extends Totals { name: string; rows: UsageRow[] }
+/** `value` is absent for the calls that have none in the dimension, such as those of no team. */
+export interface Group extends Totals { name: string; value?: string; rows: UsageRow[] }
 
 /** Groups rows by a dimension, with the largest group first. */
-export function groupRows(rows: UsageRow[], dimension: Dimension | 'day', metric: Metric): Group[] {
+export function groupRows(rows: UsageRow[], dimension: Dimension | Interval, metric: Metric): Group[] {
   const groups = new Map<string, UsageRow[]>()
   for (const row of rows) {
-    const name = row[dimension] || `No ${dimension}`
+    const name = row[dimension] || `No ${dimension === 'endUser' ? 'end user' : dimension}`
     if (!groups.has(name)) groups.set(name, [])
     groups.get(name)!.push(row)
   }
-  return [...groups].map(([name, members]) => ({ name, rows: members, ...sumRows(members) })).sort((a, b) => b[metric] - a[metric] || b.calls - a.calls)
+  return [...groups].map(([name, members]) => ({ name, value: members[0]![dimension] ?? undefined, rows: members, ...sumRows(members) })).sort((a, b) => b[metric] - a[metric] || b.calls - a.calls)
 }
 
 /** The number of groups that have a colour of their own. */
 export const MAX_SERIES = 5
 
 /** Returns the daily values of the largest groups. The other groups form one last series, so that each bar shows the day's total. */
-export function dailySeries(groups: Group[], days: string[], metric: Metric): { name: string; values: number[] }[] {
+export function dailySeries(groups: Group[], days: string[], metric: Metric, interval: Interval = 'day'): { name: string; values: number[] }[] {
   const rest = groups.slice(MAX_SERIES)
   const others = rest.length > 1 ? [{ name: `${rest.length} others`, rows: rest.flatMap(({ rows }) => rows) }] : rest
   return [...groups.slice(0, MAX_SERIES), ...others].map(({ name, rows }) => {
-    const byDay = new Map(groupRows(rows, 'day', metric).map((day) => [day.name, day[metric]]))
+    const byDay = new Map(groupRows(rows, interval, metric).map((day) => [day.name, day[metric]]))
     return { name, values: days.map((day) => byDay.get(day) ?? 0) }
   })
 }

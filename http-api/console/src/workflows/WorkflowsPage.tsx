@@ -1,7 +1,9 @@
 import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
+import { useViewer } from '../api/viewer'
 import { drafts } from '../editor/draft'
+import { describeOwnership, isUseOnly, ShareButton } from '../teams/Ownership'
 import { StatusBadge, STATE_LABELS } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
 import { stateOf } from '../ui/runs'
@@ -17,6 +19,7 @@ export default function WorkflowsPage() {
   const { data: all } = useSuspenseQuery(workflows)
   const runs = useQuery(recent).data?.items ?? []
   const timed = useQuery(schedules).data?.items ?? []
+  const isSeparated = useViewer().separation === 'teams'
   const [begun] = useState(drafts)
   const [sought, setSought] = useState('')
   const fits = ({ namespace, name }: { namespace: string; name: string }) => `${namespace} ${name} ${heading(name)}`.toLowerCase().includes(sought.trim().toLowerCase())
@@ -36,18 +39,21 @@ export default function WorkflowsPage() {
           </div>
         ))}
         {shown.map((one) => {
-          const { namespace, name, version, versions, createdAt } = one
+          const { namespace, name, version, versions, createdAt, ownership } = one
           const clock = timed.find(of(one))
           return (
             <div key={`${namespace}/${name}`} className={css.line}>
-              <Link to="/workflows/$namespace/$name" params={{ namespace, name }} className={css.name}>
-                <b>{heading(name)}</b><span>{namespace}, version {version}{versions > 1 && ` of ${versions}`}{createdAt && `, ${moment(createdAt)}`}</span>
+              <Link to={isUseOnly(one) ? '/workflows/$namespace/$name/start' : '/workflows/$namespace/$name'} params={{ namespace, name }} className={css.name}>
+                <b>{heading(name)}</b><span>{namespace}, version {version}{versions > 1 && ` of ${versions}`}{createdAt && `, ${moment(createdAt)}`}{ownership?.team && `, team ${describeOwnership(ownership)}`}</span>
               </Link>
               <span className={css.when}>{clock ? <>{describeSchedule(clock)}{clock.nextAt && <span>next {moment(clock.nextAt)}</span>}</> : begun.some((draft) => draft.name === name && draft.namespace === namespace) ? <span className={css.draft}>Your draft</span> : null}</span>
               <span className={css.runs}>
                 {runs.filter(of(one)).slice(0, 5).map((run) => <Link key={run.id} to="/runs/$id" params={{ id: run.id }} title={`${STATE_LABELS[stateOf(run)]}, ${moment(run.startedAt)}`}><StatusBadge state={stateOf(run)} small word={false} /></Link>)}
               </span>
-              <ButtonLink href={`/workflows/${namespace}/${name}/start`} aria-label={`Start ${heading(name)}`}>Start …</ButtonLink>
+              <span className={css.acts}>
+                {isSeparated && namespace !== 'crews' && <ShareButton kind="workflow" namespace={namespace} name={name} ownership={ownership} />}
+                <ButtonLink href={`/workflows/${namespace}/${name}/start`} aria-label={`Start ${heading(name)}`}>Start …</ButtonLink>
+              </span>
             </div>
           )
         })}

@@ -1,0 +1,83 @@
+// Takes the pictures of the documentation. With PICTURES=FOLDER, it also checks the pages of the company with axe, and saves them in both themes and widths.
+import { join } from 'node:path'
+import { assertAccessibleAtBothWidths } from './accessibility.mjs'
+import { addEarlierDays, createCompany, QUESTION } from './company.mjs'
+import { crewPages } from './crews.mjs'
+import { Environment, until } from './environment.mjs'
+import { steered, still } from './pages.mjs'
+import { startRefundShop } from './refundShop.mjs'
+import { bills } from './runs.mjs'
+
+const folder = process.argv[2]
+const REVIEW = '/workflows/compliance/pull-request-review'
+
+/** Opens a page, lets `prepare` bring it into its state, and saves it. Without a name, the page is only checked. */
+async function take(env, key, path, name, prepare) {
+  const page = await env.signedIn(key)
+  await page.goto(env.url + path)
+  await page.getByRole('heading', { level: 1 }).first().waitFor()
+  await prepare?.(page)
+  await page.getByText(/^Loading …$/).first().waitFor({ state: 'hidden' })
+  await page.evaluate(still)
+  await page.mouse.move(0, 0)
+  if (name) await page.screenshot({ path: join(folder, `${name}.png`) })
+  if (process.env.PICTURES) await assertAccessibleAtBothWidths(page, name ?? path.slice(1))
+  if (page.errors.length > 0) throw new Error(`${path}: ${page.errors.join(' ')}`)
+  await page.context().close()
+}
+
+async function takeRuns(env) {
+  const first = await env.review()
+  await env.request('POST', `/v1/approvals/${first.id}/decisions`, { decision: 'approve', reason: 'The export is covered by the contract.' }, env.carol)
+  await env.ended(first.run)
+  const { run } = await env.review()
+  const payment = await steered(env)
+  const { bad } = await bills(env, 'bill')
+  const crews = await crewPages(env)
+  const shop = await startRefundShop(env, 'shop')
+  await shop.runAgent('refund-4711', 4711)
+  const replay = await shop.runAgent('refund-4711-replay', 4711, { replay: 'refund-4711' }, 'You handle refunds for a shop. Round up.')
+  await take(env, env.admin, `/approvals/${payment}`, 'approval', (page) => page.locator('[data-doubt]').first().waitFor())
+  await take(env, env.admin, `/runs/${run}`, 'run')
+  await take(env, env.admin, `/runs/${bad.id}/compare`, 'compare')
+  await take(env, env.admin, REVIEW, 'workflow', (page) => page.locator('[data-step]').nth(1).click())
+  await take(env, env.admin, `${REVIEW}?side=try`, 'try', async (page) => {
+    await page.getByRole('button', { name: 'Use results from a real run' }).click()
+    await page.getByText('Test completed').waitFor()
+  })
+  await take(env, env.admin, crews.crew, 'crew', (page) => page.locator('[data-step]').first().waitFor())
+  await take(env, env.admin, crews.conversation, 'conversation')
+  await take(env, env.admin, `/runs/${replay.id}/comparison`, 'replay', (page) => page.getByText('First divergence').first().waitFor())
+}
+
+async function takeCompany(env) {
+  const keys = await createCompany(env)
+  await env.request('PUT', '/v1/access-settings', { separation: 'teams' })
+  await until('the calls are counted', async () => (await env.request('GET', '/v1/usage?by=key&team=search')).items.length === 8)
+  await take(env, env.admin, '/', 'home', (page) => page.getByText('Recent model calls').waitFor())
+  const developer = keys.get('user:dev1@example.com')
+  await take(env, developer, '/playground?model=anthropic/claude-sonnet-4-5', 'playground', async (page) => {
+    await page.getByLabel('Message').fill(QUESTION)
+    await page.getByRole('button', { name: 'Send' }).click()
+    await page.getByRole('link', { name: 'Open the call' }).waitFor()
+  })
+  await take(env, developer, '/', 'developer-home', (page) => page.getByText(/left of/).first().waitFor())
+  await take(env, keys.get('user:lead1@example.com'), '/teams/search', 'team', (page) => page.getByText(/left of/).first().waitFor())
+  await take(env, env.admin, '/calls', 'calls', (page) => page.getByRole('table').waitFor())
+  addEarlierDays(env)
+  await take(env, env.admin, '/teams', 'teams')
+  await take(env, env.admin, '/usage', 'usage', (page) => page.locator('.recharts-bar-rectangle path').first().waitFor())
+  if (!process.env.PICTURES) return
+  for (const path of ['/people', '/access', '/limits', '/settings', '/tools']) await take(env, env.admin, path)
+  for (const path of ['/account', '/models', '/more']) await take(env, developer, path)
+}
+
+// A provider's key in the environment would connect the real provider.
+for (const name of Object.keys(process.env)) if (/^(OPENAI|ANTHROPIC)_/.test(name)) delete process.env[name]
+const env = await Environment.open()
+try {
+  await takeRuns(env)
+  await takeCompany(env)
+} finally {
+  await env.close()
+}

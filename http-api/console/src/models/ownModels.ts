@@ -1,0 +1,22 @@
+import { queryOptions } from '@tanstack/react-query'
+import { gateway, unwrap } from '../api/gateway'
+
+/** An entry of `GET /v1/models`, which has OpenAI's format with some further fields. Prices are dollars per million tokens. */
+export interface OwnModel {
+  id: string
+  pricing?: { input: number; output: number; cachedInput?: number }
+  max_input_tokens?: number
+  max_tokens?: number
+  /** The team that pays for a call. */
+  team?: string
+  /** The models of a route. */
+  models?: string[]
+}
+
+/** The models, routes and agents that the signed-in user may call. */
+export const ownModels = queryOptions({
+  queryKey: ['/v1/models'],
+  queryFn: async ({ signal }) => (await unwrap<{ data: OwnModel[] }>(gateway.GET('/v1/models', { signal }) as never)).data,
+})
+
+export const formatPrice = (dollars: number): string => `$${dollars.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 4 })}`

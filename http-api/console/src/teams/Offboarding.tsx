@@ -1,0 +1,36 @@
+import { useQuery } from '@tanstack/react-query'
+import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { name } from '../pages/decision'
+import { DialogForm } from '../ui/DialogForm'
+import { Notice } from '../ui/Notice'
+import { Fields } from '../ui/Value'
+
+type Person = Schemas['Person']
+
+/** Asks for a confirmation, and shows what the person owns before anything changes. */
+export function OffboardForm({ id, done }: { id: string; done: (person: Person) => void }) {
+  const params = { path: { id } }
+  const { data, error } = useQuery({ ...read('/v1/people/{id}', params), staleTime: 0 })
+  return (
+    <DialogForm title={`Offboard ${name(id)}?`} act="End all access" stop done={done} send={() => unwrap(gateway.DELETE('/v1/people/{id}', { params }))}>
+      <p>All of this person’s keys, tokens, sessions and streams end at once. Their calls, definitions and schedules are kept. Rotate any service keys that they know.</p>
+      {data ? <OwnedThings person={data} /> : <p className="quiet" role="status">{error?.message ?? 'Looking up what this person owns …'}</p>}
+    </DialogForm>
+  )
+}
+
+export function OwnedThings({ person: { owned } }: { person: Person }) {
+  if (!owned) return null
+  const list = (names: string[]) => names.join(', ') || 'None'
+  return (
+    <>
+      <Fields value={{
+        keys: list(owned.keys.map((key) => key.name ?? key.id)),
+        definitions: list(owned.definitions.map((definition) => `${definition.kind} ${definition.name}`)),
+        schedules: list(owned.schedules.map(({ id }) => id)),
+        unfinishedRuns: list(owned.runs.map(({ id, status }) => (status ? `${id} (${status})` : id))),
+      }} />
+      {owned.truncated && <Notice>This person owns more things than the gateway lists at once.</Notice>}
+    </>
+  )
+}

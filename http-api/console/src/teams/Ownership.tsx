@@ -1,0 +1,51 @@
+import { useState, type ReactNode } from 'react'
+import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { useList } from '../api/lists'
+import { useViewer } from '../api/viewer'
+import { name as shortName } from '../pages/decision'
+import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { Picker } from '../ui/Picker'
+import type { Column } from '../ui/Table'
+import { CheckInput } from '../ui/TextInput'
+
+type Ownership = Schemas['Ownership']
+type Kind = 'agent' | 'crew' | 'knowledge' | 'openapi-service' | 'suite' | 'tool'
+type Definition = { kind: Kind; name: string } | { kind: 'workflow'; namespace: string; name: string }
+interface Owned { ownership?: Ownership | undefined }
+
+/** Tells whether another team shares the definition. The gateway then returns only its name, description and schemas. */
+export const isUseOnly = (definition: Owned | null | undefined): boolean => definition?.ownership?.access === 'use'
+
+const ownerOf = ({ team, principal }: Ownership) => team ?? (principal?.startsWith('user:') ? shortName(principal) : 'administrators')
+
+export const describeOwnership = (ownership: Ownership): string => `${ownerOf(ownership)}${ownership.shared ? ', shared' : ''}`
+
+/** The column of a list of definitions that names their teams. */
+export const ownerColumn = <T extends Owned>(): Column<T> => ({ name: 'Team', show: ({ ownership }) => ownership && describeOwnership(ownership) })
+
+/** Links to a definition only if the user may open it. */
+export const linkUnlessShared = (definition: Owned & { name: string }, link: ReactNode): ReactNode => (isUseOnly(definition) ? definition.name : link)
+
+/** A button that shares a definition with all teams, or gives it to another team. */
+export function ShareButton({ ownership, ...definition }: Definition & Owned) {
+  if (ownership?.access !== 'change') return null
+  return <DialogButton button="Share …"><ShareForm definition={definition} ownership={ownership} /></DialogButton>
+}
+
+function ShareForm({ definition, ownership }: { definition: Definition; ownership: Ownership }) {
+  const [team, setTeam] = useState(ownership.team ?? '')
+  const [shared, setShared] = useState(!!ownership.shared)
+  const { teams, separation } = useViewer()
+  const choices = [...teams, ...useList('/v1/teams', 'admin:team:read')].map(({ name }) => name)
+  const body = { shared, ...(team !== (ownership.team ?? '') && { team: team || null }) }
+  const save = () => (definition.kind === 'workflow'
+    ? unwrap(gateway.PUT('/v1/owners/workflow/{namespace}/{name}', { params: { path: definition }, body }))
+    : unwrap(gateway.PUT('/v1/owners/{kind}/{name}', { params: { path: definition }, body })))
+  return (
+    <DialogForm title={`Share ${definition.name}`} send={save}>
+      <Picker label="Team" optional options={choices} placeholder={ownership.team ? 'administrators' : ownerOf(ownership)} value={team} onChange={setTeam} hint="The members of this team can change it." />
+      <CheckInput checked={shared} onChange={setShared}>Other teams may use it, but not read or change its definition</CheckInput>
+      {separation !== 'teams' && <p className="quiet">This takes effect when an administrator turns the separation of teams on.</p>}
+    </DialogForm>
+  )
+}

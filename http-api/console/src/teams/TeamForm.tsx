@@ -1,0 +1,70 @@
+import { useState } from 'react'
+import { useList } from '../api/lists'
+import { definitionOf, type Draft } from '../forms/draft'
+import { FieldRow, MultiPickerInput, TextInput } from '../forms/fields'
+import { ResourceDialog, useDraft, useField } from '../forms/ResourceDialog'
+import { useNameChoices } from '../forms/useChoices'
+import { findUnpriced, modelChoices, routeChoices } from '../models/modelCatalog'
+import { useModelCatalog } from '../models/useModelCatalog'
+import dialog from '../ui/Dialog.module.css'
+import { Notice } from '../ui/Notice'
+import { abridge } from '../ui/quantities'
+import { SelectField, TextInput as PlainInput } from '../ui/TextInput'
+import { PERIODS, splitAmount, toPrincipal } from './amounts'
+import { loadTeam, saveTeam, type Team } from './team'
+
+interface TeamFormProps { team?: Team; look?: 'plain' | 'main'; done: (saved: Team) => void; /** Runs after the team is stored, as a part of the save. */ afterSave?: () => Promise<unknown> }
+
+/** Creates or edits a team. Only an administrator may change all of these fields. */
+export function TeamForm({ team, look, done, afterSave }: TeamFormProps) {
+  async function save(name: string, draft: Draft) {
+    const { members = [], leads = [] } = draft as Partial<Team>
+    const saved = await saveTeam(name, { ...draft, members: members.map(toPrincipal), leads: leads.map(toPrincipal) })
+    await afterSave?.()
+    return saved
+  }
+  return <ResourceDialog noun="team" name={team?.name} look={look} initial={team ? definitionOf(team) : {}} load={loadTeam} save={save} done={done}><TeamFields /></ResourceDialog>
+}
+
+function TeamFields() {
+  const { models = [], budget, memberBudget } = useDraft()[0] as Partial<Team>
+  const catalog = useModelCatalog()
+  const people = useList('/v1/people', 'admin:people:read').filter(({ status }) => status === 'active')
+  const names = people.map(({ id, displayName }) => ({ value: id, description: displayName }))
+  const wholeProviders = useList('/v1/providers', 'provider:read').map(({ name }) => ({ value: `${name}/*`, description: `Every model of ${name}` }))
+  const unpriced = budget || memberBudget ? findUnpriced(catalog, models) : []
+  return (
+    <>
+      <TextInput at="/description" label="Description" />
+      <MultiPickerInput at="/groups" label="SSO groups" options={[...new Set(people.flatMap(({ groups }) => groups))].sort()} empty="Type the name of a group."
+        hint="Everybody in these groups of your identity provider is a member." />
+      <MultiPickerInput at="/leads" label="Leads" options={names} empty="Type the name or email address with which the person signs in."
+        hint="A lead manages the team’s members, keys and allowances." />
+      <MultiPickerInput at="/members" label="Other members" options={names} empty="Type the name or email address with which the person signs in." />
+      <MultiPickerInput at="/models" label="Models" options={[...routeChoices(catalog), ...wholeProviders, ...modelChoices(catalog)]} empty="Type PROVIDER/MODEL, or connect a provider first." />
+      <MultiPickerInput at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="In a name, * matches any text." />
+      <AmountInput at="/budget" label="Team budget" />
+      <AmountInput at="/memberBudget" label="Allowance for each member" />
+      {unpriced.length > 0 && <Notice>The gateway lists no price for {abridge(unpriced, 5)}. A budget in dollars cannot count such calls. Add prices under Providers.</Notice>}
+    </>
+  )
+}
+
+/** The typed text goes to the gateway unchanged, which reports an amount that it cannot read. */
+function AmountInput({ at, label }: { at: string; label: string }) {
+  const { value, set, error } = useField<string>(at, label)
+  const [form, setForm] = useState(splitAmount(value))
+  const change = (next: typeof form) => {
+    setForm(next)
+    set(next.money.trim() === '' ? undefined : `${next.money.trim()}/${next.period}`)
+  }
+  return (
+    <div>
+      <FieldRow>
+        <PlainInput label={label} optional kind="number" placeholder="US dollars" value={form.money} onChange={(money) => change({ ...form, money })} />
+        <SelectField label={`Period of the ${at === '/budget' ? 'budget' : 'allowance'}`} value={form.period} options={PERIODS} onChange={(period) => change({ ...form, period })} />
+      </FieldRow>
+      {error && <p className={dialog.fault}>{error}</p>}
+    </div>
+  )
+}

@@ -1,0 +1,65 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { useNavigate, useParams } from '@tanstack/react-router'
+import { useState } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { useViewer } from '../api/viewer'
+import { IssuedKeyCard } from '../keys/IssuedKeyCard'
+import { KeyTable } from '../keys/KeyTable'
+import type { IssuedKey } from '../keys/NewKey'
+import { name as shortName } from '../pages/decision'
+import { ButtonLink } from '../ui/Button'
+import { DeleteDialog } from '../ui/DeleteDialog'
+import { DialogButton } from '../ui/DialogForm'
+import { SaveWarnings } from '../ui/Notice'
+import { Page } from '../ui/Shell'
+import { Card } from '../ui/Table'
+import { Fields } from '../ui/Value'
+import { SpendingSummary } from '../usage/SpendingSummary'
+import { describeAmount } from './amounts'
+import { Members } from './Members'
+import { ServiceKeyForm } from './ServiceKeyForm'
+import type { Team } from './team'
+import { TeamForm } from './TeamForm'
+
+const list = (names: string[]) => names.join(', ') || 'None'
+
+export default function TeamPage() {
+  const { name } = useParams({ strict: false }) as { name: string }
+  const params = { path: { name } }
+  const team = useSuspenseQuery(read('/v1/teams/{name}', params)).data as Team
+  const leads = useViewer().led.includes(name)
+  const may = usePermissions()
+  const go = useNavigate()
+  const [saved, setSaved] = useState<unknown>()
+  const [issued, setIssued] = useState<IssuedKey>()
+  const oversees = leads || may('admin:team:read')
+  const writesKeys = leads || may('admin:key:write')
+  const actions = (
+    <>
+      {may('admin:team:write') && (
+        <DeleteDialog kind="team" name={name} done={() => go({ to: '/teams' })} remove={(confirm) => unwrap(gateway.DELETE('/v1/teams/{name}', { params: { ...params, query: { confirm } } }))}>
+          <p>Its members and keys lose the team’s models and tools, and its budgets no longer apply.</p>
+        </DeleteDialog>
+      )}
+      {oversees && <ButtonLink href={`/calls?team=${encodeURIComponent(JSON.stringify(name))}`}>List calls</ButtonLink>}
+      {may('admin:team:write') && <TeamForm team={team} look="plain" done={setSaved} />}
+    </>
+  )
+  return (
+    <Page title={`Team ${name}`} lead={team.description} actions={actions}>
+      <SaveWarnings saved={saved} />
+      <IssuedKeyCard issued={issued} hide={() => setIssued(undefined)} />
+      {oversees && <SpendingSummary title="Spending" filters={{ team: name }} budgets={{ team: name }} />}
+      <Card title="Access" lead={!may('admin:team:write') && 'An administrator sets these.'}>
+        <Fields value={{ leads: list(team.leads.map(shortName)), groups: list(team.groups), models: list(team.models), tools: list(team.tools), budget: describeAmount(team.budget) }} />
+      </Card>
+      {oversees && <Members team={team} mayWrite={leads || may('admin:team:write')} />}
+      {(leads || may('admin:key:read')) && (
+        <Card title="Keys" actions={writesKeys && <DialogButton button="New service key …" look="plain"><ServiceKeyForm team={team} done={setIssued} /></DialogButton>}>
+          <KeyTable team={name} mayWrite={writesKeys} onRotated={setIssued} />
+        </Card>
+      )}
+    </Page>
+  )
+}

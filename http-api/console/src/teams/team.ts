@@ -1,0 +1,14 @@
+import { gateway, unwrap } from '../api/gateway'
+import type { Team } from '../api/lists'
+import { definitionOf, type Draft } from '../forms/draft'
+
+export type { Team }
+
+export const loadTeam = async (name: string): Promise<Draft> => definitionOf(await unwrap(gateway.GET('/v1/teams/{name}', { params: { path: { name } } })))
+export const saveTeam = (name: string, draft: Draft) => unwrap(gateway.PUT('/v1/teams/{name}', { params: { path: { name } }, body: draft })) as Promise<Team>
+
+/** Reads the team again before it applies the change, so that it keeps other people's changes. */
+export async function changeTeam(name: string, change: (team: Team) => Partial<Team>) {
+  const stored = await loadTeam(name)
+  return saveTeam(name, { ...stored, ...change(stored as Team) })
+}
