@@ -132,7 +132,10 @@ public record JobRoutes(
             .limit(MAX_HISTORIES)
             .toList();
     JsonNode view =
-        describe(call, jobs.replays().startRun(call, id, request, recording, options, copied));
+        describe(
+            call,
+            jobs.replays()
+                .startRun(forOwnerOf(run, call), id, request, recording, options, copied));
     if (copied.size() < histories.size()) {
       view.withObject("/replay").withArrayProperty("warnings").add(Json.tree(EMPTY_SESSIONS));
     }
@@ -206,5 +209,27 @@ public record JobRoutes(
       return recordings().ofThread(call, source.get("thread").textValue());
     }
     return Recording.parse(source.path("recording"));
+  }
+
+  /**
+   * A replay inherits its source's owner. Without separation anybody may replay a run, and must not
+   * spend another's budget.
+   */
+  private static ApiCall forOwnerOf(RunView source, ApiCall call) {
+    return source
+        .owner()
+        .filter(
+            it ->
+                call.caller().membership().separated() || it.principal().equals(call.caller().id()))
+        .map(
+            it ->
+                new ApiCall(
+                    call.request().addAttribute(RunStarter.INHERITED_OWNER, it),
+                    call.endpoint(),
+                    call.path(),
+                    call.principal(),
+                    call.body(),
+                    call.seed()))
+        .orElse(call);
   }
 }

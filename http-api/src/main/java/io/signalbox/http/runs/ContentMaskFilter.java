@@ -10,7 +10,6 @@ import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Masks recognized credentials in the JSON responses that show stored content, whoever reads them.
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 public final class ContentMaskFilter {
   private static final Pattern CONTENT_ROUTES =
       Pattern.compile(
-          "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|blobs|memory"
+          "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|memory"
               + "|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
               + "|agents/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
 
@@ -57,8 +56,7 @@ public final class ContentMaskFilter {
     boolean isOwnRun =
         call.endpoint().pattern().startsWith("/v1/runs")
             && body.has("digest")
-            && Stream.of("/startedBy", "/owner/principal")
-                .anyMatch(it -> body.at(it).asText().equals(call.caller().id()));
+            && body.at("/owner/principal").asText().equals(call.caller().id());
     if (!(body instanceof ObjectNode object)) {
       return CredentialMasker.mask(body);
     }

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -37,6 +38,10 @@ public final class RunStarter {
    */
   public static final AttributeKey<Boolean> EVALUATION =
       AttributeKey.create("evaluation", Boolean.class);
+
+  /** Gives the runs of a replay to the owner of the run that is replayed. */
+  public static final AttributeKey<Owner> INHERITED_OWNER =
+      AttributeKey.create("inherited-owner", Owner.class);
 
   private final ModuleClients modules;
   private final InstantSource clock;
@@ -217,7 +222,11 @@ public final class RunStarter {
         call.caller().id(),
         startRequest.hidden(),
         Optional.empty(),
-        Optional.of(call.caller().caller()),
+        Optional.of(
+            call.caller()
+                .caller()
+                .withOwner(
+                    call.request().getAttribute(INHERITED_OWNER).orElseGet(call.caller()::owner))),
         found.catalog(),
         call.request().getAttribute(ApiCall.SPAN));
   }

@@ -57,6 +57,18 @@ public final class CredentialMasker {
     return mask("", value, new HashMap<>());
   }
 
+  /**
+   * Masks a text that is still being written. Its last word is left out, because it may become a
+   * credential.
+   */
+  public static String maskUnfinished(String text) {
+    int end = text.length();
+    while (end > 0 && text.charAt(end - 1) > ' ' && text.charAt(end - 1) < 0x7f) {
+      end--;
+    }
+    return mask(text.substring(0, end));
+  }
+
   /** Masks every credential except those that the reader has shown to know. */
   public static String maskExcept(String text, Predicate<String> isKnown) {
     if (text.length() < MIN_LENGTH || ENCODED_FILE.matcher(text).matches()) {

@@ -3,6 +3,8 @@ package io.signalbox.protocol.incident;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.thread.CallLog;
 import java.util.List;
@@ -24,11 +26,20 @@ public interface IncidentSearch {
   record Searcher(
       CallLog.Visibility runs,
       boolean readsThreads,
-      Function<String, UnaryOperator<JsonNode>> masks) {
+      Function<String, UnaryOperator<JsonNode>> masks,
+      Readings readings) {
+    /** Returns whether the caller may read this owner's content. */
+    public boolean reads(Owner owner) {
+      return runs.owners().accessTo(owner).allows(AccessLevel.READ);
+    }
+
     /** Returns a searcher that reads everything of a tenant, for the gateway's own work. */
     public static Searcher unlimited(String tenant) {
       return new Searcher(
-          new CallLog.Visibility(tenant, Optional.empty()), true, _ -> UnaryOperator.identity());
+          new CallLog.Visibility(tenant, Optional.empty()),
+          true,
+          _ -> UnaryOperator.identity(),
+          (_, _, _) -> {});
     }
 
     public String tenant() {
@@ -71,4 +82,10 @@ public interface IncidentSearch {
    * blocks for up to about 15 seconds.
    */
   Holders findHolders(String tenant, String value, IncidentPosition position);
+
+  /** Is told about each thread or run whose content a search shows. */
+  @FunctionalInterface
+  interface Readings {
+    void note(Owner owner, String kind, String id);
+  }
 }

@@ -119,7 +119,11 @@ final class IncidentPage {
       threads
           .findInPeriod(
               id, position.from(), position.to(), it -> gaps.add(SearchGap.of("thread", id, it)))
-          .ifPresent(it -> items.add(describer.describeThread(id, it)));
+          .ifPresent(
+              it -> {
+                searcher.readings().note(call.owner(), "thread", id);
+                items.add(describer.describeThread(id, it));
+              });
     }
     position = position.after(call.startedAt(), call.id());
   }

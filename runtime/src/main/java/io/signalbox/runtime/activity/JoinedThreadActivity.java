@@ -29,7 +29,9 @@ public record JoinedThreadActivity(ActivityStores stores) implements ThreadActiv
     LocalCallJoiner joiner =
         new LocalCallJoiner(
             new RunEventScanner(
-                stores, new IncidentSearch.Searcher(runs, true, _ -> UnaryOperator.identity())));
+                stores,
+                new IncidentSearch.Searcher(
+                    runs, true, _ -> UnaryOperator.identity(), (_, _, _) -> {})));
     transcript.calls().items().forEach(joiner::add);
     Optional<String> next = transcript.calls().nextCursor();
     if (next.isPresent() && joiner.awaitsResults()) {

@@ -19,6 +19,7 @@ record ReaderDescriber(
   private static final int MAX_PAGES = 10;
 
   ObjectNode describeRun(SearchCandidates.RunRow run, Exposure exposure) {
+    scanner.noteReading(run.id());
     RunActionReader reader = new RunActionReader(exposure::precedes);
     boolean isCut =
         scanner

@@ -2,6 +2,7 @@ package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
@@ -56,7 +57,7 @@ final class RunEventScanner {
       }
       for (RunEventBatch batch : page) {
         for (HistoryEvent event : HistoryEventMapper.of(batch)) {
-          if (event.seq() == 1 && !mayRead(event)) {
+          if (event.seq() == 1 && !mayRead(run, event)) {
             return Optional.empty();
           }
           boolean wanted = isWanted.test(event);
@@ -80,8 +81,22 @@ final class RunEventScanner {
     return pages.isUnreadable() ? Optional.of(SearchGap.Reason.UNREADABLE) : gap;
   }
 
-  private boolean mayRead(HistoryEvent start) {
-    return searcher.readsRunsIn(start.data().at("/workflow/namespace").asText());
+  private boolean mayRead(String run, HistoryEvent start) {
+    return searcher.readsRunsIn(start.data().at("/workflow/namespace").asText()) && reads(run);
+  }
+
+  /** Returns whether the caller may read the content of the run's owner. */
+  boolean reads(String run) {
+    return searcher.runs().owners().ignoresOwners() || searcher.reads(ownerOf(run));
+  }
+
+  /** Notes that the response shows content of the run. */
+  void noteReading(String run) {
+    searcher.readings().note(ownerOf(run), "run", run);
+  }
+
+  private Owner ownerOf(String run) {
+    return new SearchCandidates(stores.database(), searcher).ownerOf(run);
   }
 
   static HistoryEvent withData(HistoryEvent event, JsonNode data) {

@@ -1,11 +1,15 @@
 package io.signalbox.runtime.activity;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.incident.IncidentPosition;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
+import io.signalbox.runtime.thread.CallOwnerColumns;
+import io.signalbox.runtime.view.OwnerColumns;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -21,16 +25,21 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
   /** Counting stops here, so the progress of a larger search is only an estimate. */
   private static final int MAX_COUNT = 1_000_000;
 
+  /** Stands for the condition that selects the rows which the caller may read. */
+  private static final String READABLE = "{readable}";
+
   private static final String CALLS =
       "from model_call c where tenant = ? and started_at >= ? and started_at < ?"
-          + " and thread is not null";
+          + " and thread is not null and "
+          + READABLE;
 
   /** A thread is searched once, at its first call in the period. */
   private static final String NEXT_CALLS =
       """
       select started_at, id, cast(thread as text), not exists (
           select 1 from model_call e where e.thread = c.thread and e.started_at >= ?
-            and e.started_at <= c.started_at and (e.started_at, e.id) < (c.started_at, c.id))
+            and e.started_at <= c.started_at and (e.started_at, e.id) < (c.started_at, c.id)),
+        caller, team, end_user
       from (select * %s and started_at >= ? and (started_at, id) > (?, ?)
             order by started_at, id limit %d) c
       order by started_at, id
@@ -44,10 +53,10 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
         select * from run_view where tenant = ? and started_at < ? and cast(? as boolean)
           and (status in (%s) or (status in (%s) and ended_at >= ?))),
       active as not materialized (
-        select * from earlier union all
-        select * from run_view where tenant = ? and started_at >= ? and started_at < ?)
+        select * from (select * from earlier union all
+          select * from run_view where tenant = ? and started_at >= ? and started_at < ?) r where %s)
       """
-          .formatted(statuses(false), statuses(true));
+          .formatted(statuses(false), statuses(true), READABLE);
 
   /** The run of a single model call has no content besides that of its thread. */
   private static final String NEXT_RUNS =
@@ -63,7 +72,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
               .formatted(MessageOrigin.SYSTEM_NAMESPACE, ROWS_PER_QUERY);
 
   /** A model call, and its thread if it is the thread's first call in the period. */
-  record CallRow(Instant startedAt, String id, Optional<String> newThread) {}
+  record CallRow(Instant startedAt, String id, Optional<String> newThread, Owner owner) {}
 
   /** A run. {@code isInThread} is true if searching its thread covers it. */
   record RunRow(
@@ -86,9 +95,13 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
     long calls =
         searcher.readsThreads()
             ? query(
-                    "select count(*) from (select 1 %s limit %d) c".formatted(CALLS, MAX_COUNT),
+                    "select count(*) from (select 1 %s limit %d) c"
+                        .formatted(CALLS, MAX_COUNT)
+                        .replace(READABLE, readableCalls().sql()),
                     row -> row.getLong(1),
-                    Stream.of(searcher.tenant(), period.from(), period.to()))
+                    concat(
+                        List.of(searcher.tenant(), period.from(), period.to()),
+                        readableCalls().parameters()))
                 .getFirst()
             : 0;
     String byNamespace =
@@ -96,7 +109,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
             .formatted(MAX_COUNT);
     return calls
         + query(
-                RUNS + byNamespace,
+                RUNS.replace(READABLE, readableRuns().sql()) + byNamespace,
                 row -> searcher.readsRunsIn(row.getString(1)) ? row.getLong(2) : 0,
                 runParameters(period))
             .stream()
@@ -107,20 +120,24 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
   List<CallRow> nextCalls(IncidentPosition after) {
     Instant from = after.from();
     return query(
-        NEXT_CALLS,
+        NEXT_CALLS.replace(READABLE, readableCalls().sql()),
         row ->
             new CallRow(
                 Sql.optionalInstant(row, "started_at").orElseThrow(),
                 row.getString(2),
                 row.getBoolean(4)
                     ? Optional.of(row.getString(3).replace("-", ""))
-                    : Optional.empty()),
-        Stream.of(from, searcher.tenant(), from, after.to(), after.at(), after.at(), after.id()));
+                    : Optional.empty(),
+                CallOwnerColumns.read(row)),
+        concat(
+            List.of(from, searcher.tenant(), from, after.to()),
+            readableCalls().parameters(),
+            List.of(after.at(), after.at(), after.id())));
   }
 
   List<RunRow> nextRuns(IncidentPosition after) {
     return query(
-        NEXT_RUNS,
+        NEXT_RUNS.replace(READABLE, readableRuns().sql()),
         row ->
             new RunRow(
                 Sql.optionalInstant(row, "started_at").orElseThrow(),
@@ -136,7 +153,32 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
     String tenant = searcher.tenant();
     Instant from = position.from();
     boolean includesEarlier = position.at().isBefore(from);
-    return Stream.of(tenant, from, includesEarlier, from, tenant, from, position.to());
+    return concat(
+        List.of(tenant, from, includesEarlier, from, tenant, from, position.to()),
+        readableRuns().parameters());
+  }
+
+  /** Returns the owner of a run, which belongs to the administrators until it is listed. */
+  Owner ownerOf(String run) {
+    return query(
+            "select owner, owner_team, end_user from run_view where tenant = ? and id = ?",
+            OwnerColumns::read,
+            Stream.of(searcher.tenant(), run))
+        .stream()
+        .findFirst()
+        .orElse(Owner.ADMINISTRATORS);
+  }
+
+  private VisibilitySql.Condition readableCalls() {
+    return CallOwnerColumns.SQL.readable(searcher.runs().owners());
+  }
+
+  private VisibilitySql.Condition readableRuns() {
+    return OwnerColumns.SQL.readable(searcher.runs().owners());
+  }
+
+  private static Stream<?> concat(List<?>... parameters) {
+    return Stream.of(parameters).flatMap(List::stream);
   }
 
   private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Stream<?> parameters) {

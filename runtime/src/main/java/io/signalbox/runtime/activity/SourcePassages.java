@@ -64,6 +64,7 @@ final class SourcePassages {
                   + " Search for a passage of its text instead.")
               .formatted(call.run(), call.id()));
     }
+    runs.noteReading(call.run());
     return results.getLast();
   }
 

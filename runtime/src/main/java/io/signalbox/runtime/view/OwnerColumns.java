@@ -11,18 +11,18 @@ import java.util.stream.Stream;
  * The owner's columns in run_view and session_view. A row belongs to the administrators until
  * {@link OwnerBackfill} has filled them.
  */
-final class OwnerColumns {
+public final class OwnerColumns {
 
   static final String NAMES = "owner, owner_team, end_user";
 
   /** The conditions for a query in which only one table has these columns. */
-  static final VisibilitySql SQL =
+  public static final VisibilitySql SQL =
       new VisibilitySql(
           "coalesce(owner, '" + Owner.ADMINISTRATORS.principal() + "')", "owner_team", "end_user");
 
   private OwnerColumns() {}
 
-  static Owner read(ResultSet row) throws SQLException {
+  public static Owner read(ResultSet row) throws SQLException {
     String principal = row.getString("owner");
     return principal == null
         ? Owner.ADMINISTRATORS

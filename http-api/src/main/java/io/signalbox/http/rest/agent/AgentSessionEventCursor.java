@@ -8,8 +8,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.credential.CredentialMasker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -19,7 +22,10 @@ import java.util.regex.Pattern;
  */
 final class AgentSessionEventCursor {
   private static final Pattern CURSOR_FORMAT = Pattern.compile("\\d{1,15}(-\\d{1,9}){4}");
+  private static final Set<String> REPLY_TYPES = Set.of("thoughts", "words", "reply");
+
   private final List<FeedFollower.Event> events = new ArrayList<>();
+  private final boolean isOwn;
   private long rows;
   private int eventIndex;
   private int thoughtsSent;
@@ -27,6 +33,12 @@ final class AgentSessionEventCursor {
   private int checksum;
 
   AgentSessionEventCursor(String cursor) {
+    this(cursor, false);
+  }
+
+  /** Only the session's owner gets the answers with their credentials. */
+  AgentSessionEventCursor(String cursor, boolean isOwn) {
+    this.isOwn = isOwn;
     if (cursor.equals("0")) {
       return;
     }
@@ -56,9 +68,15 @@ final class AgentSessionEventCursor {
       if (event instanceof SessionEvent.ModelReplied it) {
         switch (it.answer()) {
           case ModelAnswer.Text text ->
-              applyPartialAnswer(text.metadata().path("thoughts").asText(), text.content());
+              applyAnswer(
+                  text.metadata().path("thoughts").asText(),
+                  text.content(),
+                  CredentialMasker::mask);
           case ModelAnswer.ToolCalls text ->
-              applyPartialAnswer(text.metadata().path("thoughts").asText(), text.content());
+              applyAnswer(
+                  text.metadata().path("thoughts").asText(),
+                  text.content(),
+                  CredentialMasker::mask);
           case ModelAnswer.Failed _ -> applyPartialAnswer("", "");
         }
       }
@@ -80,6 +98,12 @@ final class AgentSessionEventCursor {
    * started over.
    */
   void applyPartialAnswer(String thought, String text) {
+    applyAnswer(thought, text, CredentialMasker::maskUnfinished);
+  }
+
+  private void applyAnswer(String plainThought, String plainText, UnaryOperator<String> mask) {
+    String thought = isOwn ? plainThought : mask.apply(plainThought);
+    String text = isOwn ? plainText : mask.apply(plainText);
     if (thoughtsSent > thought.length()
         || textSent > text.length()
         || checksum != checksum(thought, text)) {
@@ -141,7 +165,12 @@ final class AgentSessionEventCursor {
   }
 
   private void add(String type, ObjectNode data) {
-    events.add(new FeedFollower.Event(cursor(), type, data.put("type", type).put("id", cursor())));
+    events.add(
+        new FeedFollower.Event(
+            cursor(),
+            type,
+            data.put("type", type).put("id", cursor()),
+            isOwn && REPLY_TYPES.contains(type)));
   }
 
   private String cursor() {

@@ -128,13 +128,15 @@ public record AgentSessionRoutes(
                       }
                       return begun
                           .get()
-                          .map(id -> pollEvents(id, cursor))
+                          .map(id -> pollEvents(call, id, cursor))
                           .orElseGet(() -> new AgentSessionEventCursor(cursor).result());
                     }));
   }
 
-  private FeedFollower.PollResult pollEvents(SessionId id, String cursor) {
-    AgentSessionEventCursor events = new AgentSessionEventCursor(cursor);
+  private FeedFollower.PollResult pollEvents(ApiCall call, SessionId id, String cursor) {
+    boolean isOwn =
+        journals.findOwner(id).filter(it -> it.principal().equals(call.caller().id())).isPresent();
+    AgentSessionEventCursor events = new AgentSessionEventCursor(cursor, isOwn);
     SessionCommand.Live live = Blocking.await(sessions.ask(id, SessionCommand.Listen::new));
     if (events.rows() < live.rows()) {
       read(id, events.rows()).forEach(events::applyTurn);

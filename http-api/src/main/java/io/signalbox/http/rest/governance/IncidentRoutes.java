@@ -124,12 +124,15 @@ public record IncidentRoutes(
         it -> rights.allowsIn(it, PERMISSION) && rights.allowsIn(it, "run:read");
     return new IncidentSearch.Searcher(
         new CallLog.Visibility(
-            call.tenant(), everywhere ? Optional.empty() : Optional.of(readsRuns)),
+            call.tenant(),
+            everywhere ? Optional.empty() : Optional.of(readsRuns),
+            call.visibility()),
         rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, PERMISSION)
             && rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, "thread:read"),
         run ->
             Blocking.await(RunCredentialMask.load(modules, call, new RunId(call.tenant(), run)))
-                ::apply);
+                ::apply,
+        call::noteReading);
   }
 
   /** The audit log cannot be erased, so it gets only a digest of a passage or an address. */

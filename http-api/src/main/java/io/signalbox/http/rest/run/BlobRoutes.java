@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -11,6 +12,8 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.credential.CredentialMasker;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Set;
@@ -31,15 +34,25 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
     if (!DIGEST.matcher(digest).matches()) {
       throw missing(digest);
     }
-    return call.visibility().ignoresOwners()
-        ? fetch(call, digest)
-        : modules
-            .views()
-            .ask(
-                ViewQuery.Reply.Owners.class,
-                to -> new ViewQuery.FindBlobOwners(call.tenant(), digest, to))
-            .thenAccept(it -> requireReadable(call, digest, it.items()))
-            .thenCompose(_ -> fetch(call, digest));
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Owners.class,
+            to -> new ViewQuery.FindBlobOwners(call.tenant(), digest, to))
+        .thenCompose(
+            owners -> {
+              if (!call.visibility().ignoresOwners()) {
+                requireReadable(call, digest, owners.items());
+              }
+              // The value may be the output of the caller's own run, which is never masked.
+              boolean isOwn =
+                  owners.items().stream().anyMatch(it -> it.principal().equals(call.caller().id()));
+              return fetch(call, digest)
+                  .thenCompose(
+                      value ->
+                          Blocking.<ApiResponse>runOnVirtualThread(
+                              () -> ApiResponse.ok(isOwn ? value : CredentialMasker.mask(value))));
+            });
   }
 
   /**
@@ -61,12 +74,11 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
     return ProblemException.notFound("There is no value with digest " + digest + ".");
   }
 
-  private CompletionStage<ApiResponse> fetch(ApiCall call, String digest) {
+  private CompletionStage<JsonNode> fetch(ApiCall call, String digest) {
     BlobReference reference = new BlobReference(digest, 0);
     return blobs
         .fetch(call.tenant(), Set.of(reference))
-        .<ApiResponse>thenApply(
-            values -> ApiResponse.ok(values.getOrDefault(reference, reference.node())))
+        .thenApply(values -> values.getOrDefault(reference, reference.node()))
         .exceptionally(
             failure -> {
               Throwable cause =

@@ -34,6 +34,7 @@ final class CrewStream {
   private final FollowedRun root;
   private final ApiCall call;
   private final PartialReplyReader partialReplies;
+  private final boolean isOwn;
   private boolean resumed;
 
   private record Progress(long openedSeq, long position) {}
@@ -41,7 +42,8 @@ final class CrewStream {
   /** The next remark of a run, or the start of its next child. */
   private record Step(FollowedRun run, Instant at, boolean isRemark) {}
 
-  CrewStream(FollowedRun root, ApiCall call, PartialReplyReader partialReplies) {
+  CrewStream(FollowedRun root, ApiCall call, PartialReplyReader partialReplies, boolean isOwn) {
+    this.isOwn = isOwn;
     this.root = root;
     this.call = call;
     this.partialReplies = partialReplies;
@@ -159,7 +161,7 @@ final class CrewStream {
 
   private FeedFollower.Event event(String type, ObjectNode data) {
     String cursor = cursor();
-    return new FeedFollower.Event(cursor, type, data.put("type", type).put("id", cursor));
+    return new FeedFollower.Event(cursor, type, data.put("type", type).put("id", cursor), isOwn);
   }
 
   private String cursor() {

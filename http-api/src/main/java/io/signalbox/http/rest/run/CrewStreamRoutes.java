@@ -30,11 +30,13 @@ public record CrewStreamRoutes(
         .get(run)
         .thenCompose(
             it -> {
+              boolean isOwn = it.ownerOrAdministrators().principal().equals(call.caller().id());
               var stream =
                   new CrewStream(
                       new FollowedRun(modules, conversations, run, it.workflow(), ""),
                       call,
-                      new PartialReplyReader(sessions, call));
+                      new PartialReplyReader(sessions, call, isOwn),
+                      isOwn);
               return follower.respond(call, cursor -> stream.poll(cursor, limit));
             });
   }

@@ -6,6 +6,7 @@ import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,11 +22,13 @@ import java.util.concurrent.CompletionStage;
 final class PartialReplyReader {
   private final AgentSessionClient sessions;
   private final boolean allowed;
+  private final boolean isOwn;
   private final Map<Speaker, String> sent = new HashMap<>();
 
   private record Speaker(FollowedRun run, String agent) {}
 
-  PartialReplyReader(AgentSessionClient sessions, ApiCall call) {
+  PartialReplyReader(AgentSessionClient sessions, ApiCall call, boolean isOwn) {
+    this.isOwn = isOwn;
     this.sessions = sessions;
     this.allowed = call.caller().rights().allowsInAllNamespaces("agent:read");
   }
@@ -70,7 +73,7 @@ final class PartialReplyReader {
     return sessions
         .<SessionCommand.Live>ask(
             new SessionId(run.id.tenant(), agent, run.id.id()), SessionCommand.Listen::new)
-        .thenApply(SessionCommand.Live::words)
+        .thenApply(it -> isOwn ? it.words() : CredentialMasker.maskUnfinished(it.words()))
         .exceptionally(_ -> "");
   }
 }

@@ -1,10 +1,12 @@
 package io.signalbox.http.rest.support;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,7 +31,18 @@ import org.apache.pekko.util.ByteString;
  */
 public record FeedFollower(
     ActorSystem<?> system, LongLivedConnectionLimiter streamLimiter, RequestTimeouts timeouts) {
-  public record Event(String id, String type, ObjectNode data) {}
+  /**
+   * An event of a feed. Its credentials are masked unless it is a part of the reply to the reader.
+   */
+  public record Event(String id, String type, ObjectNode data, boolean isOwnReply) {
+    public Event(String id, String type, ObjectNode data) {
+      this(id, type, data, false);
+    }
+
+    JsonNode shown() {
+      return isOwnReply ? data : CredentialMasker.mask(data);
+    }
+  }
 
   /** The result of one poll. {@code cursor} is the cursor at which the next poll starts. */
   public record PollResult(List<Event> events, String cursor, boolean ended) {}
@@ -45,7 +58,7 @@ public record FeedFollower(
           .thenApply(
               it ->
                   QueryParameters.pageResponse(
-                      it.events().stream().map(Event::data).toList(),
+                      it.events().stream().map(Event::shown).toList(),
                       Optional.of(it.cursor()).filter(cursor -> !cursor.equals(from))));
     }
     return streamLimiter.withStream(
@@ -92,7 +105,7 @@ public record FeedFollower(
         .map(
             it ->
                 ByteString.fromString(
-                    "id: " + it.id() + "\nevent: " + it.type() + "\ndata: " + it.data() + "\n\n"))
+                    "id: " + it.id() + "\nevent: " + it.type() + "\ndata: " + it.shown() + "\n\n"))
         .prepend(Source.single(ByteString.fromString("retry: 1000\n\n")))
         .keepAlive(timeouts.heartbeat(), () -> ByteString.fromString(": still here\n\n"));
   }
