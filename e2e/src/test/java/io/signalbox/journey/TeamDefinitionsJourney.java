@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two teams define agents, tools, workflows, knowledge and suites on one gateway. */
 class TeamDefinitionsJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway("");
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
   private static final String SECRET = "mauve";
   private static final String TOOL =
@@ -33,7 +33,7 @@ class TeamDefinitionsJourney {
   @BeforeAll
   static void defineTeams() throws Exception {
     Client admin = GATEWAY.client();
-    admin.put("/v1/teams/red", "{members: ['user:ann'], tools: [echo, 'tracker.*']}").expect(201);
+    admin.put("/v1/teams/red", "{members: ['user:ann'], tools: [echo, 'tracker.*'], models: ['stub/*']}").expect(201);
     admin.put("/v1/teams/blue", "{members: ['user:bob'], tools: [echo]}").expect(201);
     admin.put("/v1/access-settings", "{separation: teams}").expect(200);
   }
@@ -348,6 +348,27 @@ class TeamDefinitionsJourney {
       bob.get(evaluation + path).expect(404);
     }
     bob.post("/jobs/replay", "{replay: {suite: checks, case: any}}").expect(404);
+  }
+
+  @Test
+  void aModelComparisonFollowsItsThread() throws Exception {
+    try (RecordingService outside = RecordingService.open()) {
+      outside.on("/model", _ -> StubOpenAiModel.says(SECRET));
+      admin.put("/v1/providers/stub", "{kind: openai, baseUrl: '" + outside.url() + "/model'}").expect(201);
+      String thread = ann.post("/v1/chat/completions", "{model: stub/m, messages: [{role: user, content: hello}]}").expect(200).header("Signalbox-Thread");
+      String comparisons = "/v1/threads/" + thread + "/model-comparisons";
+      String comparison = ann.post(comparisons, "{model: stub/m}").expect(201).header("Location");
+      JsonNode ended = ann.get(comparison + "?wait=PT25S").expect(200).json();
+      assertThat(ended.at("/turns/0/candidate").toString()).as(ended.toString()).contains(SECRET);
+      bob.get(comparison).expect(404);
+      bob.post(comparison + "/cancel", "{}").expect(404);
+      bob.get(comparisons).expect(404);
+      admin.post("/v1/suites/threads/cases", "{threads: ['" + thread + "']}").expect(403);
+      ann.post("/v1/suites/threads/cases", "{threads: ['" + thread + "']}").expect(200);
+      String evaluation = ann.post("/v1/suites/threads/evaluations", "{subject: {kind: recording}}").expect(201).header("Location");
+      ann.get(evaluation + "?wait=PT25S").expect(200);
+      assertThat(text(ann.get(evaluation + "/trials"))).contains("\"status\":\"passed\"");
+    }
   }
 
   @Test

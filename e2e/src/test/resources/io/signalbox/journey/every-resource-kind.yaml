@@ -99,6 +99,12 @@ kind: channel
 name: ops
 spec: {kind: webhook, config: {url: 'http://127.0.0.1:1/hook', secret: token}}
 ---
+kind: team
+name: search
+spec:
+  members: ['user:grace']
+  tools: [echo]
+---
 kind: role
 name: support
 spec:

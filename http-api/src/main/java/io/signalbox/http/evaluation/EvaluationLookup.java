@@ -36,9 +36,10 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
         .filter(it -> it.suite().isEmpty() == isComparison)
         .filter(it -> isVisible(call, it))
         .orElseThrow(
-            () ->
-                ProblemException.notFound(
-                    "There is no such " + (isComparison ? "model comparison." : "evaluation.")));
+            () -> notFound(isComparison)); }
+
+  static ProblemException notFound(boolean isComparison) {
+    return ProblemException.notFound("There is no such " + (isComparison ? "model comparison." : "evaluation."));
   }
 
   /** An evaluation follows its suite. A comparison follows its thread, which its routes check. */

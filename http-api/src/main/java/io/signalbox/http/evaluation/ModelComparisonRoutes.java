@@ -1,5 +1,7 @@
 package io.signalbox.http.evaluation;
 
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -49,13 +51,24 @@ record ModelComparisonRoutes(
         HttpEndpoint.post("/v1/threads/{id}/model-comparisons", HttpEndpoint.blocking(this::start))
             .requiresPermission("thread:read"),
         HttpEndpoint.get(
-                COMPARISON, HttpEndpoint.blocking(call -> respond(call, lookup.await(call), 200)))
+                COMPARISON, HttpEndpoint.blocking(call -> { requireThread(call); return respond(call, lookup.await(call), 200); }))
             .requiresPermission("thread:read"),
         HttpEndpoint.post(
                 COMPARISON + "/cancel",
-                HttpEndpoint.blocking(call -> respond(call, lookup.cancel(call), 200)))
+                HttpEndpoint.blocking(call -> { requireThread(call); return respond(call, lookup.cancel(call), 200); }))
             .requiresPermission("thread:read")
             .urgent());
+  }
+
+  /** A comparison follows its thread. Once the thread has expired, it follows its starter. */
+  private void requireThread(ApiCall call) {
+    Evaluation comparison = lookup.require(call);
+    if (!call.caller().membership().separated()) {
+      return;
+    }
+    String id = comparison.settings().subject().name().orElseThrow();
+    Optional<Owner> owner = callLog.readThread(new CallLog.Visibility(call.tenant(), Optional.empty()), id, call.caller().id(), new CallLog.PageRequest(1, Optional.empty())).map(CallLog.Transcript::owner);
+    call.require(owner.orElseGet(() -> Owner.of(comparison.startedBy())), AccessLevel.READ, "thread", id, () -> EvaluationLookup.notFound(true));
   }
 
   private ApiResponse.JsonResponse respond(ApiCall call, Evaluation comparison, int status) {
