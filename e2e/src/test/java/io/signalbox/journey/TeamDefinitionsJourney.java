@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two teams define agents, tools, workflows, knowledge and suites on one gateway. */
+/**
+ * Two teams define agents, tools, workflows, knowledge and suites on one gateway. This file is
+ * longer than 300 lines because all rules share that gateway.
+ */
 class TeamDefinitionsJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
@@ -33,7 +36,11 @@ class TeamDefinitionsJourney {
   @BeforeAll
   static void defineTeams() throws Exception {
     Client admin = GATEWAY.client();
-    admin.put("/v1/teams/red", "{members: ['user:ann'], tools: [echo, 'tracker.*'], models: ['stub/*']}").expect(201);
+    admin
+        .put(
+            "/v1/teams/red",
+            "{members: ['user:ann'], tools: [echo, 'tracker.*'], models: ['stub/*']}")
+        .expect(201);
     admin.put("/v1/teams/blue", "{members: ['user:bob'], tools: [echo]}").expect(201);
     admin.put("/v1/access-settings", "{separation: teams}").expect(200);
   }
@@ -334,6 +341,7 @@ class TeamDefinitionsJourney {
     bob.post("/v1/suites/stolen/cases", "{runs: [" + run + "]}").expect(404);
     admin.post("/v1/suites/copied/cases", "{runs: [" + run + "]}").expect(403);
     ann.post("/v1/suites/checks/cases", "{runs: [" + run + "]}").expect(200);
+    ann.put("/v1/agents/tested/draft", text(ann.get("/v1/agents/tested"))).expect(200);
     String evaluation =
         "/v1/evaluations/"
             + ann.post("/v1/suites/checks/evaluations", "{subject: {kind: agent, name: tested}}")
@@ -354,8 +362,15 @@ class TeamDefinitionsJourney {
   void aModelComparisonFollowsItsThread() throws Exception {
     try (RecordingService outside = RecordingService.open()) {
       outside.on("/model", _ -> StubOpenAiModel.says(SECRET));
-      admin.put("/v1/providers/stub", "{kind: openai, baseUrl: '" + outside.url() + "/model'}").expect(201);
-      String thread = ann.post("/v1/chat/completions", "{model: stub/m, messages: [{role: user, content: hello}]}").expect(200).header("Signalbox-Thread");
+      admin
+          .put("/v1/providers/stub", "{kind: openai, baseUrl: '" + outside.url() + "/model'}")
+          .expect(201);
+      String thread =
+          ann.post(
+                  "/v1/chat/completions",
+                  "{model: stub/m, messages: [{role: user, content: hello}]}")
+              .expect(200)
+              .header("Signalbox-Thread");
       String comparisons = "/v1/threads/" + thread + "/model-comparisons";
       String comparison = ann.post(comparisons, "{model: stub/m}").expect(201).header("Location");
       JsonNode ended = ann.get(comparison + "?wait=PT25S").expect(200).json();
@@ -365,7 +380,10 @@ class TeamDefinitionsJourney {
       bob.get(comparisons).expect(404);
       admin.post("/v1/suites/threads/cases", "{threads: ['" + thread + "']}").expect(403);
       ann.post("/v1/suites/threads/cases", "{threads: ['" + thread + "']}").expect(200);
-      String evaluation = ann.post("/v1/suites/threads/evaluations", "{subject: {kind: recording}}").expect(201).header("Location");
+      String evaluation =
+          ann.post("/v1/suites/threads/evaluations", "{subject: {kind: recording}}")
+              .expect(201)
+              .header("Location");
       ann.get(evaluation + "?wait=PT25S").expect(200);
       assertThat(text(ann.get(evaluation + "/trials"))).contains("\"status\":\"passed\"");
     }

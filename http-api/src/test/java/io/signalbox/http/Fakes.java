@@ -5,7 +5,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.run.RunStatus;
@@ -127,7 +127,7 @@ final class Fakes {
       case CatalogCommand.GetOwners _ -> new CatalogReply.Owners(DefinitionOwners.NONE);
       case CatalogCommand.ListOwned _ -> new CatalogReply.Owned(List.of());
       case CatalogCommand.Claim _, CatalogCommand.SetOwner _ -> new CatalogReply.Exists();
-      case CatalogCommand.GetApprovalNeeds _ -> new CatalogReply.ApprovalNeeds(Map.of());
+
       case CatalogCommand.Trial _ ->
           new CatalogReply.Refused(new Refusal.Conflict("This catalog cannot roll back."));
       case CatalogCommand.Stage _ ->
@@ -436,6 +436,8 @@ final class Fakes {
                 it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.empty()));
             case AccessCommand.DeliverPendingResult it ->
                 it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.of(it.run())));
+            case AccessCommand.FindApprovalNeeds it ->
+                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
             case AccessCommand.FindDeniedTools it ->
                 it.replyTo().tell(new AccessCommand.Reply.DeniedTools(Set.of()));
             case AccessCommand.ReplayPolicies it ->

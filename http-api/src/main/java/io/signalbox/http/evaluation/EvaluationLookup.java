@@ -35,11 +35,12 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
         .flatMap(it -> store.find(call.tenant(), it))
         .filter(it -> it.suite().isEmpty() == isComparison)
         .filter(it -> isVisible(call, it))
-        .orElseThrow(
-            () -> notFound(isComparison)); }
+        .orElseThrow(() -> notFound(isComparison));
+  }
 
   static ProblemException notFound(boolean isComparison) {
-    return ProblemException.notFound("There is no such " + (isComparison ? "model comparison." : "evaluation."));
+    return ProblemException.notFound(
+        "There is no such " + (isComparison ? "model comparison." : "evaluation."));
   }
 
   /** An evaluation follows its suite. A comparison follows its thread, which its routes check. */

@@ -1,7 +1,5 @@
 package io.signalbox.http.evaluation;
 
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -13,6 +11,8 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -51,11 +51,20 @@ record ModelComparisonRoutes(
         HttpEndpoint.post("/v1/threads/{id}/model-comparisons", HttpEndpoint.blocking(this::start))
             .requiresPermission("thread:read"),
         HttpEndpoint.get(
-                COMPARISON, HttpEndpoint.blocking(call -> { requireThread(call); return respond(call, lookup.await(call), 200); }))
+                COMPARISON,
+                HttpEndpoint.blocking(
+                    call -> {
+                      requireThread(call);
+                      return respond(call, lookup.await(call), 200);
+                    }))
             .requiresPermission("thread:read"),
         HttpEndpoint.post(
                 COMPARISON + "/cancel",
-                HttpEndpoint.blocking(call -> { requireThread(call); return respond(call, lookup.cancel(call), 200); }))
+                HttpEndpoint.blocking(
+                    call -> {
+                      requireThread(call);
+                      return respond(call, lookup.cancel(call), 200);
+                    }))
             .requiresPermission("thread:read")
             .urgent());
   }
@@ -67,8 +76,20 @@ record ModelComparisonRoutes(
       return;
     }
     String id = comparison.settings().subject().name().orElseThrow();
-    Optional<Owner> owner = callLog.readThread(new CallLog.Visibility(call.tenant(), Optional.empty()), id, call.caller().id(), new CallLog.PageRequest(1, Optional.empty())).map(CallLog.Transcript::owner);
-    call.require(owner.orElseGet(() -> Owner.of(comparison.startedBy())), AccessLevel.READ, "thread", id, () -> EvaluationLookup.notFound(true));
+    Optional<Owner> owner =
+        callLog
+            .readThread(
+                new CallLog.Visibility(call.tenant(), Optional.empty()),
+                id,
+                call.caller().id(),
+                new CallLog.PageRequest(1, Optional.empty()))
+            .map(CallLog.Transcript::owner);
+    call.require(
+        owner.orElseGet(() -> Owner.of(comparison.startedBy())),
+        AccessLevel.READ,
+        "thread",
+        id,
+        () -> EvaluationLookup.notFound(true));
   }
 
   private ApiResponse.JsonResponse respond(ApiCall call, Evaluation comparison, int status) {

@@ -1,9 +1,5 @@
 package io.signalbox.http.suite;
 
-import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -16,11 +12,15 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.thread.CallLog;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     long start = System.nanoTime();
     SessionRecording recorded = read(call, asked);
     Recording recording = recorded.recording();
- requireOwn(call, recording.source());
+    requireOwn(call, recording.source());
     if (recording.steps().isEmpty()) {
       throw ProblemException.conflict(
               "The %s '%s' has made no call, so it would test nothing."
@@ -164,16 +164,32 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     if (!call.caller().membership().separated()) {
       return;
     }
-    Stream<Owner> owners = source.kind().equals(SuiteCase.Source.THREAD)
-        ? Stream.of(findThread(call, source.id()).map(CallLog.Transcript::owner).orElse(Owner.ADMINISTRATORS))
-        : source.runs().stream().map(it -> Blocking.await(search.modules().runs().get(new RunId(call.tenant(), it))).ownerOrAdministrators());
+    Stream<Owner> owners =
+        source.kind().equals(SuiteCase.Source.THREAD)
+            ? Stream.of(
+                findThread(call, source.id())
+                    .map(CallLog.Transcript::owner)
+                    .orElse(Owner.ADMINISTRATORS))
+            : source.runs().stream()
+                .map(
+                    it ->
+                        Blocking.await(search.modules().runs().get(new RunId(call.tenant(), it)))
+                            .ownerOrAdministrators());
     if (!owners.allMatch(it -> call.visibility().accessTo(it) == AccessLevel.FULL)) {
-      throw ProblemException.notOwner("You may read the %s '%s', but only its owner may save it as a case. Ask its owner, or for a service the team's lead.".formatted(source.kind(), source.id()));
+      throw ProblemException.notOwner(
+          "You may read the %s '%s', but only its owner may save it as a case. Ask its owner, or for a service the team's lead."
+              .formatted(source.kind(), source.id()));
     }
   }
 
   private Optional<CallLog.Transcript> findThread(ApiCall call, String id) {
-    return search.callLog().readThread(CallLog.Visibility.of(call.caller(), "thread:read"), id, call.caller().id(), new CallLog.PageRequest(1, Optional.empty()));
+    return search
+        .callLog()
+        .readThread(
+            CallLog.Visibility.of(call.caller(), "thread:read"),
+            id,
+            call.caller().id(),
+            new CallLog.PageRequest(1, Optional.empty()));
   }
 
   private SessionRecording read(ApiCall call, SuiteCase.Source source) {
@@ -204,8 +220,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     String id = recording.source().id();
     Optional<String> name =
         switch (recording.source().kind()) {
-          case SuiteCase.Source.THREAD -> findThread(call, id)
-                  .map(it -> it.thread().path("name").textValue());
+          case SuiteCase.Source.THREAD ->
+              findThread(call, id).map(it -> it.thread().path("name").textValue());
           case SuiteCase.Source.RUN ->
               Stream.of("name", "agent")
                   .map(it -> recording.input().path(it).asText(""))

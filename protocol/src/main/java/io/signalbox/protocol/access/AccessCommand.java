@@ -108,6 +108,16 @@ public sealed interface AccessCommand {
     }
   }
 
+  /**
+   * Finds out whether tools need approval. The reply is a {@link Reply.Document} by their names.
+   */
+  record FindApprovalNeeds(String tenant, List<String> tools, ActorRef<Reply> replyTo)
+      implements AccessCommand {
+    public FindApprovalNeeds {
+      tools = List.copyOf(tools);
+    }
+  }
+
   /** Finds past calls that would be decided differently. The reply is {@link Reply.Document}. */
   record ReplayPolicies(String tenant, PolicyReplayRequest wanted, ActorRef<Reply> replyTo)
       implements AccessCommand {}

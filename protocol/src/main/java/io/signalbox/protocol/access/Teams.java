@@ -82,11 +82,9 @@ public final class Teams {
   }
 
   /** Returns a copy whose members may also call what their teams own, while teams are separated. */
-  public Teams with(DefinitionOwners owners) {
+  Teams with(Function<String, Set<Grant>> grantsByTeam) {
     Map<String, Set<Grant>> known = new ConcurrentHashMap<>();
-    return separated
-        ? new Teams(this, true, it -> known.computeIfAbsent(it, owners::grantsOf))
-        : this;
+    return separated ? new Teams(this, true, it -> known.computeIfAbsent(it, grantsByTeam)) : this;
   }
 
   /** Returns the permissions of a team's members for models and tools. */

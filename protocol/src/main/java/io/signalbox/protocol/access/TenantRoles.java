@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -107,8 +108,8 @@ public record TenantRoles(
   }
 
   /** Returns a copy in which the members of a team may also call what the team owns. */
-  public TenantRoles with(DefinitionOwners owners) {
-    return new TenantRoles(roles, exclusive, restricted, memberDefault, teams.with(owners));
+  public TenantRoles with(Function<String, Set<Grant>> grantsByTeam) {
+    return new TenantRoles(roles, exclusive, restricted, memberDefault, teams.with(grantsByTeam));
   }
 
   /** Returns the explicit and implied permissions of the given roles. */
@@ -188,8 +189,8 @@ public record TenantRoles(
   }
 
   /** Returns the roles as they would be with other settings. */
-  public TenantRoles under(AccessSettings settings, DefinitionOwners owners) {
-    Teams changed = teams.withSeparation(settings.separated()).with(owners);
+  public TenantRoles under(AccessSettings settings, Function<String, Set<Grant>> grantsByTeam) {
+    Teams changed = teams.withSeparation(settings.separated()).with(grantsByTeam);
     return new TenantRoles(roles, exclusive, restricted, settings.memberDefault(), changed);
   }
 }

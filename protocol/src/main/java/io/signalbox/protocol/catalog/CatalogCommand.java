@@ -215,15 +215,6 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /** Finds out whether tools need approval. The reply is {@link CatalogReply.ApprovalNeeds}. */
-  record GetApprovalNeeds(
-      String tenant, java.util.List<String> tools, ActorRef<CatalogReply> replyTo)
-      implements CatalogCommand {
-    public GetApprovalNeeds {
-      tools = java.util.List.copyOf(tools);
-    }
-  }
-
   /** Gets the owners of all definitions. The reply is {@link CatalogReply.Owners}. */
   record GetOwners(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
 

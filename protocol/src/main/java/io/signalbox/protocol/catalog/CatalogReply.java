@@ -3,14 +3,12 @@ package io.signalbox.protocol.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.protocol.tool.ApprovalNeed;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import java.util.List;
 import java.util.Map;
@@ -112,13 +110,6 @@ public sealed interface CatalogReply {
   record Owned(List<ResourceId> items) implements CatalogReply {
     public Owned {
       items = List.copyOf(items);
-    }
-  }
-
-  /** Whether the calls of tools need approval, by the name of the tool. */
-  record ApprovalNeeds(Map<String, ApprovalNeed> byTool) implements CatalogReply {
-    public ApprovalNeeds {
-      byTool = Map.copyOf(byTool);
     }
   }
 

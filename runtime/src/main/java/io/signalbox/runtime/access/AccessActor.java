@@ -1,6 +1,8 @@
 package io.signalbox.runtime.access;
 
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.AccessCommand;
@@ -17,6 +19,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.policy.ApprovalNeedFinder;
 import io.signalbox.runtime.policy.DeniedTools;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.storage.Database;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -271,6 +275,14 @@ public final class AccessActor {
       case AccessCommand.ActFor it -> actFor(it);
       case AccessCommand.Simulate it -> simulate(it);
       case AccessCommand.FindDeniedTools it -> findDeniedTools(it);
+      case AccessCommand.FindApprovalNeeds it ->
+          answerFromRules(
+              it.tenant(),
+              it.replyTo(),
+              rules ->
+                  new Reply.Document(
+                      Json.tree(
+                          Maps.toMap(it.tools(), tool -> ApprovalNeedFinder.find(rules, tool)))));
       case AccessCommand.ReplayPolicies it -> replay(it);
       case AccessCommand.RecordPendingResult it ->
           submit(it.replyTo(), connection -> PendingResultTable.record(connection, it));
@@ -469,19 +481,20 @@ public final class AccessActor {
   }
 
   private void simulate(AccessCommand.Simulate it) {
+    Instant now = clock.instant();
+    answerFromRules(
+        it.tenant(), it.replyTo(), rules -> PolicySimulator.simulate(rules, it.call(), now));
+  }
+
+  private void answerFromRules(
+      String tenant, ActorRef<Reply> replyTo, Function<TenantRules, Reply> answer) {
     if (tenantRules.isEmpty()) {
-      it.replyTo().tell(new Reply.Unknown());
+      replyTo.tell(new Reply.Unknown());
       return;
     }
-    Instant now = clock.instant();
     context.pipeToSelf(
-        tenantRules
-            .get()
-            .load(it.tenant())
-            .thenApplyAsync(
-                rules -> PolicySimulator.simulate(rules, it.call(), now), database.threads()),
-        (reply, failure) ->
-            new Resolved(it.replyTo(), failure == null ? reply : unavailable(failure)));
+        tenantRules.get().load(tenant).thenApplyAsync(answer, database.threads()),
+        (reply, failure) -> new Resolved(replyTo, failure == null ? reply : unavailable(failure)));
   }
 
   private void findDeniedTools(AccessCommand.FindDeniedTools it) {

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.runtime.policy.condition.PolicySet;
 
 /** A tenant's access rules: its roles, its policies and the owners of its definitions. */

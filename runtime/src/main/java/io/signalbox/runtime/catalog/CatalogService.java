@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import com.google.common.collect.Maps;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -18,7 +17,6 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.policy.ApprovalNeedFinder;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
@@ -94,15 +92,6 @@ record CatalogService(
   private CompletionStage<CatalogReply> execute(CatalogCommand command) {
     return switch (command) {
       case CatalogCommand.As it -> new OwnerCommands(this).execute(it);
-      case CatalogCommand.GetApprovalNeeds it ->
-          catalogs
-              .load(it.tenant())
-              .thenApplyAsync(
-                  known ->
-                      new CatalogReply.ApprovalNeeds(
-                          Maps.toMap(
-                              it.tools(), tool -> ApprovalNeedFinder.find(known.rules(), tool))),
-                  database.threads());
       case CatalogCommand.GetOwners _ ->
           completed(new CatalogReply.Owners(guard.orElseThrow().owners()));
       case CatalogCommand.ListOwned it -> new OwnerCommands(this).listOwned(it);

@@ -1,15 +1,21 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.storage.OwnerTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the definitions that a person made without a team, once the person has one. It is pure. */
+/** Gives the definitions that a person made without a team to the team that the person joins. */
 final class DefinitionAdoption {
   private DefinitionAdoption() {}
 
@@ -41,5 +47,22 @@ final class DefinitionAdoption {
 
   static boolean lacksTeam(Ownership it) {
     return it.owner().team().isEmpty() && !it.isOfAdministrators();
+  }
+
+  /** Gives definitions that have no team to a team. One that has got a team meanwhile keeps it. */
+  static CatalogReply store(
+      Connection connection, String tenant, Map<ResourceId, Ownership> adopted)
+      throws SQLException {
+    OwnerTable table = new OwnerTable(connection, tenant);
+
+    // The names are locked in one order, and before the tenant's revision.
+    for (ResourceId id :
+        adopted.keySet().stream().sorted(Comparator.comparing(ResourceId::describe)).toList()) {
+      if (table.lockAndFind(id).map(DefinitionAdoption::lacksTeam).orElse(true)) {
+        table.put(id, Objects.requireNonNull(adopted.get(id)));
+      }
+    }
+    ResourceRepository.incrementRevision(connection, tenant);
+    return new CatalogReply.Exists();
   }
 }

@@ -139,4 +139,19 @@ final class OpenApiServiceRepository {
         .map(CatalogResource::name)
         .collect(Collectors.toCollection(TreeSet::new));
   }
+
+  /** Returns the prefixes under which MCP servers and OpenAPI services may add tools. */
+  static List<String> listImportPrefixes(Connection connection, String tenant) throws SQLException {
+    return ResourceRows.query(
+            connection,
+            "select"
+                + ResourceRows.COLUMNS
+                + "from resource r where tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
+                + CatalogPager.ONLY_LATEST,
+            tenant)
+        .stream()
+        .map(it -> it.resource().body().path("prefix").asText(it.resource().name() + "."))
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
 }

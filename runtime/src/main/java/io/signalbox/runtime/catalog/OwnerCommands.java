@@ -1,12 +1,13 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.storage.OwnerTable;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ record OwnerCommands(CatalogService service) {
               return adopted.isEmpty()
                   ? CompletableFuture.completedStage(owners)
                   : service
-                      .change(tenant, it -> new OwnerTable(it, tenant).adopt(adopted))
+                      .change(tenant, it -> DefinitionAdoption.store(it, tenant, adopted))
                       .thenCompose(_ -> current(tenant));
             });
   }

@@ -1,14 +1,15 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.storage.Database.Work;
+import io.signalbox.runtime.storage.OwnerTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -54,7 +55,8 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
       if (current.isEmpty()
           && id.kind().equals(ResourceId.TOOL)
           && !Visibility.of(caller).overseesAll()
-          && table.listImportPrefixes().stream().anyMatch(id.name()::startsWith)) {
+          && OpenApiServiceRepository.listImportPrefixes(connection, caller.tenant()).stream()
+              .anyMatch(id.name()::startsWith)) {
         return new CatalogReply.Refused(DefinitionOwners.nameTaken(id));
       }
       Ownership fresh = Ownership.ofNew(caller);

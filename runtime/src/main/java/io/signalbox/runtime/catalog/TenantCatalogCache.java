@@ -1,11 +1,11 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnections;
@@ -26,6 +26,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.OwnerTable;
 import io.signalbox.runtime.taint.TaintPolicy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -268,7 +269,8 @@ final class TenantCatalogCache {
     tools.putAll(builtins);
     TenantRoles roles = RoleHistoryReader.read(connection, tenant);
     DefinitionOwners owners = new OwnerTable(connection, tenant).read(tools, agents, roles.teams());
-    AccessRules accessRules = new AccessRules(roles.with(owners), new PolicySet(policies), owners);
+    AccessRules accessRules =
+        new AccessRules(roles.with(owners::grantsOf), new PolicySet(policies), owners);
     roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
     return new Snapshot(
         new TenantRules(

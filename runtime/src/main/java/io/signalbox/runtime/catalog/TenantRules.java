@@ -134,7 +134,7 @@ public record TenantRules(
 
   /** Returns the check of the definitions that runs may use. */
   public DefinitionReach reach() {
-    return new DefinitionReach(accessRules);
+    return new DefinitionReach(accessRules.owners(), accessRules.roles());
   }
 
   /** Returns the tenant's tool with this name, or else the gateway's internal tool. */

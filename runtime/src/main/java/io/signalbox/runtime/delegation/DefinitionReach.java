@@ -2,20 +2,20 @@ package io.signalbox.runtime.delegation;
 
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.catalog.AccessRules;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,12 +24,12 @@ import java.util.Set;
  * what its own team may use, whoever started it. The built-in workflows use what their caller may
  * use. A definition that is out of reach is treated as missing. All methods are pure.
  */
-public record DefinitionReach(AccessRules rules) {
+public record DefinitionReach(DefinitionOwners owners, TenantRoles tenantRoles) {
 
   /** Returns the definition that a tool's name stands for. */
   public ResourceId idOfTool(String name) {
     ResourceId tool = new ResourceId(ResourceId.TOOL, name);
-    return name.startsWith(InternalTools.CREW) && rules.owners().find(tool).isEmpty()
+    return name.startsWith(InternalTools.CREW) && owners.find(tool).isEmpty()
         ? new ResourceId(ResourceId.CREW, name.substring(InternalTools.CREW.length()))
         : tool;
   }
@@ -41,7 +41,7 @@ public record DefinitionReach(AccessRules rules) {
    * @param entry a name or a pattern that matches the target's name
    */
   public boolean ofAgent(String agent, String entry, ResourceId target) {
-    DefinitionOwners owners = rules.owners();
+
     if (!owners.teams().separated()) {
       return true;
     }
@@ -66,11 +66,10 @@ public record DefinitionReach(AccessRules rules) {
    * agent.
    */
   public boolean lends(String agent, String tool) {
-    Ownership own = rules.owners().ownershipOf(new ResourceId(ResourceId.AGENT, agent));
-    return rules.owners().teams().separated()
+    Ownership own = owners.ownershipOf(new ResourceId(ResourceId.AGENT, agent));
+    return owners.teams().separated()
         && !own.isOfAdministrators()
-        && rules.owners().accessOf(Visibility.ofTeam(own.owner()), idOfTool(tool))
-            == AccessLevel.FULL;
+        && owners.accessOf(Visibility.ofTeam(own.owner()), idOfTool(tool)) == AccessLevel.FULL;
   }
 
   /**
@@ -78,13 +77,13 @@ public record DefinitionReach(AccessRules rules) {
    * all that they name, but a name that a caller supplies reaches only what that caller may use.
    */
   public boolean ofWorkflow(WorkflowDefinition workflow, Caller caller, ResourceId target) {
-    if (!rules.owners().teams().separated()) {
+    if (!owners.teams().separated()) {
       return true;
     }
     Optional<Ownership> own =
-        rules.owners().find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()));
+        owners.find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()));
     if (own.isPresent() && !own.get().isOfAdministrators()) {
-      return rules.owners().allowsUse(Visibility.ofTeam(own.get().owner()), target);
+      return owners.allowsUse(Visibility.ofTeam(own.get().owner()), target);
     }
     return ofCaller(caller, target)
         || (own.isPresent()
@@ -94,14 +93,14 @@ public record DefinitionReach(AccessRules rules) {
 
   /** Returns whether the caller itself may use the target. */
   public boolean ofCaller(Caller caller, ResourceId target) {
-    Teams teams = rules.roles().teams();
+    Teams teams = tenantRoles.teams();
     if (!teams.separated()) {
       return true;
     }
     Set<String> roles =
-        caller.roles().map(it -> rules.roles().rolesOf(caller.id(), it)).orElse(Set.of());
+        caller.roles().map(it -> tenantRoles.rolesOf(caller.id(), it)).orElse(Set.of());
 
-    Permissions rights = rules.roles().rights(roles);
+    Permissions rights = tenantRoles.rights(roles);
     Principal principal =
         new Principal(
             "",
@@ -113,6 +112,6 @@ public record DefinitionReach(AccessRules rules) {
             caller.scopes(),
             new Membership(
                 Set.of(), caller.teams(teams), Set.of(), Optional.empty(), Optional.empty(), true));
-    return rules.owners().allowsUse(Visibility.of(principal), target);
+    return owners.allowsUse(Visibility.of(principal), target);
   }
 }

@@ -2,6 +2,8 @@ package io.signalbox.runtime.suite;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
@@ -10,9 +12,8 @@ import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.DraftStore.Candidate;
 import io.signalbox.protocol.suite.DraftStore.Members;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.catalog.AccessRules;
-import io.signalbox.runtime.catalog.OwnerTable;
 import io.signalbox.runtime.delegation.DefinitionReach;
+import io.signalbox.runtime.storage.OwnerTable;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,7 +42,7 @@ final class MemberFinder {
   private final String tenant;
   private final Map<DraftStore.Key, Optional<Candidate>> known = new HashMap<>();
 
-  private Optional<AccessRules> rules = Optional.empty();
+  private Optional<DefinitionOwners> owners = Optional.empty();
 
   MemberFinder(Connection connection, String tenant) {
     this.connection = connection;
@@ -93,11 +94,11 @@ final class MemberFinder {
   }
 
   /** Returns the tenant's owners, which are read when they are first needed. */
-  AccessRules rules() throws SQLException {
-    if (rules.isEmpty()) {
-      rules = Optional.of(new OwnerTable(connection, tenant).readAccessRules());
+  DefinitionOwners owners() throws SQLException {
+    if (owners.isEmpty()) {
+      owners = Optional.of(new OwnerTable(connection, tenant).readIfSeparated());
     }
-    return rules.orElseThrow();
+    return owners.orElseThrow();
   }
 
   private List<ResourceId> namedBy(Candidate user) throws SQLException {
@@ -106,7 +107,7 @@ final class MemberFinder {
         ReferenceExtractor.extract(user.key().kind(), user.definition())) {
       ResourceId target = reference.target();
       if (target.kind().equals(ResourceId.AGENT) && target.name().contains("*")) {
-        DefinitionReach reach = new DefinitionReach(rules());
+        DefinitionReach reach = new DefinitionReach(owners(), TenantRoles.BUILT_IN);
         findMatches(target.name()).stream()
             .filter(it -> reach.ofAgent(user.key().name(), target.name(), it))
             .forEach(named::add);

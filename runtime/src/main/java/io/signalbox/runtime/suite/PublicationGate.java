@@ -6,10 +6,10 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessLevel;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.EvaluationStore;
@@ -185,7 +185,7 @@ public record PublicationGate(Connection connection, DraftStore.Key key) {
     if (guard.key().equals(key)) {
       return false;
     }
-    DefinitionOwners owners = finder.rules().owners();
+    DefinitionOwners owners = finder.owners();
     Ownership own = owners.ownershipOf(new ResourceId(key.kind(), key.name()));
     return !own.isOfAdministrators()
         && owners.accessOf(

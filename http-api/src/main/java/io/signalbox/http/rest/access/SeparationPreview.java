@@ -8,7 +8,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.AccessSettings;
-import io.signalbox.protocol.access.DefinitionOwners;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.ModelPermissions;
@@ -18,6 +17,7 @@ import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -50,8 +50,8 @@ record SeparationPreview(ModuleClients modules, AuditArchive audit, InstantSourc
     Map<String, List<AuditActivity>> byActor =
         all.stream().collect(Collectors.groupingBy(AuditActivity::actor));
     DefinitionOwners owners = Blocking.await(modules.owners(call));
-    TenantRoles before = current.under(AccessSettings.of(current), owners);
-    TenantRoles after = current.under(settings, owners);
+    TenantRoles before = current.under(AccessSettings.of(current), owners::grantsOf);
+    TenantRoles after = current.under(settings, owners::grantsOf);
     ObjectNode result = Json.object();
     ArrayNode keys = result.putArray("keys");
     Optional<String> cursor = Optional.empty();

@@ -19,7 +19,6 @@ import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.CredentialPlacement;
@@ -35,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -68,7 +66,7 @@ public final class ToolRoutes {
   private final SingleTaskRunner taskRunner;
   private final SecretUseCheck secrets;
   private final ToolHealth.Source toolHealth;
-  private final Map<String, String> missingCredentials;
+  private final ToolRenderer renderer;
 
   public ToolRoutes(
       ModuleClients modules,
@@ -77,7 +75,7 @@ public final class ToolRoutes {
       Map<String, String> missingCredentials,
       SecretUseCheck secrets) {
     this.secrets = secrets;
-    this.missingCredentials = Map.copyOf(missingCredentials);
+    this.renderer = new ToolRenderer(modules, missingCredentials);
     this.modules = modules;
     this.toolHealth = toolHealth;
     this.tools = new NamedResourceHandler(modules, "tool");
@@ -99,37 +97,12 @@ public final class ToolRoutes {
         .findPage(call)
         .thenCompose(
             page ->
-                renderer(call, page.items())
+                renderer
+                    .load(call, page.items())
                     .thenApply(
                         render ->
                             ListResponses.resources(
                                 call, page.items(), render, page.nextCursor())));
-  }
-
-  /** Returns the function that renders these tools with their need for approval. */
-  private CompletionStage<Function<CatalogResource, ObjectNode>> renderer(
-      ApiCall call, List<CatalogResource> shown) {
-    List<String> names = shown.stream().map(CatalogResource::name).toList();
-    return modules
-        .catalogFor(call)
-        .ask(
-            CatalogReply.ApprovalNeeds.class,
-            to -> new CatalogCommand.GetApprovalNeeds(call.tenant(), names, to))
-        .thenApply(
-            needs ->
-                tool -> {
-                  ObjectNode json = toJson(tool);
-                  Optional.ofNullable(needs.byTool().get(tool.name()))
-                      .ifPresent(it -> json.set("approvalNeed", Json.tree(it)));
-                  return json;
-                });
-  }
-
-  private ObjectNode toJson(CatalogResource tool) {
-    ObjectNode json = NamedResourceHandler.toJson(tool);
-    Optional.ofNullable(missingCredentials.get(tool.name()))
-        .ifPresent(it -> json.put("missingCredentials", it));
-    return json;
   }
 
   /** Returns the tool together with its health on the responding node. */
@@ -137,7 +110,8 @@ public final class ToolRoutes {
     String name = ResourceNames.validOrNotFound("tool", call.path("name"));
     return tools
         .find(call, name)
-        .thenCompose(tool -> renderer(call, List.of(tool)).thenApply(render -> render.apply(tool)))
+        .thenCompose(
+            tool -> renderer.load(call, List.of(tool)).thenApply(render -> render.apply(tool)))
         .thenApply(
             json -> {
               if (json.path("config").has("authentication")) {

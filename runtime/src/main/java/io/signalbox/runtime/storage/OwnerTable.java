@@ -1,25 +1,20 @@
-package io.signalbox.runtime.catalog;
+package io.signalbox.runtime.storage;
 
-import io.signalbox.protocol.access.DefinitionOwners;
+import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Teams;
-import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.policy.condition.PolicySet;
-import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -55,7 +50,7 @@ public record OwnerTable(Connection connection, String tenant) {
   private record Name(ResourceId id, boolean live, Ownership ofAuthor) {}
 
   /** Reads all owners. The definitions must have been read before, so that each has its owner. */
-  DefinitionOwners read(
+  public DefinitionOwners read(
       Map<String, ToolDefinition> tools, Map<String, AgentDefinition> agents, Teams teams)
       throws SQLException {
     Map<ResourceId, Ownership> all = new HashMap<>();
@@ -79,34 +74,23 @@ public record OwnerTable(Connection connection, String tenant) {
     return new DefinitionOwners(all, teams);
   }
 
-  /** Reads the roles and the owners of agents and crews, as this transaction sees them. */
-  public AccessRules readAccessRules() throws SQLException {
-    TenantRoles roles = RoleHistoryReader.read(connection, tenant);
-    return new AccessRules(
-        roles,
-        PolicySet.NONE,
-        roles.teams().separated()
-            ? read(Map.of(), Map.of(), roles.teams())
-            : DefinitionOwners.NONE);
-  }
-
-  /** Returns the prefixes under which MCP servers and OpenAPI services may add tools. */
-  List<String> listImportPrefixes() throws SQLException {
-    return ResourceRows.query(
-            connection,
-            "select"
-                + ResourceRows.COLUMNS
-                + "from resource r where tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
-                + CatalogPager.ONLY_LATEST,
-            tenant)
-        .stream()
-        .map(it -> it.resource().body().path("prefix").asText(it.resource().name() + "."))
-        .filter(it -> !it.isEmpty())
-        .toList();
+  /** Reads the owners of agents and crews as this transaction sees them, if teams are separated. */
+  public DefinitionOwners readIfSeparated() throws SQLException {
+    boolean isSeparated =
+        Sql.query(
+                connection,
+                "select body ->> 'separated' as separated from resource where tenant = ? and kind = ? order by ordinal desc limit 1",
+                row -> "true".equals(row.getString("separated")),
+                tenant,
+                AccessSettings.KIND)
+            .contains(true);
+    return isSeparated
+        ? read(Map.of(), Map.of(), new Teams(List.of(), true))
+        : DefinitionOwners.NONE;
   }
 
   /** Returns the definitions that exist, at least as a draft. */
-  Set<ResourceId> listLive() throws SQLException {
+  public Set<ResourceId> listLive() throws SQLException {
     return listNames().stream().filter(Name::live).map(Name::id).collect(Collectors.toSet());
   }
 
@@ -135,15 +119,19 @@ public record OwnerTable(Connection connection, String tenant) {
   }
 
   /** Returns the stored owner, and keeps others from changing it until the transaction ends. */
-  Optional<Ownership> lockAndFind(ResourceId id) throws SQLException {
-    ResourceRepository.lock(connection, tenant, "owner", id.kind(), id.name());
+  public Optional<Ownership> lockAndFind(ResourceId id) throws SQLException {
+    Sql.query(
+        connection,
+        "select pg_advisory_xact_lock(hashtextextended(?, 7))",
+        _ -> true,
+        String.join("|", tenant, "owner", id.kind(), id.name()));
     return query(" and kind = ? and name = ?", tenant, id.kind(), id.name()).stream()
         .map(Map.Entry::getValue)
         .findFirst();
   }
 
   /** Stores an owner. Nodes see it once the tenant's revision has been incremented. */
-  void put(ResourceId id, Ownership it) throws SQLException {
+  public void put(ResourceId id, Ownership it) throws SQLException {
     Sql.update(
         connection,
         PUT,
@@ -153,20 +141,6 @@ public record OwnerTable(Connection connection, String tenant) {
         it.owner().principal(),
         it.owner().team().orElse(""),
         it.shared());
-  }
-
-  /** Gives definitions that have no team to a team. One that has got a team meanwhile keeps it. */
-  CatalogReply adopt(Map<ResourceId, Ownership> adopted) throws SQLException {
-
-    // The names are locked in one order, and before the tenant's revision.
-    for (ResourceId id :
-        adopted.keySet().stream().sorted(Comparator.comparing(ResourceId::describe)).toList()) {
-      if (lockAndFind(id).map(DefinitionAdoption::lacksTeam).orElse(true)) {
-        put(id, Objects.requireNonNull(adopted.get(id)));
-      }
-    }
-    ResourceRepository.incrementRevision(connection, tenant);
-    return new CatalogReply.Exists();
   }
 
   private List<Map.Entry<ResourceId, Ownership>> query(String condition, Object... values)

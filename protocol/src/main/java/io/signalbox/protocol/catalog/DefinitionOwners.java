@@ -1,7 +1,15 @@
-package io.signalbox.protocol.access;
+package io.signalbox.protocol.catalog;
 
 import com.google.common.collect.ImmutableMap;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Ownership;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
