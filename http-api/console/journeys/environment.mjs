@@ -10,7 +10,7 @@ import { chromium } from 'playwright-core'
 
 const home = fileURLToPath(new URL('../../../', import.meta.url))
 const example = join(home, 'examples/compliance')
-const launcher = process.env.SIGNALBOX_LAUNCHER || join(home, 'signalbox')
+export const launcher = process.env.SIGNALBOX_LAUNCHER || join(home, 'signalbox')
 const SECRET = 'it-is-no-secret-in-the-sandbox'
 const TIMEOUT = 240_000
 
@@ -20,6 +20,8 @@ const TIMEOUT = 240_000
  */
 export const browserPath = process.env.SIGNALBOX_CHROMIUM
   || ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map((name) => spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()).find(Boolean)
+
+export const openBrowser = () => chromium.launch({ executablePath: browserPath, args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--force-color-profile=srgb'] })
 
 /** Polls until the probe returns a truthy value. */
 export async function until(what, probe, timeout = TIMEOUT) {
@@ -50,7 +52,7 @@ export class Environment {
     env.url = `http://127.0.0.1:${env.port}`
     try {
       await (empty ? env.start() : env.startExample())
-      env.browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--force-color-profile=srgb'] })
+      env.browser = await openBrowser()
       return env
     } catch (failure) {
       await env.close()

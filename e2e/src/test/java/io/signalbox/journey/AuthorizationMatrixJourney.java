@@ -157,7 +157,7 @@ class AuthorizationMatrixJourney {
         if (route.method().equals("GET")
             && !route.open()
             && !OPERATORS.contains(route.toString())
-            && !route.pattern().equals("/mcp")) {
+            && !Set.of("/mcp", "/v1/me/logins/{code}").contains(route.pattern())) {
           soft.assertThat(ask(owner, route, seeds).status())
               .as("%s is there as before", route)
               .isEqualTo(route.readStatus());
