@@ -25,6 +25,7 @@ const realm = (groupsOfUsers, gateways) => ({
     secret: CLIENT.secret,
     directAccessGrantsEnabled: true,
     redirectUris: gateways.map((url) => `${url}/v1/session/return`),
+    attributes: { 'backchannel.logout.url': `${gateways[0]}/v1/session/logout`, 'backchannel.logout.session.required': 'true' },
     protocolMappers: [
       mapper('oidc-group-membership-mapper', { 'claim.name': 'groups', 'full.path': 'true', 'id.token.claim': 'true' }),
       mapper('oidc-audience-mapper', { 'included.custom.audience': 'signalbox' }),

@@ -135,6 +135,15 @@ describe('a company with Keycloak', { skip: browserPath ? false : 'Chromium was 
     assert.deepEqual((await env.request('GET', '/v1/model-calls', undefined, await tokenOf('accountant'))).items, [])
   })
 
+  test('signing out at Keycloak ends the console session', async () => {
+    const page = await signIn('accountant', `${NODES[1]}/`)
+    const own = async () => (await page.request.get(`${NODES[1]}/v1/me`)).status()
+    assert.equal(await own(), 200)
+    await page.goto(`${ISSUER}/protocol/openid-connect/logout`)
+    await page.locator('#kc-logout').click()
+    await until('the session has ended', async () => (await own()) === 401, 30_000)
+  })
+
   test('an offboarded person is refused by all three nodes within two seconds', async (t) => {
     const session = (await developer.context().cookies()).find(({ name }) => name.startsWith('signalbox-session')).value
     const token = await tokenOf('developer')

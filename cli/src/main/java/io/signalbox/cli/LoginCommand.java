@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The {@code login} command. It prints the steps for the person to standard error and the coding
- * agents' settings to standard output. It never prints the key, except with {@code --print-key}.
+ * agents' settings to standard output. Only {@code --print-key} prints the key.
  */
 @Command(name = "login", description = "Sign in through the browser and store a personal key.")
 final class LoginCommand extends ServerCommand {
@@ -86,7 +86,10 @@ final class LoginCommand extends ServerCommand {
         out.println(
             "The gateway lists no model for you yet. Ask your team's lead or an administrator.");
       } else {
-        String printKeyCommand = "signalbox login --print-key" + connection().dataOption();
+        String printKeyCommand =
+            CodingAgentSettings.quote(ConnectionOptions.home().resolve("signalbox").toString())
+                + " login --print-key"
+                + connection().dataOption();
         CodingAgentSettings.describe(login.url(), printKeyCommand, models)
             .lines()
             .forEach(out::println);

@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -166,5 +167,40 @@ class SignInJourney {
       assertThat(comeBack(way.asks("state"), "bob", way.cookie()).expect(303).header("Location"))
           .isEqualTo(page.getValue());
     }
+  }
+
+  @Test
+  void aLogoutAtTheIssuerEndsOnlyThatPersonsSessions() throws Exception {
+    String leaver = sessionOf("cy");
+    String colleague = sessionOf("di");
+    Map<String, Object> events =
+        Map.of("http://schemas.openid.net/event/backchannel-logout", Map.of());
+
+    logOut(token("cy", "an ID token")).problem(400);
+    logOut(ISSUER.token(ISSUER.claims("cy").claim("events", events).build())).problem(400);
+    anybody.get("/v1/me", "Cookie", leaver).expect(200);
+
+    logOut(ISSUER.token(ISSUER.claims("cy").audience("console").claim("events", events).build()))
+        .expect(200);
+    Eventually.get(
+        "the session has ended",
+        () -> anybody.get("/v1/me", "Cookie", leaver).status(),
+        it -> it == 401);
+    anybody.get("/v1/me", "Cookie", colleague).expect(200);
+  }
+
+  private String sessionOf(String person) throws Exception {
+    Way way = begin();
+    knows(way, way.asks("nonce"), person);
+    return comeBack(way.asks("state"), person, way.cookie()).expect(303).response().headers().allValues("Set-Cookie").stream().map(SignInJourney::cookie).collect(Collectors.joining("; "));
+  }
+
+  private Client.Reply logOut(String token) throws Exception {
+    return anybody.send(
+        "POST",
+        "/v1/session/logout",
+        "logout_token=" + token,
+        "Content-Type",
+        "application/x-www-form-urlencoded");
   }
 }

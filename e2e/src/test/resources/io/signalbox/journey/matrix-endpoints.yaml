@@ -28,6 +28,7 @@ unrelated:
     /v1/session: POST DELETE
     /v1/session/start: GET
     /v1/session/return: GET
+    /v1/session/logout: POST
     /v1/session/ways: GET
     /v1/logins: POST
     /v1/logins/redeem: POST

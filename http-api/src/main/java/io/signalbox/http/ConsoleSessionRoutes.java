@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.FormParser;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.PathPrefix;
@@ -52,6 +53,7 @@ final class ConsoleSessionRoutes {
         HttpEndpoint.get("/v1/session/ways", this::listSignInMethods).unauthenticated(),
         HttpEndpoint.get("/v1/session/start", this::startOidcSignIn).unauthenticated(),
         HttpEndpoint.get("/v1/session/return", this::completeOidcSignIn).unauthenticated(),
+        HttpEndpoint.post("/v1/session/logout", this::signOutAtIssuer).unauthenticated(),
         HttpEndpoint.post("/v1/session", this::signIn).unauthenticated(),
         HttpEndpoint.delete("/v1/session", this::signOut).unauthenticated());
   }
@@ -189,6 +191,22 @@ final class ConsoleSessionRoutes {
                     .withHeader("Set-Cookie", cookie.setCookieValue(call.request(), session));
               }
               throw RequestAuthenticator.rejection(reply);
+            });
+  }
+
+  private CompletionStage<ApiResponse> signOutAtIssuer(ApiCall call) {
+    String token = FormParser.parse(call.body().utf8String()).getOrDefault("logout_token", "");
+    return access
+        .ask(
+            Reply.class,
+            ISSUER_TIMEOUT,
+            replyTo -> new AccessCommand.SignOutAtIssuer(token, replyTo))
+        .thenApply(
+            reply -> {
+              if (reply instanceof Reply.Rejected rejected) {
+                throw ProblemException.malformed(rejected.why());
+              }
+              return ApiResponse.ok(Json.object());
             });
   }
 

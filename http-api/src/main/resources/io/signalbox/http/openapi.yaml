@@ -168,6 +168,15 @@ paths:
       security: []
       parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}, {name: error, in: query, schema: {type: string}}, {name: error_description, in: query, schema: {type: string}}]
       responses: {"303": {description: A redirect to the console.}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/session/logout:
+    post:
+      operationId: signOutAtIssuer
+      summary: End the sessions of a user who has signed out at the issuer
+      description: The URI for OpenID Connect Back-Channel Logout. It ends console sessions, but no tokens or keys.
+      tags: [session]
+      security: []
+      requestBody: {required: true, content: {application/x-www-form-urlencoded: {schema: {type: object, required: [logout_token], properties: {logout_token: {type: string}}}}}}
+      responses: {"200": {description: The sessions have ended.}, default: {$ref: "#/components/responses/Problem"}}
   /v1/session/ways:
     get:
       operationId: waysToSignIn

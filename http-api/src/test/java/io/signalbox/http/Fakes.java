@@ -426,6 +426,8 @@ final class Fakes {
                             ? new AccessCommand.Reply.SessionStarted(it.code())
                             : new AccessCommand.Reply.Rejected("session:state", "not from here"));
             case AccessCommand.SignOut it -> it.replyTo().tell(new AccessCommand.Reply.Done());
+            case AccessCommand.SignOutAtIssuer it ->
+                it.replyTo().tell(new AccessCommand.Reply.Done());
             case AccessCommand.ActFor it ->
                 it.replyTo().tell(new AccessCommand.Reply.Authenticated(it.by()));
             case AccessCommand.Simulate it ->

@@ -182,6 +182,12 @@ public sealed interface AccessCommand {
   record SignOut(String session, ActorRef<Reply> replyTo) implements SignInCommand {}
 
   /**
+   * Ends the sessions that an issuer's logout token names. The reply is {@link Reply.Done} or
+   * {@link Reply.Rejected}.
+   */
+  record SignOutAtIssuer(String logoutToken, ActorRef<Reply> replyTo) implements SignInCommand {}
+
+  /**
    * A revocation of tokens before their expiry.
    *
    * @param id a principal, or {@code token:} followed by a token's digest

@@ -585,6 +585,9 @@ public final class AccessActor {
           submit(it.replyTo(), () -> credentials.beginOidcSignIn(it.issuer(), it.back()), false);
       case AccessCommand.CompleteOidcSignIn it ->
           submit(it.replyTo(), () -> credentials.completeOidcSignIn(it), false);
+      // Anybody can send this, so it does not clear the caches. They expire within a second.
+      case AccessCommand.SignOutAtIssuer it ->
+          submit(it.replyTo(), () -> credentials.signOutAtIssuer(it.logoutToken()), false);
       case AccessCommand.SignOut it ->
           submit(it.replyTo(), () -> credentials.signOut(it.session()), true);
     }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -121,6 +122,22 @@ final class ConsoleSessionTable {
       statement.setString(1, hash);
       statement.executeUpdate();
     }
+  }
+
+  /** Deletes the sessions that a logout token names. Repeating it ends no later session. */
+  static void deleteLoggedOut(Connection connection, JsonNode logout) throws SQLException {
+    Sql.update(
+        connection,
+        """
+        delete from console_session where claims ->> 'iss' = ?
+          and ? in ('', claims ->> 'sub') and coalesce(? in ('', claims ->> 'sid'), ? <> '')
+          and coalesce((claims ->> 'iat')::numeric, 0) <= ?
+        """,
+        logout.path("iss").asText(),
+        logout.path("sub").asText(),
+        logout.path("sid").asText(),
+        logout.path("sub").asText(),
+        logout.path("iat").asLong(Long.MAX_VALUE));
   }
 
   /** Deletes expired sessions. */

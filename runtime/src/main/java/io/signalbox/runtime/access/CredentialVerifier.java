@@ -254,6 +254,22 @@ record CredentialVerifier(
         });
   }
 
+  CompletionStage<Reply> signOutAtIssuer(String logoutToken) {
+    return tokens
+        .map(it -> it.verifyLogout(logoutToken))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(new IOException("There are no issuers configured.")))
+        .<Reply>thenCompose(
+            claims ->
+                database.call(
+                    connection -> {
+                      ConsoleSessionTable.deleteLoggedOut(connection, claims);
+                      return new Reply.Done();
+                    }))
+        .exceptionally(OidcAuthenticator::signInFailure);
+  }
+
   private static boolean constantTimeEquals(String one, String other) {
     return MessageDigest.isEqual(
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));

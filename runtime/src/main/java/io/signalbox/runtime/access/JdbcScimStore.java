@@ -196,6 +196,7 @@ public final class JdbcScimStore implements ScimStore {
     // A new user is in no group yet, which says nothing about the groups that a token has claimed.
     if (!before.isEmpty()) {
       for (String id : all) {
+        PersonTable.ensure(connection, tenant, id);
         refreshGroups(
             connection,
             principals,

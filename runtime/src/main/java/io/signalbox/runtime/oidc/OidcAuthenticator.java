@@ -83,6 +83,16 @@ public final class OidcAuthenticator {
     return callClient(issuer, client -> client.exchangeCode(redirectUri, code, nonce, verifier));
   }
 
+  /** Returns the verified claims of the token with which an issuer reports a logout. */
+  public CompletionStage<JsonNode> verifyLogout(String token) {
+    try {
+      SignedJWT signed = parseSigned(token);
+      return callClient(issuerOf(signed), client -> client.verifyLogout(signed));
+    } catch (TokenRejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
   /**
    * Maps verified claims to their current principal. The result is {@link Reply.Authenticated} or
    * {@link Reply.Rejected}.

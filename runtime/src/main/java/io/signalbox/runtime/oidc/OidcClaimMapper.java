@@ -37,6 +37,9 @@ final class OidcClaimMapper {
               + issuer.principalClaim()
               + " must have 1 to 255 characters of ASCII, without spaces");
     }
+    if (isLogout(claims)) {
+      throw new TokenRejectedException("type", "it is a logout token");
+    }
     requireMappedClaims(issuer, claims);
     Set<String> roles = new HashSet<>(mappedValues(issuer.roles(), claims));
     roles.add(Role.EXTERNAL);
@@ -93,6 +96,10 @@ final class OidcClaimMapper {
     return claimValue(claims, claim).isMissingNode()
         && (claims.path("_claim_names").has(name)
             || (name.equals("groups") && claims.path("hasgroups").asBoolean()));
+  }
+
+  static boolean isLogout(JsonNode claims) {
+    return claims.path("events").has("http://schemas.openid.net/event/backchannel-logout");
   }
 
   private static String tenant(OidcIssuer issuer, JsonNode claims) throws TokenRejectedException {

@@ -31,6 +31,7 @@ final class OidcClient {
   private final Client client;
   private final OidcDiscovery discovery;
   private final OidcTokenVerifier tokenVerifier;
+  private final OidcTokenVerifier logoutVerifier;
 
   OidcClient(
       OidcIssuer issuer,
@@ -43,8 +44,9 @@ final class OidcClient {
     this.discovery = new OidcDiscovery(issuer, settings, http);
     // An ID token's audience is the client, regardless of the audiences of the issuer's other
     // tokens.
-    this.tokenVerifier =
-        new OidcTokenVerifier(issuer.withAudiences(Set.of(client.id())), settings, http, clock);
+    OidcIssuer forClient = issuer.withAudiences(Set.of(client.id()));
+    this.tokenVerifier = new OidcTokenVerifier(forClient, settings, http, clock);
+    this.logoutVerifier = new OidcTokenVerifier(forClient, settings, http, clock, "logout+jwt");
   }
 
   Client client() {
@@ -95,6 +97,17 @@ final class OidcClient {
     JsonNode claims = tokenVerifier.claims(parseIdToken(response.path("id_token").asText()));
     if (!constantTimeEquals(claims.path("nonce").asText(), nonce)) {
       throw new TokenRejectedException("nonce", "it was issued for another sign-in");
+    }
+    return claims;
+  }
+
+  /** Verifies a token of OpenID Connect Back-Channel Logout and returns its claims. */
+  JsonNode verifyLogout(SignedJWT token) throws TokenRejectedException, KeySourceException {
+    JsonNode claims = logoutVerifier.claims(token);
+    if (!OidcClaimMapper.isLogout(claims)
+        || claims.has("nonce")
+        || (claims.path("sid").asText() + claims.path("sub").asText()).isEmpty()) {
+      throw new TokenRejectedException("type", "it is not a logout token");
     }
     return claims;
   }

@@ -34,6 +34,16 @@ final class OidcTokenVerifier {
 
   OidcTokenVerifier(
       OidcIssuer issuer, TokenSettings settings, HttpClient http, InstantSource clock) {
+    this(issuer, settings, http, clock, "at+jwt");
+  }
+
+  /** Creates a verifier that accepts tokens of this type besides those without a specific one. */
+  OidcTokenVerifier(
+      OidcIssuer issuer,
+      TokenSettings settings,
+      HttpClient http,
+      InstantSource clock,
+      String type) {
     this.issuer = issuer;
     this.jwks = new IssuerJwksSource(new OidcDiscovery(issuer, settings, http));
     JWKSource<SecurityContext> keys =
@@ -46,8 +56,7 @@ final class OidcTokenVerifier {
             .outageTolerant(settings.keyCacheTtl().plus(settings.outageGracePeriod()).toMillis())
             .build();
     processor.setJWSTypeVerifier(
-        new DefaultJOSEObjectTypeVerifier<>(
-            JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType(type), null));
     processor.setJWSKeySelector(new IssuerKeySelector(issuer.algorithms(), keys));
     processor.setJWSVerifierFactory(new Ed25519JwsVerifier.Verifiers());
     processor.setJWTClaimsSetVerifier(claims(issuer, settings, clock));
