@@ -1,6 +1,5 @@
 package io.signalbox.journey;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -192,7 +192,14 @@ class SignInJourney {
   private String sessionOf(String person) throws Exception {
     Way way = begin();
     knows(way, way.asks("nonce"), person);
-    return comeBack(way.asks("state"), person, way.cookie()).expect(303).response().headers().allValues("Set-Cookie").stream().map(SignInJourney::cookie).collect(Collectors.joining("; "));
+    return comeBack(way.asks("state"), person, way.cookie())
+        .expect(303)
+        .response()
+        .headers()
+        .allValues("Set-Cookie")
+        .stream()
+        .map(SignInJourney::cookie)
+        .collect(Collectors.joining("; "));
   }
 
   private Client.Reply logOut(String token) throws Exception {
