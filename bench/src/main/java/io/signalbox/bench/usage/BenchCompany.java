@@ -3,11 +3,12 @@ package io.signalbox.bench.usage;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Sets up 40 separated teams of 50 people, each of whom has a key. Person N is in team N / 50, and
@@ -23,21 +24,25 @@ final class BenchCompany {
   private static final String JSON = "application/json";
 
   private final GatewayProcess server;
-  private final List<String> keys = new ArrayList<>();
+  private final Map<Integer, String> keys = new HashMap<>();
 
-  BenchCompany(GatewayProcess server) throws IOException {
+  BenchCompany(GatewayProcess server, BenchPostgres.DatabaseHandle database) throws IOException {
     this.server = server;
     try (BenchHttpConnection admin = server.connect()) {
       require(admin.put("/v1/access-settings", "{\"separation\": \"teams\"}"));
       for (int team = 0; team < TEAMS; team++) {
         require(admin.put("/v1/teams/team-" + team, team(team).toString()));
       }
-      for (int person = 0; person < TEAMS * TEAM_SIZE; person++) {
-        String request = Json.object().put("principal", principal(person)).toString();
-        String created = require(admin.post("/v1/keys", request, JSON));
-        keys.add(Json.MAPPER.readTree(created).path("secret").asText());
-      }
     }
+    // Only the people who send requests need a key with a secret, and this is much faster.
+    database.execute(
+        """
+        insert into api_key (tenant, id, principal, roles, secret_hash)
+        select 'default', md5('key' || n), 'user:person-' || n, '{}', md5('secret' || n)
+        from generate_series(0, %d) n;
+        analyze api_key
+        """
+            .formatted(TEAMS * TEAM_SIZE - 1));
   }
 
   private static ObjectNode team(int number) {
@@ -56,6 +61,13 @@ final class BenchCompany {
   }
 
   BenchHttpConnection connectAs(int person) throws IOException {
+    if (!keys.containsKey(person)) {
+      try (BenchHttpConnection admin = server.connect()) {
+        String request = Json.object().put("principal", principal(person)).toString();
+        String created = require(admin.post("/v1/keys", request, JSON));
+        keys.put(person, Json.MAPPER.readTree(created).path("secret").asText());
+      }
+    }
     return BenchHttpConnection.open(
         server.address(), "Authorization: Bearer " + keys.get(person) + "\r\n");
   }

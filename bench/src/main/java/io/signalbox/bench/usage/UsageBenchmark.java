@@ -42,7 +42,7 @@ public final class UsageBenchmark implements Benchmark {
         ProgressLog.print("writing " + calls + " calls");
         CallHistory.write(database, calls);
         ProgressLog.print("creating teams and keys");
-        BenchCompany company = new BenchCompany(server);
+        BenchCompany company = new BenchCompany(server, database);
         company.makeCalls(BUSY_DEVELOPER);
         measure(company, "developer", BUSY_DEVELOPER, "/v1/me/keys", results);
         measure(company, "lead", 0, "/v1/keys", results);
@@ -72,8 +72,9 @@ public final class UsageBenchmark implements Benchmark {
             "/v1/budgets",
             keys,
             "/v1/runs")) {
-      ProgressLog.print(role + ": " + path);
-      results.put("ms at p95, " + role + ": " + path, p95Millis(company.connectAs(person), path));
+      double millis = p95Millis(company.connectAs(person), path);
+      ProgressLog.print("%s: %s: %.0f ms".formatted(role, path, millis));
+      results.put("ms at p95, " + role + ": " + path, millis);
     }
   }
 
