@@ -2,6 +2,8 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.runtime.storage.Sql;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,7 @@ class ContentOwnersJourney {
     callersNeverShareASession();
     endUsersAreKeptApartAndCanBeDeleted();
     ann.put("/jobs/old", "{}").expect(200);
+    rowsOfAnEarlierVersionGetTheirOwners();
 
     admin.put("/v1/teams/red", "{members: ['user:ann'], leads: ['user:lea']}").expect(201);
     admin.put("/v1/teams/blue", "{members: ['user:bob']}").expect(201);
@@ -77,6 +80,7 @@ class ContentOwnersJourney {
             "/v1/runs?wait=PT30S",
             "{workflow: {namespace: journey, name: ask}, input: {text: ash}, onBehalfOf: kim@example.com}")
         .expect(201);
+    shop.post(CHAT + "/messages?onBehalfOf=kim", "{content: fig}").expect(422);
     String kim = "?onBehalfOf=kim@example.com";
     assertThat(read(shop, CHAT + kim)).contains("fig").doesNotContain("yew", "oak");
     assertThat(shop.get(CHAT, "Signalbox-On-Behalf-Of", "Jo: B~").response().body())
@@ -91,6 +95,30 @@ class ContentOwnersJourney {
     shop.send("DELETE", "/v1/memory/person" + kim, "").expect(200);
     shop.get(CHAT + kim).expect(404);
     assertThat(read(shop, "/v1/memory/person" + kim)).doesNotContain("fig");
+  }
+
+  private void rowsOfAnEarlierVersionGetTheirOwners() throws Exception {
+    ann.completed(ann.start("ask", "id: early\ninput: {text: fir}"));
+    String fork =
+        bob.post("/v1/runs/early/fork", "{atSeq: 1}").expect(201).json().path("id").asText();
+    bob.completed(fork);
+    awaitText(admin, "/v1/runs", fork);
+    var _ =
+        GATEWAY
+            .database()
+            .database()
+            .callBlocking(
+                connection ->
+                    Sql.update(connection, "update run_view set owner = null, owner_team = null"));
+    JsonNode runs =
+        Eventually.get(
+            "owners are assigned",
+            () -> admin.get("/v1/runs").expect(200).json().path("items"),
+            it -> !it.toString().contains("administrators"));
+    assertThat(
+            runs.valueStream()
+                .map(it -> it.path("id").asText() + " " + it.at("/owner/principal").asText()))
+        .contains("early user:ann", fork + " user:bob");
   }
 
   private void sessionsContinueForTheirOwnersOnly() throws Exception {
@@ -167,6 +195,7 @@ class ContentOwnersJourney {
     assertThat(read(admin, "/v1/approvals")).contains("s1").doesNotContain("birch");
     assertThat(values(bob, "/v1/approvals", "id")).isEmpty();
     String path = "/v1/approvals/" + values(approver, "/v1/approvals", "id").getFirst();
+    assertThat(read(approver, path)).contains("birch");
     bob.get(path).expect(404);
     bob.post(path + "/decisions", "{decision: approve}").expect(404);
     approver.get("/v1/runs/s1").expect(404);

@@ -59,14 +59,19 @@ class OwnListsJourney {
 
     migrateAnew();
     assertThat(listed(admin, sessions, "session")).containsExactly("second", "first");
-    assertThat(listed(nat, sessions, "session")).containsExactly("mine");
+    assertThat(
+            Eventually.get(
+                "owners are assigned", () -> listed(nat, sessions, "session"), it -> !it.isEmpty()))
+        .containsExactly("mine");
   }
 
   /** As a database does whose conversations are older than their list. */
   private static void migrateAnew() throws Exception {
     String migration =
         Files.readString(
-            Path.of("../runtime/src/main/resources/db/migration/V37__searches_and_sessions.sql"));
+                Path.of(
+                    "../runtime/src/main/resources/db/migration/V37__searches_and_sessions.sql"))
+            + "alter table session_view add owner text, add owner_team text, add end_user text;";
     GATEWAY
         .database()
         .database()

@@ -1719,25 +1719,26 @@ paths:
         "200": {description: The current version already has this definition., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}]
     get:
       operationId: listSessions
       summary: List the sessions of an agent
       description: Lists the sessions that the caller may read, most recently active first.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: replays, in: query, description: Also lists the sessions of replays and trials., schema: {type: boolean}}]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: replays, in: query, description: Also lists the sessions of replays and trials., schema: {type: boolean}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200":
           description: A page of sessions.
           content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, owner: {$ref: "#/components/schemas/ContentOwner"}, replay: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: getSession
       summary: Get a session
       description: Returns the status, transcript and usage of a session.
       tags: [agents]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: The session., content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1747,6 +1748,8 @@ paths:
       description: Deletes the history of an idle session. A caller needs no permission for the sessions of its end users. A later message starts a new session with the same name.
       tags: [agents]
       parameters:
+        - {$ref: "#/components/parameters/NamedOwner"}
+        - {$ref: "#/components/parameters/OnBehalfOf"}
         - {name: reason, in: query, description: The reason that the audit log records., schema: {type: string}}
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/agents/{name}/sessions/{session}/messages:
@@ -1783,29 +1786,29 @@ paths:
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/events:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: followSession
       summary: Follow the events of a session
       description: "Returns text, reasoning, tool calls and replies after a cursor. With `Accept: text/event-stream`, streams them live."
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}]
+      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/export:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: exportSession
       summary: Export a session
       description: Returns all events of the session without truncation.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/Cursor"}]
+      parameters: [{$ref: "#/components/parameters/Cursor"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: A page of session events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [fact, at], properties: {fact: {type: string}, at: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/fork:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
       operationId: forkSession
       summary: Fork a session
@@ -1813,30 +1816,31 @@ paths:
         Creates a session that shares this session's history up to and including the message with the key `through`. If `through`
         is omitted, the whole history is shared.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [session], properties: {session: {$ref: "#/components/schemas/Name"}, through: {type: string}}}}}}
       responses:
         "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/rewind:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     post:
       operationId: rewindSession
       summary: Rewind a session
       description: Continues the session from the message with the key `through`. The journal keeps all later messages.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [through], properties: {through: {type: string}}}}}}
       responses:
         "200": {description: The name of the session., content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/mailbox:
-    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
     get:
       operationId: getMailbox
       summary: Get the mailbox of a session
       description: Lists the messages that have not been answered yet.
       tags: [agents]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1845,7 +1849,7 @@ paths:
       summary: Control the mailbox of a session
       description: Pauses or resumes the mailbox, or delivers (`step`), edits or drops the message with the given key.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [action], properties: {action: {enum: [pause, resume, step, edit, drop]}, key: {type: string}, message: {type: string}}}}}}
       responses:
         "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
@@ -2481,13 +2485,13 @@ paths:
         "200": {description: A page of scopes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [scope], properties: {scope: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}:
-    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}]
     get:
       operationId: searchMemory
       summary: Search memories
       description: Returns the best matches for `query`, or the newest memories if it is omitted.
       tags: [memory]
-      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: query, in: query, schema: {type: string}}, {name: recency, in: query, schema: {type: number, minimum: 0, maximum: 1}}]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: query, in: query, schema: {type: string}}, {name: recency, in: query, schema: {type: number, minimum: 0, maximum: 1}}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: A page of memories., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Memory"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -2496,7 +2500,7 @@ paths:
       summary: Add memories
       description: Adds or corrects one memory, or a batch of up to 500.
       tags: [memory]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       requestBody: {required: true, content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/Note"}, {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Note"}}}}]}}}}
       responses:
         "201": {description: Saved., content: {application/json: {schema: {type: object, properties: {id: {type: integer}, ids: {type: array, items: {type: integer}}}}}}}
@@ -2506,16 +2510,18 @@ paths:
       summary: Delete a memory scope
       description: Deletes all memories in the scope.
       tags: [memory]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/memory/{scope}/{id}:
-    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}, {$ref: "#/components/parameters/OnBehalfOf"}]
+    parameters: [{name: scope, in: path, required: true, schema: {type: string, examples: ["agent:scout", "person", "person:ada", "knowledge:handbook"]}}, {name: id, in: path, required: true, schema: {type: integer}}]
     delete:
       operationId: forget
       summary: Delete a memory
       description: Deletes the memory and the memories that it superseded.
       tags: [memory]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
         "200": {description: The number of deleted memories., content: {application/json: {schema: {type: object, required: [forgotten], properties: {forgotten: {type: integer}}}}}}
         default: {$ref: "#/components/responses/Problem"}

@@ -2,7 +2,6 @@ package io.signalbox.protocol;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.signalbox.protocol.access.OwnedNames;
 
 /**
  * Identifies a conversation with an agent. The text form and entity id is {@code
@@ -17,11 +16,6 @@ public record SessionId(String tenant, String agent, String session) {
           "not a session id of the form tenant|agent|session: " + text);
     }
     return new SessionId(parts[0], parts[1], parts[2]);
-  }
-
-  /** Returns whether the session's name includes its owner, who alone can send messages to it. */
-  public boolean isPrivate() {
-    return OwnedNames.findKey(session).isPresent();
   }
 
   @JsonValue

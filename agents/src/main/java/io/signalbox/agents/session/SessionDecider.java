@@ -54,7 +54,10 @@ record SessionDecider(int maxQueue) {
                   .withCode(ErrorCode.CONFLICT)));
     }
     boolean isForeign =
-        message.origin().filter(it -> state.isForeignTo(message.run(), it)).isPresent();
+        message
+            .origin()
+            .filter(it -> SessionOwnerGuard.isForeign(state, message.run(), it))
+            .isPresent();
     if (isForeign || !state.isOpenTo(message.origin())) {
       String reason =
           "Session %s belongs to %s; use a session with another name."

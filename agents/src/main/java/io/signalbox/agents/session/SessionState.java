@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -264,28 +263,6 @@ record SessionState(
     return callerNamespaces.isEmpty()
         || home.isEmpty()
         || !Collections.disjoint(home.get(), callerNamespaces.get());
-  }
-
-  /**
-   * Returns whether the message must be kept from another owner's history. Only a workflow shares a
-   * session, by a name without an owner, which it cannot use while teams are separated.
-   */
-  boolean isForeignTo(RunId run, MessageOrigin origin) {
-    Optional<String> key = OwnedNames.findKey(id.session());
-    if (key.isPresent()) {
-      return !key.get().equals(OwnedNames.key(origin.owner()));
-    }
-    boolean isNamedAfterRun = SessionOwners.isNamedAfter(run, id.session());
-    return owner
-        .map(
-            it ->
-                (isNamedAfterRun || SessionOwners.isDirect(origin.namespaces()))
-                    && !OwnedNames.isSame(it, origin.owner()))
-        .orElseGet(
-            () ->
-                isNamedAfterRun
-                    && !answered.isEmpty()
-                    && answered.stream().noneMatch(it -> it.run().equals(run)));
   }
 
   /** Returns the state with the owner that its first message or its fork gives it. */

@@ -93,8 +93,9 @@ class SessionDeciderTest {
     var state = SessionState.empty(new SessionId("acme", "helper", "notes~user:carol"));
     RunId run = new RunId("acme", "r");
     for (String namespace : List.of("support", MessageOrigin.SYSTEM_NAMESPACE)) {
-      assertThat(state.isForeignTo(run, origin(namespace, "user:dave"))).isTrue();
-      assertThat(state.isForeignTo(run, origin(namespace, "user:carol"))).isFalse();
+      assertThat(SessionOwnerGuard.isForeign(state, run, origin(namespace, "user:dave"))).isTrue();
+      assertThat(SessionOwnerGuard.isForeign(state, run, origin(namespace, "user:carol")))
+          .isFalse();
     }
   }
 
@@ -103,10 +104,14 @@ class SessionDeciderTest {
     SessionState state = play.converse(converse("k1", "support")).state();
     RunId run = new RunId("acme", "r");
     MessageOrigin workflow = origin("support", "user:dave");
-    assertThat(state.isForeignTo(run, origin(MessageOrigin.SYSTEM_NAMESPACE, "user:dave")))
+    assertThat(
+            SessionOwnerGuard.isForeign(
+                state, run, origin(MessageOrigin.SYSTEM_NAMESPACE, "user:dave")))
         .isTrue();
-    assertThat(state.isForeignTo(run, workflow)).isFalse();
-    assertThat(state.isForeignTo(new RunId("acme", state.id().session()), workflow)).isTrue();
+    assertThat(SessionOwnerGuard.isForeign(state, run, workflow)).isFalse();
+    assertThat(
+            SessionOwnerGuard.isForeign(state, new RunId("acme", state.id().session()), workflow))
+        .isTrue();
   }
 
   private static MessageOrigin origin(String namespace, String principal) {

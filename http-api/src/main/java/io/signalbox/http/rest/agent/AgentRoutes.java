@@ -287,6 +287,10 @@ public final class AgentRoutes {
 
   private CompletionStage<ApiResponse> sendMessage(ApiCall request) {
     JsonFieldReader fields = JsonFieldReader.of(request.json());
+    if (request.query("owner").isPresent() || request.query("onBehalfOf").isPresent()) {
+      throw ProblemException.invalid(
+          "A message goes to the caller's own session, so it takes neither owner nor onBehalfOf in its query. Name an end user with onBehalfOf in the body.");
+    }
     ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
     String session = ResourceNames.requireValid("session", call.path("session"));
