@@ -16,7 +16,11 @@ export interface OwnModel {
 /** The models, routes and agents that the signed-in user may call. */
 export const ownModels = queryOptions({
   queryKey: ['/v1/models'],
-  queryFn: async ({ signal }) => (await unwrap<{ data: OwnModel[] }>(gateway.GET('/v1/models', { signal }) as never)).data,
+  queryFn: async ({ signal }) => {
+    const request = gateway.GET('/v1/models', { signal })
+    // A person without a team may not use the model APIs at all.
+    return (await request).response.status === 403 ? [] : (await unwrap<{ data: OwnModel[] }>(request as never)).data
+  },
 })
 
 export const formatPrice = (dollars: number): string => `$${dollars.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 4 })}`

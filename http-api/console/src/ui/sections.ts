@@ -1,13 +1,14 @@
 import type { Schemas } from '../api/gateway'
 import { allows, matchesPattern } from '../api/grants'
 
-type Viewer = Pick<Schemas['Me'], 'permissions' | 'teams'>
+type Viewer = Pick<Schemas['Me'], 'permissions' | 'teams'> & Partial<Pick<Schemas['Me'], 'separation' | 'administrator' | 'auditor'>>
 
 /** A page of a section. `needs` is the permission that it needs in order to load, or a test of the viewer. */
 export interface Tab { to: string; label: string; needs?: string | ((viewer: Viewer) => boolean) }
 
 const usesMemory = ({ permissions }: Viewer) => permissions.some(({ permission }) => permission.startsWith('memory:') || matchesPattern(permission, 'memory:any:read'))
 const managesTeams = ({ permissions, teams }: Viewer) => allows(permissions, 'admin:team:read') || teams.some(({ lead }) => lead)
+const readsDeadLetters = (viewer: Viewer) => allows(viewer.permissions, 'dead-letter:read') && (viewer.separation !== 'teams' || !!viewer.administrator || !!viewer.auditor)
 
 /** The entries of the navigation with their pages. A phone shows the first five in its bottom bar. */
 const SECTIONS = {
@@ -49,7 +50,7 @@ const SECTIONS = {
     { to: '/channels', label: 'Channels', needs: 'admin:channel:read' },
     { to: '/setup', label: 'Set-up', needs: 'admin:key:write' },
     { to: '/cluster', label: 'Cluster', needs: 'cluster:read' },
-    { to: '/dead-letters', label: 'Dead letters', needs: 'dead-letter:read' },
+    { to: '/dead-letters', label: 'Dead letters', needs: readsDeadLetters },
   ],
 } satisfies Record<string, Tab[]>
 
