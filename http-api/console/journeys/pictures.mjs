@@ -1,4 +1,4 @@
-// Takes the pictures of the documentation. With PICTURES=FOLDER, it also checks the pages of the company with axe, and saves them in both themes and widths.
+// Takes the pictures of the documentation. With PICTURES=FOLDER, it also checks the company's pages with axe, and saves them in both themes and widths.
 import { join } from 'node:path'
 import { assertAccessibleAtBothWidths } from './accessibility.mjs'
 import { addEarlierDays, createCompany, QUESTION } from './company.mjs'
@@ -12,7 +12,7 @@ const folder = process.argv[2]
 const REVIEW = '/workflows/compliance/pull-request-review'
 
 /** Opens a page, lets `prepare` bring it into its state, and saves it. Without a name, the page is only checked. */
-async function take(env, key, path, name, prepare) {
+async function take(env, key, path, name, prepare, check = false) {
   const page = await env.signedIn(key)
   await page.goto(env.url + path)
   await page.getByRole('heading', { level: 1 }).first().waitFor()
@@ -21,7 +21,7 @@ async function take(env, key, path, name, prepare) {
   await page.evaluate(still)
   await page.mouse.move(0, 0)
   if (name) await page.screenshot({ path: join(folder, `${name}.png`) })
-  if (process.env.PICTURES) await assertAccessibleAtBothWidths(page, name ?? path.slice(1))
+  if (check) await assertAccessibleAtBothWidths(page, name ?? path.slice(1)).catch((fault) => { console.error(fault.message); process.exitCode = 1 })
   if (page.errors.length > 0) throw new Error(`${path}: ${page.errors.join(' ')}`)
   await page.context().close()
 }
@@ -51,25 +51,26 @@ async function takeRuns(env) {
 }
 
 async function takeCompany(env) {
+  const show = (key, path, name, prepare) => take(env, key, path, name, prepare, !!process.env.PICTURES)
   const keys = await createCompany(env)
   await env.request('PUT', '/v1/access-settings', { separation: 'teams' })
   await until('the calls are counted', async () => (await env.request('GET', '/v1/usage?by=key&team=search')).items.length === 8)
-  await take(env, env.admin, '/', 'home', (page) => page.getByText('Recent model calls').waitFor())
+  await show(env.admin, '/', 'home', (page) => page.getByText('Recent model calls').waitFor())
   const developer = keys.get('user:dev1@example.com')
-  await take(env, developer, '/playground?model=anthropic/claude-sonnet-4-5', 'playground', async (page) => {
+  await show(developer, '/playground?model=anthropic/claude-sonnet-4-5', 'playground', async (page) => {
     await page.getByLabel('Message').fill(QUESTION)
     await page.getByRole('button', { name: 'Send' }).click()
     await page.getByRole('link', { name: 'Open the call' }).waitFor()
   })
-  await take(env, developer, '/', 'developer-home', (page) => page.getByText(/left of/).first().waitFor())
-  await take(env, keys.get('user:lead1@example.com'), '/teams/search', 'team', (page) => page.getByText(/left of/).first().waitFor())
-  await take(env, env.admin, '/calls', 'calls', (page) => page.getByRole('table').waitFor())
+  await show(developer, '/', 'developer-home', (page) => page.getByText(/left of/).first().waitFor())
+  await show(keys.get('user:lead1@example.com'), '/teams/search', 'team', (page) => page.getByText(/left of/).first().waitFor())
+  await show(env.admin, '/calls', 'calls', (page) => page.getByRole('table').waitFor())
   addEarlierDays(env)
-  await take(env, env.admin, '/teams', 'teams')
-  await take(env, env.admin, '/usage', 'usage', (page) => page.locator('.recharts-bar-rectangle path').first().waitFor())
+  await show(env.admin, '/teams', 'teams')
+  await show(env.admin, '/usage', 'usage', (page) => page.locator('.recharts-bar-rectangle path').first().waitFor())
   if (!process.env.PICTURES) return
-  for (const path of ['/people', '/access', '/limits', '/settings', '/tools']) await take(env, env.admin, path)
-  for (const path of ['/account', '/models', '/more']) await take(env, developer, path)
+  for (const path of ['/people', '/access', '/limits', '/settings', '/tools']) await show(env.admin, path)
+  for (const path of ['/account', '/models', '/more']) await show(developer, path)
 }
 
 // A provider's key in the environment would connect the real provider.

@@ -18,7 +18,7 @@ export function ModelTable({ models, firstRows }: { models: OwnModel[]; firstRow
         { name: 'Output price', figures: true, show: ({ pricing }) => figure(pricing?.output, formatPrice) },
         { name: 'Context', figures: true, show: (model) => figure(model.max_input_tokens, tokens) },
         { name: 'Longest reply', figures: true, show: (model) => figure(model.max_tokens, tokens) },
-        { name: 'Actions', acts: true, show: ({ id }) => <Link to="/playground" search={{ model: id } as never} aria-label={`Try ${id}`}>Try it</Link> },
+        { name: 'Actions', acts: true, show: ({ id }) => <Link to="/playground" search={{ model: id } as never} aria-label={`Try ${id}`}>Try</Link> },
       ]} />
     </>
   )

@@ -13,13 +13,14 @@ export interface OwnModel {
   models?: string[]
 }
 
-/** The models, routes and agents that the signed-in user may call. */
+/** The models and routes that the signed-in user may call. Agents are left out, because they have their own pages. */
 export const ownModels = queryOptions({
   queryKey: ['/v1/models'],
   queryFn: async ({ signal }) => {
     const request = gateway.GET('/v1/models', { signal })
     // A person without a team may not use the model APIs at all.
-    return (await request).response.status === 403 ? [] : (await unwrap<{ data: OwnModel[] }>(request as never)).data
+    if ((await request).response.status === 403) return []
+    return (await unwrap<{ data: OwnModel[] }>(request as never)).data.filter(({ id }) => !id.startsWith('agent:'))
   },
 })
 

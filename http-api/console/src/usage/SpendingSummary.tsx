@@ -11,6 +11,12 @@ import css from './Usage.module.css'
 
 const REFRESH_MS = 15_000
 
+function describeBudget({ name = '', source, scope }: Schemas['Budget']): string {
+  if (source !== 'team') return `Budget for ${describeScope(scope).replace('Everything', 'all calls')}`
+  const [, team, member] = name.split(':')
+  return member ? `Your allowance in ${team}` : `Budget of the team ${team}`
+}
+
 /** Shows the spend of this month beside what is left of the budgets that `budgets` selects. */
 export function SpendingSummary({ title, filters, budgets: query }: { title: string; filters: UsageFilters; budgets: { mine: true } | { team: string } }) {
   const usage = useMonthUsage(filters.team ? 'key' : 'model', filters)
@@ -28,7 +34,7 @@ export function SpendingSummary({ title, filters, budgets: query }: { title: str
           {usage.rows && <dd className="quiet">{countOf(sumRows(usage.rows).calls, 'call')}</dd>}
         </div>
         {budgets?.map((budget) => (
-          <div key={budget.name}><dt title={describeLimits(budget)}>Budget for {describeScope(budget.scope).replace('Everything', 'all calls')}</dt><dd><Balance budget={budget} now={dataUpdatedAt} unnamed={'mine' in query} /></dd></div>
+          <div key={budget.name}><dt title={describeLimits(budget)}>{describeBudget(budget)}</dt><dd><Balance budget={budget} now={dataUpdatedAt} unnamed={'mine' in query} /></dd></div>
         ))}
         {!budgets?.length && <div><dt>Budget</dt><dd className="quiet">{error?.message ?? (budgets ? 'No budget limits this spending.' : 'Loading …')}</dd></div>}
       </dl>
