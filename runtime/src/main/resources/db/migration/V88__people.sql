@@ -6,15 +6,12 @@ create table person (
   email           text,
   groups          text[]      not null default '{}', -- at the identity provider
   roles           text[]      not null default '{}', -- to which the last token's claims were mapped
-  scim_id         text,
-  external_id     text,
   last_sign_in_at timestamptz,
   disabled_at     timestamptz,
   disabled_by     text,
   created_at      timestamptz not null default now(),
   updated_at      timestamptz not null default now(),
-  primary key (tenant, principal),
-  unique (tenant, scim_id)
+  primary key (tenant, principal)
 );
 
 alter table api_key

@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Administrators, leads and members manage teams, people and keys, each within their limits. */
+/**
+ * Administrators, leads and members manage teams, people and keys, each within their limits.
+ *
+ * <p>Longer than 300 lines because its tests share one gateway, which takes long to start.
+ */
 class TeamsAndPeopleJourney {
   private static final LocalIssuer ISSUER = LocalIssuer.open();
 
@@ -73,6 +80,26 @@ class TeamsAndPeopleJourney {
     assertThat(values(lead, "/v1/people?team=ads", "id")).isEmpty();
     lead.get("/v1/people/user:otto").expect(404);
     person("max").get("/v1/people").expect(403);
+  }
+
+  @Test
+  void aLeadsConcurrentChangeCannotUndoAnAdministratorsChange() throws Exception {
+    String team = "{leads: ['user:ray'], budget: %d/month, members: ['user:m%d']}";
+    admin.put("/v1/teams/race", team.formatted(100, 0)).expect(201);
+    Client lead = person("ray");
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int budget = 100; budget > 90; budget--) {
+        List<Callable<Client.Reply>> writes = new ArrayList<>();
+        for (int member = 0; member < 6; member++) {
+          Client writer = member == 0 ? admin : lead;
+          String body = team.formatted(member == 0 ? budget - 1 : budget, member);
+          writes.add(() -> writer.put("/v1/teams/race", body));
+        }
+        threads.invokeAll(writes).getFirst().get().expect(201);
+        assertThat(admin.get("/v1/teams/race").json().path("budget").asText())
+            .isEqualTo((budget - 1) + "/month");
+      }
+    }
   }
 
   @Test
@@ -258,7 +285,11 @@ class TeamsAndPeopleJourney {
       String run = bob.start("bobs", "");
       Eventually.get(
           "the run is frozen", () -> bob.types(run), it -> it.contains("workflow.frozen"));
-      JsonNode owned = admin.get("/v1/people/user:bob").expect(200).json().path("owned");
+      JsonNode owned =
+          Eventually.get(
+              "the run is listed",
+              () -> admin.get("/v1/people/user:bob").expect(200).json().path("owned"),
+              it -> it.path("runs").findValuesAsText("id").contains(run));
       assertThat(owned.at("/definitions/0/name").asText()).endsWith("/bobs");
       assertThat(owned.at("/schedules/0/id").asText()).endsWith("/bobs");
       admin.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.access;
 
-import io.signalbox.protocol.reference.ResourceId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,10 +27,10 @@ public interface PersonDirectory {
   Person enable(String tenant, String id, String by);
 
   /**
-   * Lists a person's keys and active runs, and the schedules of these definitions, up to a limit
+   * Lists a person's keys and active runs, and the schedules of these workflows, up to a limit
    * each.
    */
-  List<Possession> possessions(String tenant, String id, List<ResourceId> definitions, int limit);
+  List<Possession> possessions(String tenant, String id, List<String> workflows, int limit);
 
   /**
    * The conditions of a list.

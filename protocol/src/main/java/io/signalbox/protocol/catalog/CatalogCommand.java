@@ -328,9 +328,29 @@ public sealed interface CatalogCommand {
   record PutPolicy(String tenant, Policy policy, JsonNode body, ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {}
 
-  /** Stores a named resource that the caller has already validated. */
-  record Put(String tenant, String kind, String name, JsonNode body, ActorRef<CatalogReply> replyTo)
-      implements CatalogCommand {}
+  /**
+   * Stores a named resource that the caller has already validated.
+   *
+   * @param unchanged the fields that must equal the stored ones, or else it is refused
+   */
+  record Put(
+      String tenant,
+      String kind,
+      String name,
+      JsonNode body,
+      java.util.List<String> unchanged,
+      ActorRef<CatalogReply> replyTo)
+      implements CatalogCommand {
+    public Put {
+      unchanged = java.util.List.copyOf(unchanged);
+    }
+
+    /** Stores the resource whatever is stored now. */
+    public Put(
+        String tenant, String kind, String name, JsonNode body, ActorRef<CatalogReply> replyTo) {
+      this(tenant, kind, name, body, java.util.List.of(), replyTo);
+    }
+  }
 
   /** Gets an agent, tool or other resource by name. Built-in tools exist without being deployed. */
   record Get(String tenant, String kind, String name, ActorRef<CatalogReply> replyTo)

@@ -8,7 +8,6 @@ import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
-import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -127,13 +126,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   @Override
-  public List<Possession> possessions(
-      String tenant, String id, List<ResourceId> definitions, int limit) {
-    List<String> workflows =
-        definitions.stream()
-            .filter(it -> it.kind().equals(ResourceId.WORKFLOW))
-            .map(ResourceId::name)
-            .toList();
+  public List<Possession> possessions(String tenant, String id, List<String> workflows, int limit) {
     return database.callOrRefuse(
         connection ->
             Sql.query(
@@ -143,6 +136,9 @@ public final class JdbcPersonDirectory implements PersonDirectory {
           where tenant = ? and principal = ? and revoked_at is null order by id limit ?)
         union all (select 'schedule', id, null from schedule
           where tenant = ? and id = any (?) order by id limit ?)
+                union all (select 'run', id, status from run_view
+                  where tenant = ? and coalesce(owner, 'administrators') = ? and ended_at is null
+                  order by started_at desc, id desc limit ?)
         """,
                 JdbcPersonDirectory::readPossession,
                 tenant,
@@ -150,6 +146,9 @@ public final class JdbcPersonDirectory implements PersonDirectory {
                 limit,
                 tenant,
                 PersonTable.array(workflows),
+                limit,
+                tenant,
+                id,
                 limit));
   }
 

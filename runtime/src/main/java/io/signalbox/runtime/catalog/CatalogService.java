@@ -100,11 +100,7 @@ record CatalogService(
       case CatalogCommand.SetOwner it ->
           change(it.tenant(), guard.orElseThrow().transferring(it.id(), it.ownership()));
       case CatalogCommand.Put it when it.kind().equals(Team.KIND) && database.commits() ->
-          change(
-                  it.tenant(),
-                  connection ->
-                      ResourceRepository.put(
-                          connection, it.tenant(), it.kind(), it.name(), it.body()))
+          change(it.tenant(), connection -> ConditionalWriter.put(connection, it))
               .thenCompose(
                   reply ->
                       new OwnerCommands(this)
@@ -231,10 +227,7 @@ record CatalogService(
       case CatalogCommand.Put it when it.kind().equals(StandingGrant.KIND) ->
           change(it.tenant(), connection -> StandingGrantBinder.put(connection, it));
       case CatalogCommand.Put it ->
-          change(
-              it.tenant(),
-              connection ->
-                  ResourceRepository.put(connection, it.tenant(), it.kind(), it.name(), it.body()));
+          change(it.tenant(), connection -> ConditionalWriter.put(connection, it));
       case CatalogCommand.Get it -> get(it);
       case CatalogCommand.GetRoles it -> RoleHistoryReader.load(database, it.tenant());
       case CatalogCommand.HasTool it ->

@@ -9,6 +9,7 @@ import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
@@ -208,6 +209,13 @@ public record ModelAccounting(
   private static Optional<Freeze> findFreeze(TenantLimits limits, MessageReceived message) {
     return limits
         .findFreeze(Freeze.AGENT, message.agent().name())
+        .or(
+            () ->
+                message
+                    .origin()
+                    .flatMap(
+                        it ->
+                            limits.findFreeze(Caller.named(it.startedBy()).withOwner(it.owner()))))
         .or(
             () ->
                 message.origin().stream()

@@ -176,7 +176,12 @@ public final class PeopleRoutes {
     definitions.stream()
         .limit(MAX_OWNED)
         .forEach(it -> owned.withArrayProperty("definitions").add(Json.tree(it)));
-    all.addAll(people.possessions(call.tenant(), id, definitions, MAX_OWNED));
+    List<String> workflows =
+        definitions.stream()
+            .filter(it -> it.kind().equals(ResourceId.WORKFLOW))
+            .map(ResourceId::name)
+            .toList();
+    all.addAll(people.possessions(call.tenant(), id, workflows, MAX_OWNED));
     for (Possession it : all) {
       ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
       it.detail()

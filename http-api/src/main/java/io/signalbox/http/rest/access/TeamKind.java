@@ -28,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -42,6 +41,10 @@ public record TeamKind() implements ResourceKind<Team> {
   private static final String AMOUNT_RULE =
       "must be dollars, optionally per day, week, month or year, such as 2000/month";
   private static final int MAX_ENTRIES = 5000;
+
+  /** The fields that a lead cannot change. */
+  private static final List<String> ADMINISTERED =
+      List.of("description", "leads", "groups", "models", "tools", "budget");
 
   @Override
   public String name() {
@@ -66,10 +69,16 @@ public record TeamKind() implements ResourceKind<Team> {
   /** Sorts the allowances, so that an unchanged team keeps its digest on every node. */
   @Override
   public CatalogCommand storeCommand(
-      String tenant, String name, Team team, ActorRef<CatalogReply> replyTo) {
+      ApiCall call, String name, Team team, ActorRef<CatalogReply> replyTo) {
     ObjectNode body = (ObjectNode) Json.tree(team);
     body.set("allowances", Json.tree(new TreeMap<>(team.allowances())));
-    return new CatalogCommand.Put(tenant, Team.KIND, name, body, replyTo);
+    return new CatalogCommand.Put(
+        call.tenant(),
+        Team.KIND,
+        name,
+        body,
+        call.isLimitedToOwn() ? ADMINISTERED : List.of(),
+        replyTo);
   }
 
   @Override
@@ -144,9 +153,7 @@ public record TeamKind() implements ResourceKind<Team> {
     JsonNode old = Json.tree(before);
     JsonNode changed = Json.tree(after);
     List<String> forbidden =
-        Stream.of("description", "leads", "groups", "models", "tools", "budget")
-            .filter(it -> !old.path(it).equals(changed.path(it)))
-            .toList();
+        ADMINISTERED.stream().filter(it -> !old.path(it).equals(changed.path(it))).toList();
     if (!forbidden.isEmpty()) {
       throw LeadAccess.refuse(
           call,

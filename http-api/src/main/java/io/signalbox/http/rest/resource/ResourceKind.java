@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.resource;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
@@ -101,6 +102,14 @@ public interface ResourceKind<T> {
   default CatalogCommand storeCommand(
       String tenant, String name, T resource, ActorRef<CatalogReply> replyTo) {
     return new CatalogCommand.Put(tenant, name(), name, Json.tree(resource), replyTo);
+  }
+
+  /**
+   * Returns the command that stores a resource for this request. Override it if the caller matters.
+   */
+  default CatalogCommand storeCommand(
+      ApiCall call, String name, T resource, ActorRef<CatalogReply> replyTo) {
+    return storeCommand(call.tenant(), name, resource, replyTo);
   }
 
   /** Converts a stored resource to the form that responses have. */

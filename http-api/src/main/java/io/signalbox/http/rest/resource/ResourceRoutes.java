@@ -178,9 +178,7 @@ public final class ResourceRoutes<T> {
   private CompletionStage<ApiResponse> save(ApiCall call, String name, T resource) {
     return modules
         .catalog()
-        .ask(
-            CatalogReply.Saved.class,
-            replyTo -> kind.storeCommand(call.tenant(), name, resource, replyTo))
+        .ask(CatalogReply.Saved.class, replyTo -> kind.storeCommand(call, name, resource, replyTo))
         .thenApply(
             saved -> {
               ObjectNode body = kind.toJson(saved.resource());

@@ -1,0 +1,35 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Stores a resource of which the caller may change only a part. The rest is compared under the
+ * resource's lock, so that the write cannot undo a concurrent change or deletion.
+ */
+final class ConditionalWriter {
+  private ConditionalWriter() {}
+
+  static CatalogReply put(Connection connection, CatalogCommand.Put put) throws SQLException {
+    if (!put.unchanged().isEmpty()) {
+      ResourceRepository.lock(connection, put.tenant(), put.kind(), "", put.name());
+      boolean isKept =
+          ResourceRepository.findLatest(connection, put.tenant(), put.kind(), "", put.name())
+              .filter(
+                  stored ->
+                      put.unchanged().stream()
+                          .allMatch(it -> stored.body().path(it).equals(put.body().path(it))))
+              .isPresent();
+      if (!isKept) {
+        return new CatalogReply.Refused(
+            new Refusal.Conflict(
+                "The %s '%s' was changed during this request. Read it again and repeat the change."
+                    .formatted(put.kind(), put.name())));
+      }
+    }
+    return ResourceRepository.put(connection, put.tenant(), put.kind(), put.name(), put.body());
+  }
+}
