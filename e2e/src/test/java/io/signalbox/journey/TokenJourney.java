@@ -66,11 +66,11 @@ class TokenJourney {
     operator.get("/v1/roles/desk").problem(404);
     Client dora = whole("dora", "desk", "admin", "unmapped");
     dora.get("/v1/tools").expect(200);
-    assertThat(dora.get("/v1/runs").problem(403).path("rule").asText())
-        .isEqualTo("permission:run:read");
-    assertThat(dora.get("/v1/keys").problem(403).path("rule").asText())
-        .isEqualTo("permission:admin:key:read");
-    whole("mia", "all").get("/v1/runs").expect(200);
+    assertThat(dora.get("/v1/workflows").problem(403).path("rule").asText())
+        .isEqualTo("permission:workflow:read");
+    assertThat(dora.get("/v1/revocations").problem(403).path("rule").asText())
+        .isEqualTo("permission:admin:revocation:read");
+    whole("mia", "all").get("/v1/workflows").expect(200);
   }
 
   @Test
