@@ -355,7 +355,7 @@ class TeamDefinitionsJourney {
     for (String path : List.of("", "/trials", "/junit", "/trials/1/comparison")) {
       bob.get(evaluation + path).expect(404);
     }
-    bob.post("/jobs/replay", "{replay: {suite: checks, case: any}}").expect(404);
+    bob.put("/jobs/replay", "{replay: {suite: checks, case: any}}").expect(404);
   }
 
   @Test
