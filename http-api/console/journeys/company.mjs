@@ -54,8 +54,8 @@ export async function createCompany(env) {
       keys.set(principal, secret)
     }
   }
-  // The largest team calls last, so that its calls head the lists.
-  for (const [principal, key] of [...keys].reverse()) {
+  // Services call last, because a list shows an administrator their prompts, but not those of people.
+  for (const [principal, key] of [...keys].reverse().sort(([a], [b]) => a.startsWith('service:') - b.startsWith('service:'))) {
     const request = { model: CALLED[++calls % CALLED.length], max_tokens: 4_000, messages: [{ role: 'user', content: PROMPTS[calls % PROMPTS.length] }] }
     await env.request('POST', '/v1/chat/completions', { ...request, ...(principal.startsWith('service:') && { onBehalfOf: `customer-${1_000 + calls}` }) }, key)
   }

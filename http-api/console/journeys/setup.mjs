@@ -117,7 +117,8 @@ async function makeCalls(page, env, key) {
   await page.getByText('Waiting for the first call').waitFor()
   await picture(page, 'waiting')
   const openai = client(env, key)
-  await ask(openai, 'stand-in/small')
+  await assert.rejects(ask(openai, 'stand-in/small'), /has no price/)
+  await ask(openai, 'stand-in/large')
   await stepIsDone(page, 'Make a first call')
 
   await press(page, 'Copy the snippet')
@@ -127,7 +128,6 @@ async function makeCalls(page, env, key) {
 
   await assert.rejects(ask(openai, 'stand-in/other'), { status: 403 })
   await assert.rejects(env.request('GET', '/v1/roles', undefined, key), /403/)
-  await ask(openai, 'stand-in/large')
   await page.getByRole('link', { name: 'stand-in/large' }).waitFor()
   await picture(page, 'called')
 }
@@ -140,7 +140,7 @@ async function readConversation(page) {
 
 async function readUsage(page) {
   await follow(page, 'Usage')
-  await page.getByRole('table', { name: 'Usage by team' }).getByRole('row', { name: /^support \$0\.40 and 1 call without a price 7,500 3/ }).waitFor()
+  await page.getByRole('table', { name: 'Usage by team' }).getByRole('row', { name: /^support \$0\.40 5,000 2/ }).waitFor()
   await page.locator('.recharts-bar-rectangle path').first().waitFor()
   await page.getByText('Show the days as a table').click()
   await page.getByRole('table', { name: 'Usage by day' }).getByText(/^\$0\.[24]0/).first().waitFor()
@@ -149,10 +149,10 @@ async function readUsage(page) {
   assert.match(readFileSync(await download.path(), 'utf8'), /^day,team,key,model,calls.*,support,service:support\/desk,stand-in\/large,/s)
   await follow(page, 'support')
   await page.getByText('$49.60 left of $50.00').waitFor()
-  await page.getByRole('table', { name: 'Usage by key' }).getByRole('link', { name: '3', exact: true }).click()
-  await page.getByRole('table', { name: 'Model calls' }).getByText('service:support/desk').nth(2).waitFor()
+  await page.getByRole('table', { name: 'Usage by key' }).getByRole('link', { name: '2', exact: true }).click()
+  await page.getByRole('table', { name: 'Model calls' }).getByText('service:support/desk').nth(1).waitFor()
   await follow(page, 'Home')
-  await page.getByText('3 calls since midnight UTC, 1 without a price').waitFor()
+  await page.getByText('2 calls since midnight UTC').waitFor()
   await picture(page, 'home')
 }
 

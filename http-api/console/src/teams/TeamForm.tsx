@@ -45,7 +45,7 @@ function TeamFields() {
       <MultiPickerInput at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="In a name, * matches any text." />
       <AmountInput at="/budget" label="Team budget" />
       <AmountInput at="/memberBudget" label="Allowance for each member" />
-      {unpriced.length > 0 && <Notice>The gateway lists no price for {abridge(unpriced, 5)}. A budget in dollars cannot count such calls. Add prices under Providers.</Notice>}
+      {unpriced.length > 0 && <Notice>The gateway lists no price for {abridge(unpriced, 5)}. The team’s budget refuses such calls. Add prices under Providers.</Notice>}
     </>
   )
 }

@@ -21,7 +21,7 @@ export default function TeamsPage() {
   const { led, separation } = useViewer()
   const may = usePermissions()
   const seesAll = may('admin:team:read')
-  const all = useSuspenseQuery(wholeList('/v1/teams')).data.filter((team) => seesAll || led.includes(team.name))
+  const all = useSuspenseQuery(wholeList('/v1/teams')).data.filter((team) => seesAll || led.includes(team.name)).sort((a, b) => a.name.localeCompare(b.name))
   const teams = useLongList(all, 'Search teams', (team) => [team.name, team.description, ...team.groups, ...team.leads, ...team.members].join(' '), 15)
   const usage = useMonthUsage('team')
   const go = useNavigate()
