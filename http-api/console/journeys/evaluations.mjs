@@ -177,7 +177,7 @@ export const evaluationJourneys = {
     const page = await open(`/evaluations/${id}`, current.secret)
     await title(page, 'The evaluation was interrupted')
     await page.getByRole('row', { name: /Interrupted|Not started/ }).first().waitFor()
-    await page.locator('nav [data-status=active]', { hasText: 'Suites' }).waitFor()
+    await page.locator('nav [data-current]', { hasText: 'Build' }).waitFor()
     await assertAccessibleAtBothWidths(page, 'evaluation-interrupted')
     await user.press(page, 'button', 'Resume')
     await title(page, '2 of 2 trials passed')
